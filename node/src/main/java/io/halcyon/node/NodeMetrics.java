@@ -20,8 +20,10 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -34,6 +36,10 @@ final class NodeMetrics implements AutoCloseable {
   private final JvmGcMetrics gc = new JvmGcMetrics();
   private final Map<ShardId, ReplicaMetrics> replicas = new ConcurrentHashMap<>();
   private volatile @Nullable StoreMetrics stores;
+
+  /// Meters hold what they read weakly; what nobody else holds would be gone with the first
+  /// collection.
+  private final List<Supplier<?>> measured = new CopyOnWriteArrayList<>();
 
   NodeMetrics() {
     new JvmMemoryMetrics().bindTo(registry);
@@ -82,6 +88,7 @@ final class NodeMetrics implements AutoCloseable {
 
   /// Registers what the transport between nodes has done, in this incarnation or an earlier one.
   void watchPeers(Supplier<@Nullable PeerTransport> transport) {
+    measured.add(transport);
     peers(transport, "frames.sent", "Frames sent to other nodes", Snapshot::framesSent);
     peers(transport, "messages.sent", "Messages in those frames", Snapshot::messagesSent);
     peers(transport, "bytes.sent", "Bytes sent to other nodes", Snapshot::bytesSent);
@@ -118,6 +125,7 @@ final class NodeMetrics implements AutoCloseable {
   }
 
   void watch(Supplier<@Nullable ActiveNode> node) {
+    measured.add(node);
     Gauge.builder(
             "halcyon.floor.waiting",
             node,

@@ -15,12 +15,18 @@ class MetricsIT {
         cluster.client().put("k" + i, "v");
         cluster.client().get("k" + i);
       }
+      // Meters hold what they measure weakly, and go blind if nothing else holds it.
+      System.gc();
       PrometheusText router = PrometheusText.of(cluster.routerHttpAddress());
       assertThat(router.sum("halcyon_router_operation_seconds_count")).isGreaterThanOrEqualTo(40);
       double led = 0;
       for (EmbeddedNode node : cluster.nodes()) {
         PrometheusText metrics = PrometheusText.of(node.config().httpListen());
         led += metrics.value("halcyon_replica_leader{shard=\"1\"}");
+        assertThat(metrics.sum("halcyon_peer_frames_sent_total")).isPositive();
+        assertThat(metrics.types().keySet())
+            .filteredOn(name -> name.startsWith("halcyon_") && Double.isNaN(metrics.sum(name)))
+            .isEmpty();
         String sync = "halcyon_replica_log_sync_duration_seconds";
         assertThat(metrics.types()).containsEntry(sync, "histogram");
         assertThat(metrics.value(sync + "_count{shard=\"1\"}"))
