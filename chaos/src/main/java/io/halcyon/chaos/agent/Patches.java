@@ -94,6 +94,10 @@ final class Patches implements ClassFileTransformer {
               ? patched(
                   bytes, name, Set.of("preAppendTransaction", "apply"), Patches::findTermsEqual)
               : null;
+      case "io/halcyon/raftstorage/engine/StoreWriter" ->
+          defects.contains(Defect.TERM)
+              ? patched(bytes, name, Set.of("apply"), Patches::takeTermOfLog)
+              : null;
       default -> null;
     };
   }
@@ -166,6 +170,15 @@ final class Patches implements ClassFileTransformer {
   private static void findTermsEqual(CodeBuilder code, CodeElement element) {
     if (element instanceof OperatorInstruction operator && operator.opcode() == Opcode.LCMP) {
       code.pop2().pop2().iconst_0();
+    } else {
+      code.with(element);
+    }
+  }
+
+  /// The store checks once more; the term that the log gives the entry is the first parameter.
+  private static void takeTermOfLog(CodeBuilder code, CodeElement element) {
+    if (calls(element, "evaluatedTerm")) {
+      code.pop().lload(code.parameterSlot(0));
     } else {
       code.with(element);
     }
