@@ -24,7 +24,6 @@ import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.RegisterRequest;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import io.halcyon.raftstorage.ratis.rpc.HalcyonTransport;
@@ -36,7 +35,6 @@ import io.halcyon.txn.member.MemberTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -87,7 +85,7 @@ final class ActiveNode implements AutoCloseable {
     this.clock = resources.clock();
     Incarnation self = identity.self();
     Floor floorSet = new Floor(self);
-    this.floor = new FloorKeeper(floorSet, clock, this::askForNews);
+    this.floor = new FloorKeeper(floorSet, clock, new News());
     ClusterView view = resources.view();
     this.systemLeaderCalls =
         new SystemLeaderCalls(resources.peers(), view, resources.config().membership().join());
@@ -235,12 +233,6 @@ final class ActiveNode implements AutoCloseable {
     return pace.reading();
   }
 
-  private void askForNews(Set<Incarnation> lagging) {
-    if (!closed) {
-      peers.announce(clock.peek(), true);
-    }
-  }
-
   private InetSocketAddress raftAddress(NodeId node) {
     InetSocketAddress address = resources.view().raftAddress(node);
     if (address == null) {
@@ -368,7 +360,17 @@ final class ActiveNode implements AutoCloseable {
   }
 
   /// What peers tell about their clocks.
-  private final class News implements PeerListener {
+  private final class News implements PeerListener, FloorKeeper.News {
+    @Override
+    public void ask(Set<Incarnation> lagging, long timestamp) {
+      lagging.forEach(member -> peers.askClock(member.node(), timestamp));
+    }
+
+    @Override
+    public boolean comesWithEntries(ShardId shard, NodeId node) {
+      return resources.view().hosts(node, shard);
+    }
+
     @Override
     public boolean heard(Incarnation from, long hlc) {
       return floor.heard(from.node(), hlc);
@@ -471,15 +473,8 @@ final class ActiveNode implements AutoCloseable {
     }
 
     private void publish(EntryReader effect) {
-      if (effect.kind() == EffectKind.PUT && SystemShard.isRecord(effect.key())) {
-        ClusterState state =
-            SystemShard.parse(
-                Arrays.copyOfRange(
-                    effect.buffer(),
-                    effect.valueOffset(),
-                    effect.valueOffset() + effect.valueLength()));
-        resources.background().execute(() -> resources.view().offer(state));
-      }
+      SystemShard.written(effect)
+          .ifPresent(state -> resources.background().execute(() -> resources.view().offer(state)));
     }
   }
 }

@@ -11,6 +11,7 @@ import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.Bootstrap;
 import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.placement.Bandwidth;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.rpc.GrpcCheckpoints;
 import io.halcyon.node.rpc.GrpcPeers;
@@ -223,7 +224,7 @@ public final class Node implements AutoCloseable {
         view,
         peers,
         bootstrap,
-        new GrpcCheckpoints(peers, view),
+        new GrpcCheckpoints(peers, view, new Bandwidth(config.placement(), clock.physical())),
         watches,
         pools.evaluation(),
         pools.background(),

@@ -48,7 +48,8 @@ class PlacementIT {
   @Test
   void theReplicasOfALostNodeArePlacedOnOthersAndItDeletesWhatItHasWhenItComesBack()
       throws Exception {
-    PlacementConfig soon = new PlacementConfig(Duration.ofSeconds(1), 2, false, Duration.ZERO);
+    PlacementConfig soon =
+        new PlacementConfig(Duration.ofSeconds(1), 2, false, Duration.ZERO, 0, 0);
     try (var cluster =
             Halcyon.cluster(4)
                 .shards(3)

@@ -119,7 +119,8 @@ class TokenMovementIT {
 
   @Test
   void aShardThatIsMuchBusierThanTheOtherGivesSomeOfItsLoadAway() throws Exception {
-    PlacementConfig soon = new PlacementConfig(Duration.ZERO, 2, false, Duration.ofSeconds(1));
+    PlacementConfig soon =
+        new PlacementConfig(Duration.ZERO, 2, false, Duration.ofSeconds(1), 0, 0);
     try (var cluster =
         Halcyon.cluster(1)
             .shards(2)

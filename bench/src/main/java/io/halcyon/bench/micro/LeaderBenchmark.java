@@ -99,7 +99,7 @@ public class LeaderBenchmark {
     Replica leader =
         new Replica(
             SHARD,
-            new Serving(clock, new FloorKeeper(alone, clock, _ -> {}), new Held()),
+            new Serving(clock, new FloorKeeper(alone, clock, (_, _) -> {}), new Held()),
             ReplicaConfig.DEFAULT,
             new Evaluation(Runnable::run, Runnable::run, (_, _) -> {}),
             ReplicaMetrics.unread(SHARD),

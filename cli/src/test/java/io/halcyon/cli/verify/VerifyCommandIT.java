@@ -1,18 +1,15 @@
 package io.halcyon.cli.verify;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.halcyon.cli.Run.halcyon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.halcyon.cli.HalcyonCommand;
-import io.halcyon.cli.output.Terminal;
+import io.halcyon.cli.Run;
 import io.halcyon.client.Scan;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,18 +28,6 @@ class VerifyCommandIT {
 
   VerifyCommandIT(EmbeddedCluster cluster) {
     this.cluster = cluster;
-  }
-
-  private record Run(int code, String out, String err) {}
-
-  private static Run halcyon(List<String> words) {
-    var out = new ByteArrayOutputStream();
-    var err = new ByteArrayOutputStream();
-    int code;
-    try (Terminal terminal = Terminal.of(InputStream.nullInputStream(), out, err, false)) {
-      code = HalcyonCommand.line(terminal).execute(words.toArray(String[]::new));
-    }
-    return new Run(code, out.toString(UTF_8).strip(), err.toString(UTF_8).strip());
   }
 
   private Run verify(String... words) {

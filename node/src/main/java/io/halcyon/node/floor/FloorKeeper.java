@@ -3,9 +3,11 @@ package io.halcyon.node.floor;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.floor.Floor;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -18,7 +20,14 @@ public final class FloorKeeper {
   /// Asks members for their HLC; the answers arrive as {@link #heard}.
   public interface News {
     /// Must not block, and costs nothing for a member to which a message is under way anyway.
-    void ask(Set<Incarnation> members);
+    ///
+    /// @param timestamp those need not be asked who have been since the clock reached it
+    void ask(Set<Incarnation> members, long timestamp);
+
+    /// Returns whether a new entry of the shard brings news of the node by itself.
+    default boolean comesWithEntries(ShardId shard, NodeId node) {
+      return false;
+    }
   }
 
   private record Waiter(long timestamp, Runnable task) {}
@@ -48,12 +57,17 @@ public final class FloorKeeper {
     return floor.passed(timestamp, clock.peek());
   }
 
-  /// Tells the members that `timestamp` was assigned, so that the floor is normally past it before
-  /// the entry is committed.
-  public void assigned(long timestamp) {
-    Set<Incarnation> lagging = floor.lagging(timestamp);
-    if (!lagging.isEmpty()) {
-      news.ask(lagging);
+  /// Tells the members that `timestamp` was assigned to the next entry of `shard`, so that the
+  /// floor is normally past it before the entry is committed.
+  public void assigned(ShardId shard, long timestamp) {
+    Set<Incarnation> others = new HashSet<>(floor.lagging(timestamp));
+    others.removeIf(member -> news.comesWithEntries(shard, member.node()));
+    ask(others, timestamp);
+  }
+
+  private void ask(Set<Incarnation> members, long timestamp) {
+    if (!members.isEmpty()) {
+      news.ask(members, timestamp);
     }
   }
 
@@ -70,7 +84,7 @@ public final class FloorKeeper {
     // The news may have come between the check and the registration.
     wake();
     if (!passed(timestamp)) {
-      assigned(timestamp);
+      ask(floor.lagging(timestamp), timestamp);
     }
   }
 
@@ -107,7 +121,7 @@ public final class FloorKeeper {
   public void remind() {
     long waiting = earliest;
     if (waiting != Long.MAX_VALUE && !passed(waiting)) {
-      assigned(waiting);
+      ask(floor.lagging(waiting), clock.peek());
     }
   }
 

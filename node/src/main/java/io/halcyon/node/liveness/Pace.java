@@ -97,7 +97,6 @@ public final class Pace implements PeerService {
         SERVICE,
         EMPTY,
         PATIENCE,
-        false,
         new ReplyHandler() {
           @Override
           public void received(byte[] body) {

@@ -69,7 +69,7 @@ final class Layout {
     return settled().stream().filter(shard -> hosts(shard).stream().allMatch(this::isUp)).toList();
   }
 
-  private boolean isUp(long node) {
+  boolean isUp(long node) {
     NodeRecord record = nodes.get(node);
     return record != null && record.getLiveness() == NodeRecord.Liveness.ACTIVE;
   }

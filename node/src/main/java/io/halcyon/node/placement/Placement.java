@@ -4,6 +4,7 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -49,10 +50,15 @@ public final class Placement {
   /// Returns why a node cannot be decommissioned: who else could take its replicas; empty if it
   /// can.
   public static Optional<String> refusal(ClusterState state, long node) {
-    Layout without = new Layout(state, Set.of(node));
+    return refusal(state, Set.of(node));
+  }
+
+  /// The same of several nodes together.
+  public static Optional<String> refusal(ClusterState state, Set<Long> nodes) {
+    Layout without = new Layout(state, nodes);
     int most =
         state.getShardsList().stream()
-            .filter(shard -> Layout.hosts(shard).contains(node))
+            .filter(shard -> !Collections.disjoint(Layout.hosts(shard), nodes))
             .mapToInt(shard -> Layout.hosts(shard).size())
             .max()
             .orElse(0);

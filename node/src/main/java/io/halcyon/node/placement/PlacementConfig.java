@@ -4,7 +4,7 @@ import io.halcyon.core.config.Describe;
 import java.time.Duration;
 
 /// Settings of the placement of replicas, prefix `node.placement`; those of the node that leads the
-/// system shard count.
+/// system shard count, but for the limits of bandwidth, which each node keeps for what it receives.
 public record PlacementConfig(
     @Describe(
             "After being down for so long a node is taken for lost, and its replicas are placed"
@@ -16,9 +16,16 @@ public record PlacementConfig(
     @Describe(
             "When a shard has been much busier than the others for so long, some of its virtual"
                 + " nodes move to the idlest one; 0 never moves any.")
-        Duration loadAfter) {
+        Duration loadAfter,
+    @Describe(
+            "Limit of what a node fetches for replicas that move from a node that is up; 0 for none.")
+        long moveBytesPerSecond,
+    @Describe(
+            "Limit of what a node fetches for replicas that are lost, damaged or behind; 0 for none.")
+        long repairBytesPerSecond) {
   public static final PlacementConfig DEFAULT =
-      new PlacementConfig(Duration.ofMinutes(5), 2, true, Duration.ofMinutes(2));
+      new PlacementConfig(
+          Duration.ofMinutes(5), 2, true, Duration.ofMinutes(2), 16L << 20, 256L << 20);
 
   public PlacementConfig {
     if (lostAfter.isNegative()) {
@@ -28,6 +35,10 @@ public record PlacementConfig(
     if (loadAfter.isNegative()) {
       throw new IllegalArgumentException(
           "node.placement.load-after must not be negative: " + loadAfter);
+    }
+    if (moveBytesPerSecond < 0 || repairBytesPerSecond < 0) {
+      throw new IllegalArgumentException(
+          "node.placement.move-bytes-per-second and repair-bytes-per-second must not be negative");
     }
     if (movesMax < 1 || movesMax > 64) {
       throw new IllegalArgumentException(

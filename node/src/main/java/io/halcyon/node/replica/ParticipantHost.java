@@ -316,7 +316,7 @@ final class ParticipantHost {
       latest = Math.max(latest, propose.latest());
     }
     if (latest > 0) {
-      serving.floor().assigned(latest);
+      serving.floor().assigned(replica.shard(), latest);
     }
   }
 

@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,8 +31,7 @@ final class Proposer {
   private final Evaluation evaluation;
   private final Admittance admittance;
   private final ConcurrentLinkedQueue<PendingWrite> queue = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger queuedOps = new AtomicInteger();
-  private final AtomicInteger queuedBytes = new AtomicInteger();
+  private final Backlog backlog;
   private final AtomicInteger kicks = new AtomicInteger();
   // Owned by the turn.
   private final EntryWriter writer = new EntryWriter();
@@ -54,6 +52,7 @@ final class Proposer {
     this.serving = serving;
     this.config = config;
     this.evaluation = evaluation;
+    this.backlog = new Backlog(replica.shard(), config);
     this.admittance = replica.admittance();
     this.rulings = new Rulings(replica, serving, admittance);
     this.gathering = new Gathering(config.gatheringMax().toNanos(), config.entryOpsMax());
@@ -61,14 +60,17 @@ final class Proposer {
 
   /// Queues a write; it is evaluated after the next {@link #kick}.
   void submit(PendingWrite write) {
-    int ops = queuedOps.incrementAndGet();
-    int bytes = queuedBytes.addAndGet(write.bytes());
-    if (ops > config.queuedOpsMax() || bytes > config.queuedBytesMax()) {
-      taken(write);
+    // What the node writes for itself keeps reads and movements going, and is never too late.
+    Failure refused =
+        backlog.admit(
+            write.bytes(),
+            () ->
+                write.command().serves()
+                    ? write.deadlineNanos() - serving.nowNanos()
+                    : Long.MAX_VALUE);
+    if (refused != null) {
       replica.metrics().shed();
-      write.fail(
-          new Failure.Overloaded(
-              "shard " + replica.shard() + " has too many writes queued", Duration.ofMillis(20)));
+      write.fail(refused);
       return;
     }
     queue.add(write);
@@ -104,18 +106,13 @@ final class Proposer {
   /// The same, on the calling thread if there is not much to do. The caller holds no lock.
   void kickHere() {
     if (kicks.getAndIncrement() == 0) {
-      boolean few = queuedOps.get() <= TURN_OPS_ON_CALLER;
+      boolean few = backlog.ops() <= TURN_OPS_ON_CALLER;
       (few ? evaluation.caller() : evaluation.pool()).execute(this::turns);
     }
   }
 
   int queued() {
-    return queuedOps.get();
-  }
-
-  private void taken(PendingWrite write) {
-    queuedOps.decrementAndGet();
-    queuedBytes.addAndGet(-write.bytes());
+    return backlog.ops();
   }
 
   private void turns() {
@@ -177,7 +174,7 @@ final class Proposer {
       return false;
     }
     if (inFlight >= config.entriesInFlightMax()
-        || (inFlight == 0 && gathers(queuedOps.get() + deferred.size()))) {
+        || (inFlight == 0 && gathers(backlog.ops() + deferred.size()))) {
       return false;
     }
     return fill(leader);
@@ -246,7 +243,7 @@ final class Proposer {
     if (write == null) {
       write = queue.poll();
       if (write != null) {
-        taken(write);
+        backlog.taken(write.bytes());
       }
     }
     return write;
@@ -315,7 +312,7 @@ final class Proposer {
 
   /// Returns whether to wait for more writes, and arranges for the end of the wait.
   private boolean gathers(int queued) {
-    if (queuedBytes.get() >= config.entryBytesMax()) {
+    if (backlog.bytes() >= config.entryBytesMax()) {
       return false;
     }
     long wait = gathering.waitNanos(queued, serving.nowNanos());
@@ -385,7 +382,7 @@ final class Proposer {
         deferred.remove();
       } else {
         queue.remove();
-        taken(write);
+        backlog.taken(write.bytes());
       }
       switch (step(batch, leader, write)) {
         case SETTLED -> settled++;
@@ -421,9 +418,10 @@ final class Proposer {
     long bound = replica.bound().next(latest, serving.clock().physical().millis());
     byte[] bytes = writer.finish(bound, closable(leader, entry, latest));
     replica.metrics().proposed(entry.writes.size() + entry.proposals.size(), bytes.length);
-    gathering.proposed(entry.writes.size() + entry.awaited, serving.nowNanos());
+    long proposedNanos = serving.nowNanos();
+    gathering.proposed(entry.writes.size() + entry.awaited, proposedNanos);
     if (entry.lastTimestamp > 0) {
-      serving.floor().assigned(entry.lastTimestamp);
+      serving.floor().assigned(replica.shard(), entry.lastTimestamp);
     }
     var _ =
         replica
@@ -436,6 +434,7 @@ final class Proposer {
                 // Before anybody can take the entry for done.
                 replica.distrust(leader);
               }
+              backlog.replicated(serving.nowNanos() - proposedNanos);
               entry.outcome = known;
               replica.completed(leader);
             });

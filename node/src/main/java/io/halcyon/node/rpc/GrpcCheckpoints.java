@@ -5,16 +5,19 @@ import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.placement.Bandwidth;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.FetchCheckpointRequest;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.raftstorage.log.CheckpointSource;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
+import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 
 /// Fetches checkpoints from other nodes by gRPC. Every file's checksum is verified and everything
@@ -22,10 +25,12 @@ import java.util.zip.CRC32C;
 public final class GrpcCheckpoints implements CheckpointSource {
   private final GrpcPeers peers;
   private final ClusterView view;
+  private final Bandwidth bandwidth;
 
-  public GrpcCheckpoints(GrpcPeers peers, ClusterView view) {
+  public GrpcCheckpoints(GrpcPeers peers, ClusterView view, Bandwidth bandwidth) {
     this.peers = peers;
     this.view = view;
+    this.bandwidth = bandwidth;
   }
 
   @Override
@@ -42,26 +47,28 @@ public final class GrpcCheckpoints implements CheckpointSource {
                   .setShard(shard.value())
                   .setMinIndex(minIndex)
                   .build());
-      receive(chunks, into.toAbsolutePath().normalize());
+      receive(shard, chunks, into.toAbsolutePath().normalize());
     } catch (StatusRuntimeException e) {
       throw new IOException("fetching a checkpoint from node " + from + " failed: " + e, e);
     }
   }
 
-  private static void receive(Iterator<CheckpointChunk> chunks, Path into) throws IOException {
+  private void receive(ShardId shard, Iterator<CheckpointChunk> chunks, Path into)
+      throws IOException {
     while (chunks.hasNext()) {
       CheckpointChunk chunk = chunks.next();
       if (chunk.getLast()) {
         DurableFiles.force(into);
         return;
       }
-      receiveFile(chunk, chunks, into);
+      receiveFile(shard, chunk, chunks, into);
     }
     throw new IOException("the checkpoint ended early");
   }
 
-  private static void receiveFile(
-      CheckpointChunk first, Iterator<CheckpointChunk> chunks, Path into) throws IOException {
+  private void receiveFile(
+      ShardId shard, CheckpointChunk first, Iterator<CheckpointChunk> chunks, Path into)
+      throws IOException {
     Path file = into.resolve(first.getFile()).normalize();
     if (!file.startsWith(into) || file.equals(into)) {
       throw new IOException("the checkpoint names a file outside its directory");
@@ -74,7 +81,11 @@ public final class GrpcCheckpoints implements CheckpointSource {
       while (true) {
         byte[] data = chunk.getData().toByteArray();
         crc.update(data);
-        channel.write(java.nio.ByteBuffer.wrap(data));
+        for (ByteBuffer rest = ByteBuffer.wrap(data); rest.hasRemaining(); ) {
+          channel.write(rest);
+        }
+        // The stream's flow control passes the pause on to the sender.
+        LockSupport.parkNanos(bandwidth.pause(view.current(), shard, data.length).toNanos());
         if (chunk.hasCrc32C()) {
           break;
         }

@@ -17,6 +17,8 @@ import io.halcyon.proto.v1.Operation;
 import io.halcyon.proto.v1.RequestId;
 import io.halcyon.proto.v1.Write;
 import io.halcyon.raftstorage.engine.Version;
+import io.halcyon.raftstorage.entry.EffectKind;
+import io.halcyon.raftstorage.entry.EntryReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -59,9 +61,19 @@ public final class SystemShard {
     this.nowMillis = nowMillis;
   }
 
-  /// Returns whether a stored key is the cluster's record.
-  public static boolean isRecord(byte[] storedKey) {
-    return Arrays.equals(storedKey, STORED);
+  /// Returns the stored key of the cluster's record.
+  public static byte[] recordKey() {
+    return STORED.clone();
+  }
+
+  /// Returns the state that an effect of an entry writes, if it writes one.
+  public static Optional<ClusterState> written(EntryReader effect) {
+    if (effect.kind() != EffectKind.PUT || !Arrays.equals(effect.key(), STORED)) {
+      return Optional.empty();
+    }
+    int from = effect.valueOffset();
+    return Optional.of(
+        parse(Arrays.copyOfRange(effect.buffer(), from, from + effect.valueLength())));
   }
 
   /// Returns the record as the local replica has applied it.

@@ -8,6 +8,7 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.txn.floor.Floor;
 import java.util.ArrayList;
@@ -25,7 +26,8 @@ class FloorKeeperTest {
   private final Floor floor = new Floor(SELF);
   private final List<Set<Incarnation>> asked = new ArrayList<>();
   private final List<String> answers = new ArrayList<>();
-  private final FloorKeeper keeper = new FloorKeeper(floor, clock, asked::add);
+  private final FloorKeeper keeper =
+      new FloorKeeper(floor, clock, (members, _) -> asked.add(members));
 
   private void join(Incarnation... members) {
     for (Incarnation member : members) {
@@ -170,5 +172,31 @@ class FloorKeeperTest {
     long ahead = HlcTimestamp.packMillis(FakeClock.START_MILLIS + 100);
     assertThat(keeper.heard(new NodeId(9), ahead)).isTrue();
     assertThat(clock.peek()).isEqualTo(ahead);
+  }
+
+  @Test
+  void replicasAreAskedOnlyOnceAnAnswerWaitsForThem() {
+    join(SECOND, THIRD);
+    FloorKeeper thrifty =
+        new FloorKeeper(
+            floor,
+            clock,
+            new FloorKeeper.News() {
+              @Override
+              public void ask(Set<Incarnation> members, long timestamp) {
+                asked.add(members);
+              }
+
+              @Override
+              public boolean comesWithEntries(ShardId shard, NodeId node) {
+                return node.equals(SECOND.node());
+              }
+            });
+    long ts = clock.now();
+    thrifty.assigned(new ShardId(1), ts);
+    thrifty.heard(THIRD.node(), ts);
+    thrifty.whenPassed(ts, () -> answers.add("a"));
+    assertThat(asked).containsExactly(Set.of(THIRD), Set.of(SECOND));
+    assertThat(answers).isEmpty();
   }
 }

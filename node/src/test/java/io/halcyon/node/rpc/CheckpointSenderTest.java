@@ -7,9 +7,12 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.placement.Bandwidth;
+import io.halcyon.node.placement.PlacementConfig;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.FetchCheckpointRequest;
 import io.halcyon.proto.internal.v1.ShardsGrpc;
@@ -64,7 +67,9 @@ class CheckpointSenderTest {
             .setVersion(1)
             .addNodes(NodeRecord.newBuilder().setId(1).setRpcAddress("127.0.0.1:" + server.port()))
             .build());
-    checkpoints = new GrpcCheckpoints(peers, view);
+    checkpoints =
+        new GrpcCheckpoints(
+            peers, view, new Bandwidth(PlacementConfig.DEFAULT, SystemClock.INSTANCE));
   }
 
   @AfterEach

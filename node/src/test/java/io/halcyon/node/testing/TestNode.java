@@ -56,7 +56,7 @@ public final class TestNode implements AutoCloseable {
     this.id = id;
     this.clock = shard.clock(time);
     this.floorSet = new Floor(new Incarnation(id, 1));
-    this.floor = new FloorKeeper(floorSet, clock, this::ask);
+    this.floor = new FloorKeeper(floorSet, clock, (members, _) -> ask(members));
     shard.incarnations(count).forEach(member -> floorSet.join(member, 0));
   }
 

@@ -25,6 +25,9 @@ final class StoreOptions implements AutoCloseable {
   private static final long MIB = 1024 * KIB;
   private static final int BLOOM_BITS_PER_KEY = 10;
 
+  /// Share of a memtable that its bloom filter has: about 12 bits for a record of 75 bytes.
+  private static final double MEMTABLE_FILTER_SHARE = 0.02;
+
   /// A file is compacted when 3/8 of any 8,192 consecutive records are deletions: queue tables.
   private static final long DELETION_WINDOW = 8192;
 
@@ -101,6 +104,13 @@ final class StoreOptions implements AutoCloseable {
         .setLevelCompactionDynamicLevelBytes(true)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(table(family, environment));
+    if (family.access() == ColumnFamily.Access.POINT) {
+      // Each write looks for its own id, in vain; that costs a third without the walk in the
+      // memtable.
+      options
+          .setMemtableWholeKeyFiltering(true)
+          .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
+    }
     if (family == ColumnFamily.HISTORY) {
       options
           .setLevel0FileNumCompactionTrigger(HISTORY_FILES)

@@ -10,7 +10,9 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -83,16 +85,27 @@ final class LogInspection {
     return new Membership(
         nodes(configuration.getCurrentPeers()),
         nodes(configuration.getCurrentPeers(RaftPeerRole.LISTENER)),
-        followers(division));
+        followers(division, _ -> true));
   }
 
   private static List<NodeId> nodes(Collection<RaftPeer> peers) {
     return peers.stream().map(peer -> GroupNames.node(peer.getId())).sorted().toList();
   }
 
+  /// Returns the first entry that a follower needs which has answered within an election's time;
+  /// `Long.MAX_VALUE` without one. An append names the entry before it, so that counts, too.
+  static long neededIndex(RaftServer.Division division) {
+    long patience = division.properties().maxRpcTimeoutMs();
+    return followers(division, follower -> follower.getLastRpcElapsedTimeMs() < patience).stream()
+        .mapToLong(FollowerProgress::matchIndex)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
   /// Ratis gives names and indices in two lists of the same order; while the membership changes
   /// they may differ in length, and nothing is known for that moment.
-  private static List<FollowerProgress> followers(RaftServer.Division division) {
+  private static List<FollowerProgress> followers(
+      RaftServer.Division division, Predicate<ServerRpcProto> wanted) {
     long[] matches = division.getInfo().getFollowerMatchIndices();
     var role = division.getInfo().getRoleInfoProto();
     if (matches == null || !role.hasLeaderInfo()) {
@@ -104,8 +117,10 @@ final class LogInspection {
     }
     List<FollowerProgress> followers = new ArrayList<>();
     for (int i = 0; i < matches.length; i++) {
-      RaftPeerId peer = RaftPeerId.valueOf(infos.get(i).getId().getId());
-      followers.add(new FollowerProgress(GroupNames.node(peer), Math.max(matches[i], 0)));
+      if (wanted.test(infos.get(i))) {
+        RaftPeerId peer = RaftPeerId.valueOf(infos.get(i).getId().getId());
+        followers.add(new FollowerProgress(GroupNames.node(peer), Math.max(matches[i], 0)));
+      }
     }
     return followers;
   }

@@ -1,15 +1,24 @@
 package io.halcyon.raftstorage.ratis;
 
+import io.halcyon.core.file.DurableFiles;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +37,7 @@ final class LogSegments {
   private static final int ZEROS_BEFORE_CUT = 64;
   private static final int ENTRY_BYTES_MIN = 8;
   private static final String OPEN = "log_inprogress_";
+  private static final Pattern CLOSED = Pattern.compile("log_([0-9]+)-([0-9]+)");
 
   /// How a file reads.
   ///
@@ -103,6 +113,68 @@ final class LogSegments {
           .sorted()
           .toList();
     }
+  }
+
+  /// Lists the files that are no longer written to, the oldest first; while the log is in use, too.
+  static List<LogRetention.Segment> closed(Path current) throws IOException {
+    List<LogRetention.Segment> closed = new ArrayList<>();
+    for (Path file : files(current)) {
+      Matcher name = CLOSED.matcher(file.getFileName().toString());
+      if (name.matches()) {
+        closed.add(
+            new LogRetention.Segment(
+                Long.parseLong(name.group(1)),
+                Long.parseLong(name.group(2)),
+                file.toFile().length()));
+      }
+    }
+    closed.sort(Comparator.comparingLong(LogRetention.Segment::firstIndex));
+    return closed;
+  }
+
+  /// Returns the entries of a file, as far as they are right.
+  static List<LogEntryProto> entries(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    int end = scan(bytes).goodBytes();
+    List<LogEntryProto> entries = new ArrayList<>();
+    for (int at = HEADER.length; at < end; at = entryEnd(bytes, at)) {
+      entries.add(LogEntryProto.parseDelimitedFrom(new ByteArrayInputStream(bytes, at, end - at)));
+    }
+    return entries;
+  }
+
+  /// Continues a log that nobody has open with a new file, which is there whole or not at all.
+  static void append(Path current, List<LogEntryProto> entries) throws IOException {
+    for (Path file : files(current)) {
+      if (file.getFileName().toString().startsWith(OPEN)) {
+        close(file);
+      }
+    }
+    DurableFiles.write(current.resolve(OPEN + entries.getFirst().getIndex()), encoded(entries));
+  }
+
+  private static void close(Path open) throws IOException {
+    List<LogEntryProto> entries = entries(open);
+    if (entries.isEmpty()) {
+      Files.delete(open);
+      return;
+    }
+    DurableFiles.write(open, encoded(entries));
+    DurableFiles.move(
+        open,
+        open.resolveSibling(
+            "log_" + entries.getFirst().getIndex() + "-" + entries.getLast().getIndex()));
+  }
+
+  private static byte[] encoded(List<LogEntryProto> entries) throws IOException {
+    var file = new ByteArrayOutputStream();
+    file.write(HEADER);
+    for (LogEntryProto entry : entries) {
+      var checksum = new CRC32C();
+      entry.writeDelimitedTo(new CheckedOutputStream(file, checksum));
+      file.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
+    }
+    return file.toByteArray();
   }
 
   private static Scan scan(byte[] bytes) {

@@ -21,7 +21,8 @@ import java.time.Duration;
 /// @param cacheBytes limit in bytes of the same
 /// @param flushEntries the store is flushed, so that the log can be purged, after this many entries
 /// @param retainedEntries entries kept below the purge position for followers that are a bit behind
-/// @param purgeEntries the log is purged in steps of at least this many entries
+/// @param logBytesMax a shard's log that is larger is purged to half of this, however few entries
+///   it has; for a follower that is catching up it may grow to four times as much
 public record RaftConfig(
     Duration electionTimeoutMin,
     Duration electionTimeoutMax,
@@ -36,7 +37,7 @@ public record RaftConfig(
     long cacheBytes,
     long flushEntries,
     long retainedEntries,
-    int purgeEntries) {
+    long logBytesMax) {
   private static final int MIB = 1024 * 1024;
 
   public static final RaftConfig DEFAULT =
@@ -54,7 +55,7 @@ public record RaftConfig(
           16L * MIB,
           20_000,
           2_000,
-          1024);
+          256L * MIB);
 
   public RaftConfig {
     atLeast("election-timeout-min", electionTimeoutMin.toMillis(), 50);
@@ -70,7 +71,7 @@ public record RaftConfig(
     atLeast("cache-bytes", cacheBytes, segmentBytes);
     atLeast("flush-entries", flushEntries, 1);
     atLeast("retained-entries", retainedEntries, 0);
-    atLeast("purge-entries", purgeEntries, 1);
+    atLeast("log-bytes-max", logBytesMax, 2 * segmentBytes);
   }
 
   private static void atLeast(String key, long value, long least) {

@@ -49,6 +49,9 @@ public final class RatisHost implements AutoCloseable {
   /// What Ratis adds to an entry in the log, at most.
   static final int ENTRY_OVERHEAD_BYTES = 1024;
 
+  /// The directory that has one for the log of each group.
+  static final String GROUPS = "groups";
+
   private static final Logger logger = LoggerFactory.getLogger(RatisHost.class);
 
   private final RaftConfig config;
@@ -79,7 +82,7 @@ public final class RatisHost implements AutoCloseable {
     this.config = config;
     this.setup = setup;
     this.names = GroupNames.of(setup.clusterId());
-    this.groups = setup.directory().resolve("groups");
+    this.groups = setup.directory().resolve(GROUPS);
     Path empty = setup.directory().resolve("empty");
     Files.createDirectories(groups);
     Files.createDirectories(empty);
@@ -348,7 +351,11 @@ public final class RatisHost implements AutoCloseable {
   }
 
   private void watch() {
-    logs.values().forEach(log -> log.machine().watch());
+    LogRetention retention = LogRetention.of(config);
+    for (RatisLog log : logs.values()) {
+      log.machine().watch();
+      log.machine().trim(retention);
+    }
   }
 
   RatisTransport transport() {

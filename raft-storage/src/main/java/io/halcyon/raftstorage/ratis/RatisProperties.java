@@ -35,7 +35,7 @@ final class RatisProperties {
     timing(properties, config);
     log(properties, config);
     bounds(properties, config);
-    snapshots(properties, config);
+    snapshots(properties);
     check(properties);
     return properties;
   }
@@ -82,9 +82,8 @@ final class RatisProperties {
     Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(config.cacheBytes()));
     Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(config.entryBytesMax() + WRITE_BUFFER_MARGIN));
-    Log.setPurgeUptoSnapshotIndex(properties, true);
-    Log.setPurgeGap(properties, config.purgeEntries());
-    Log.setPurgePreservationLogNum(properties, config.retainedEntries());
+    Log.setPurgeGap(properties, 1);
+    Log.setPurgePreservationLogNum(properties, 0);
     Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(config.entryBytesMax()));
     Log.Appender.setWaitTimeMin(properties, TimeDuration.ONE_MILLISECOND);
     Log.Appender.setInstallSnapshotEnabled(properties, false);
@@ -103,9 +102,9 @@ final class RatisProperties {
         properties, RETRY_CACHE);
   }
 
-  private static void snapshots(RaftProperties properties, RaftConfig config) {
-    Snapshot.setAutoTriggerEnabled(properties, true);
-    Snapshot.setAutoTriggerThreshold(properties, config.flushEntries());
+  /// Ratis would purge by the count of entries alone: see {@link LogRetention}.
+  private static void snapshots(RaftProperties properties) {
+    Snapshot.setAutoTriggerEnabled(properties, false);
     Snapshot.setTriggerWhenStopEnabled(properties, false);
     Snapshot.setTriggerWhenRemoveEnabled(properties, false);
     Snapshot.setCreationGap(properties, 1);
@@ -122,8 +121,6 @@ final class RatisProperties {
     require(
         !Log.Appender.installSnapshotEnabled(properties),
         Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY);
-    require(Log.purgeUptoSnapshotIndex(properties), Log.PURGE_UPTO_SNAPSHOT_INDEX_KEY);
-    require(Snapshot.autoTriggerEnabled(properties), Snapshot.AUTO_TRIGGER_ENABLED_KEY);
     require(
         Log.writeBufferSize(properties).getSize()
             >= Log.Appender.bufferByteLimit(properties).getSize() + 8,

@@ -10,19 +10,21 @@ import io.halcyon.raftstorage.log.CheckpointSource;
 import io.halcyon.raftstorage.log.StoreHome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What one replica does beside applying: flushing its store, fetching a checkpoint, looking for
-/// the reason of a failure. At most one flush and one fetch are under way per replica.
+/// What one replica does beside applying: flushing its store and purging its log, fetching a
+/// checkpoint, looking for the reason of a failure. At most one flush and one fetch are under way
+/// per replica.
 final class ReplicaTasks {
   private static final Logger log = LoggerFactory.getLogger(ReplicaTasks.class);
 
@@ -31,9 +33,6 @@ final class ReplicaTasks {
   private final Runnable fetched;
   private final AtomicBoolean flushing = new AtomicBoolean();
   private final AtomicBoolean fetching = new AtomicBoolean();
-
-  /// The last index reported to Ratis; used on the apply thread only.
-  private long reported;
 
   /// @param fetched called when a checkpoint has been fetched, before it is used
   ReplicaTasks(HostThreads threads, CheckpointSource checkpoints, Runnable fetched) {
@@ -46,27 +45,32 @@ final class ReplicaTasks {
     return threads.disk();
   }
 
-  /// Returns the durable index if it has grown since the last call; else an invalid index, and a
-  /// flush is started unless one is under way.
-  long flushed(StoreHome home) {
-    ShardStore store = home.store();
-    AppliedPosition durable = store.durable();
-    if (durable.term() != 0 && durable.index() > reported) {
-      reported = durable.index();
-      return reported;
-    }
+  /// Has the store flushed and the log purged in the background, if either is due.
+  void trim(RaftServer.Division division, StoreHome home, LogRetention retention) {
     if (flushing.compareAndSet(false, true)) {
-      threads.disk().execute(() -> flush(store));
+      threads.disk().execute(() -> trimNow(division, home, retention));
     }
-    return RaftLog.INVALID_LOG_INDEX;
   }
 
-  private void flush(ShardStore store) {
+  private void trimNow(RaftServer.Division division, StoreHome home, LogRetention retention) {
     try {
-      store.flush();
-    } catch (HalcyonException e) {
-      // A store closed meanwhile, or a failing disk: the next write to the store tells which.
-      log.atWarn().setCause(e).log("store could not be flushed");
+      ShardStore store = home.store();
+      long applied = store.appliedIndex();
+      Path files = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
+      long last =
+          retention.purgeable(
+              LogSegments.closed(files), applied, LogInspection.neededIndex(division));
+      if (store.durableIndex() < last
+          || applied - store.durableIndex() >= retention.flushEntries()) {
+        store.flush();
+      }
+      if (last != LogRetention.NOTHING) {
+        // Ratis reports a failure itself.
+        var _ = division.getRaftLog().purge(Math.min(last, store.durableIndex()));
+      }
+    } catch (HalcyonException | IOException | IllegalStateException e) {
+      // A replica closed meanwhile, or a failing disk: the next write tells which.
+      log.atWarn().addKeyValue("why", e.toString()).log("log could not be purged");
     } finally {
       flushing.set(false);
     }

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// thread throws; {@link #close} is therefore also how we learn that Ratis closed one by itself,
 /// for example after a long pause of the process.
 ///
-/// Threads: apply, snapshot and reinitialize come on the division's apply thread, the rest on any.
+/// Threads: apply and reinitialize come on the division's apply thread, the rest on any.
 final class ShardStateMachine extends BaseStateMachine {
   private final ShardId shard;
   private final StoreHome home;
@@ -307,10 +307,12 @@ final class ShardStateMachine extends BaseStateMachine {
     return durable.term() == 0 ? null : DurablePoint.of(durable);
   }
 
-  /// Returns what is durable by now and starts a flush that makes the next call return more.
-  @Override
-  public long takeSnapshot() {
-    return tasks.flushed(home);
+  /// Keeps the log within its bounds; returns at once.
+  void trim(LogRetention retention) {
+    RaftServer.Division own = division();
+    if (own != null && !closing && !failed.get()) {
+      tasks.trim(own, home, retention);
+    }
   }
 
   /// Ratis takes null for "nothing to install".

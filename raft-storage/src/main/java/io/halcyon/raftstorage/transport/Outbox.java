@@ -168,10 +168,10 @@ final class Outbox {
     schedule();
   }
 
-  private void write(Channel open, NodeId receiver, boolean ask) {
+  private void write(Channel open, NodeId receiver, boolean asks) {
     ByteBuf frame = open.alloc().directBuffer(expectedBytes());
     Frames.begin(frame);
-    boolean asks = fill(frame) || ask;
+    fill(frame);
     long hlc = context.hlc.getAsLong();
     Frames.finish(frame, asks ? Frames.FLAG_ANSWER_CLOCK : 0, hlc);
     clockSent = hlc;
@@ -207,9 +207,7 @@ final class Outbox {
     return (int) Math.min(expected, context.config.frameBytesTarget());
   }
 
-  /// Returns whether one of the messages asks for the receiver's clock.
-  private boolean fill(ByteBuf frame) {
-    boolean asks = false;
+  private void fill(ByteBuf frame) {
     int count = 0;
     for (Outgoing message = queue.peek(); message != null; message = queue.peek()) {
       long bytes = frame.writerIndex() + (long) Frames.MESSAGE_HEADER_BYTES + message.size();
@@ -226,12 +224,10 @@ final class Outbox {
         unsendable.accept(message);
         continue;
       }
-      asks |= message.asksClock();
       sent.accept(message);
       count++;
     }
     context.counters.messagesSent.add(count);
-    return asks;
   }
 
   private @Nullable Outgoing poll() {

@@ -82,20 +82,18 @@ final class Peer {
   }
 
   /// Any thread.
-  void clock(boolean ask, long atLeast) {
+  void askClock(long atLeast) {
     if (connected != null) {
-      outbox.clock(ask, atLeast);
+      outbox.clock(true, atLeast);
     }
   }
 
   /// Any thread.
-  void request(
-      int service, PeerMessage body, long timeoutNanos, boolean asksClock, ReplyHandler handler) {
+  void request(int service, PeerMessage body, long timeoutNanos, ReplyHandler handler) {
     long deadline = context.clock.monotonicNanos() + timeoutNanos;
     long id = ids.incrementAndGet();
     var request =
-        new Outgoing(
-            MessageKind.REQUEST, service, id, body, body.size(), asksClock, deadline, handler);
+        new Outgoing(MessageKind.REQUEST, service, id, body, body.size(), deadline, handler);
     if (closed || loop.isShuttingDown()) {
       handler.failed(new PeerFailure.NotSent(node + " is no peer any more"));
     } else if (!outbox.offer(request)) {

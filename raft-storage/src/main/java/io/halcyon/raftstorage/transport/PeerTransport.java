@@ -145,20 +145,14 @@ public final class PeerTransport implements AutoCloseable {
   }
 
   /// Sends a request; while there is no connection it waits for one, up to `timeout`.
-  ///
-  /// @param asksClock the receiver sends its clock reading back at once, before the reply
   public void request(
-      NodeId to,
-      int service,
-      PeerMessage body,
-      Duration timeout,
-      boolean asksClock,
-      ReplyHandler handler) {
+      NodeId to, int service, PeerMessage body, Duration timeout, ReplyHandler handler) {
+
     if (closed) {
       handler.failed(new PeerFailure.NotSent("the transport is closed"));
       return;
     }
-    peer(to).request(service, body, timeout.toNanos(), asksClock, handler);
+    peer(to).request(service, body, timeout.toNanos(), handler);
   }
 
   /// The same with a future, which fails with a {@link PeerFailureException}.
@@ -170,7 +164,6 @@ public final class PeerTransport implements AutoCloseable {
         service,
         body,
         timeout,
-        false,
         new ReplyHandler() {
           @Override
           public void received(byte[] reply) {
@@ -197,22 +190,14 @@ public final class PeerTransport implements AutoCloseable {
     return context.clock;
   }
 
-  /// Sends a clock reading to `to`, if connected: with what leaves anyway, else in a tiny frame.
+  /// Sends `to`, if connected, a clock reading and has it send its own back at once: with what
+  /// leaves anyway, else in a tiny frame.
   ///
-  /// @param ask the receiver sends its own back at once
-  public void ping(NodeId to, boolean ask) {
-    if (!closed) {
-      peer(to).clock(ask, Long.MAX_VALUE);
-    }
-  }
-
-  /// Sends every connected peer a clock reading of at least `atLeast`, unless a frame has already
-  /// carried one there.
-  ///
-  /// @param ask the receivers send theirs back at once
-  public void announce(long atLeast, boolean ask) {
-    for (Peer peer : peers.values()) {
-      peer.clock(ask, atLeast);
+  /// @param atLeast nothing is sent if it has been asked with a reading that great
+  public void askClock(NodeId to, long atLeast) {
+    Peer known = peers.get(to);
+    if (known != null) {
+      known.askClock(atLeast);
     }
   }
 

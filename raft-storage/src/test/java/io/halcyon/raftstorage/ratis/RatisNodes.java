@@ -47,7 +47,7 @@ final class RatisNodes implements AutoCloseable {
           64 * 1024,
           20,
           0,
-          1);
+          64 * 1024);
 
   private final Path directory;
   private final boolean overPeers;

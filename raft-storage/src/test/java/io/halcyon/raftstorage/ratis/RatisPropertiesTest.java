@@ -57,7 +57,7 @@ class RatisPropertiesTest {
                 d.cacheBytes(),
                 d.flushEntries(),
                 d.retainedEntries(),
-                d.purgeEntries()))
+                d.logBytesMax()))
         .hasMessageContaining("node.raft.election-timeout-max");
   }
 

@@ -119,24 +119,8 @@ class PeerTransportTest {
     a.open(TWO);
     TestPeers.await("connected", () -> a.connected(TWO).isPresent());
     one.clock.set(7_000);
-    var reply = new CompletableFuture<byte[]>();
-    a.request(
-        TWO,
-        ECHO,
-        text("x"),
-        SHORT,
-        true,
-        new ReplyHandler() {
-          @Override
-          public void received(byte[] body) {
-            reply.complete(body);
-          }
-
-          @Override
-          public void failed(PeerFailure failure) {
-            reply.completeExceptionally(new PeerFailureException(failure));
-          }
-        });
+    var reply = a.request(TWO, ECHO, text("x"), SHORT);
+    a.askClock(TWO, 7_000);
     TestPeers.await("clock of two", () -> one.heardFrom(2) >= 7_000);
     assertThat(reply).isNotDone();
     held.get(10, TimeUnit.SECONDS).ok(text("late"));
@@ -144,19 +128,24 @@ class PeerTransportTest {
   }
 
   @Test
-  void announcementIsSkippedWhereAFrameHasCarriedTheClock() throws Exception {
+  void nobodyIsAskedForTheSameClockTwice() throws Exception {
     PeerTransport a = peers.start(1, 1, one);
     serveEcho(peers.start(2, 1, two));
     one.clock.set(100);
     a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
+    one.clock.set(200);
+    a.askClock(TWO, 200);
+    TestPeers.await("answered", () -> one.heardFrom(2) == 200);
     long before = a.counters().snapshot().framesSent();
-    a.announce(100, false);
-    a.eventLoop(TWO).submit(() -> {}).get();
+    for (int i = 0; i < 10; i++) {
+      a.askClock(TWO, 200);
+      a.eventLoop(TWO).submit(() -> {}).get();
+    }
     assertThat(a.counters().snapshot().framesSent() - before)
         .as("at most a keep-alive")
         .isLessThanOrEqualTo(1);
     one.clock.set(9_000);
-    a.announce(9_000, true);
+    a.askClock(TWO, 9_000);
     TestPeers.await("announced", () -> two.heardFrom(1) == 9_000);
     TestPeers.await("answered", () -> one.heardFrom(2) == 9_000);
   }

@@ -50,6 +50,11 @@ final class AppendWindow {
     return pending.isEmpty() ? RaftLog.INVALID_LOG_INDEX : pending.iterator().next().firstIndex();
   }
 
+  /// Returns for how long the oldest append has been on its way; 0 without one.
+  long oldestNanos() {
+    return pending.isEmpty() ? 0 : pending.iterator().next().elapsedNanos();
+  }
+
   void succeeded() {
     proven = true;
   }

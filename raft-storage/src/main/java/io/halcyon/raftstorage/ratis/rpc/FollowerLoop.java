@@ -18,26 +18,23 @@ import org.slf4j.LoggerFactory;
 /// Drives the log appenders of all groups towards one node, on that node's event loop.
 ///
 /// One tick for all of them, so that the heartbeats of all groups fall due together and leave in
-/// one frame; likewise one timer for commit notices. The tick runs only while there are appenders.
+/// one frame; likewise one timer for their rounds. The tick runs only while there are appenders.
 final class FollowerLoop {
   private static final Logger log = LoggerFactory.getLogger(FollowerLoop.class);
   private final BooleanSupplier connected;
   private final ScheduledExecutorService loop;
   private final long tickMillis;
-  private final long noticeNanos;
+  private final long roundNanos;
   private final Set<PipelinedLogAppender> appenders = ConcurrentHashMap.newKeySet();
-  private Set<PipelinedLogAppender> behind = new LinkedHashSet<>();
+  private Set<PipelinedLogAppender> inRound = new LinkedHashSet<>();
   private @Nullable ScheduledFuture<?> tick;
 
   FollowerLoop(
-      BooleanSupplier connected,
-      ScheduledExecutorService loop,
-      long tickMillis,
-      Duration commitNoticeDelay) {
+      BooleanSupplier connected, ScheduledExecutorService loop, long tickMillis, Duration round) {
     this.connected = connected;
     this.loop = loop;
     this.tickMillis = tickMillis;
-    this.noticeNanos = commitNoticeDelay.toNanos();
+    this.roundNanos = round.toNanos();
   }
 
   boolean isConnected() {
@@ -77,24 +74,18 @@ final class FollowerLoop {
     appenders.forEach(PipelinedLogAppender::onConnected);
   }
 
-  /// On the loop: tells the follower the commit index soon, unless an append does so before.
-  ///
-  /// @return false if that has already been arranged
+  /// On the loop: tells the appender when the round ends, which begins now unless one is under way.
   @SuppressWarnings("FutureReturnValueIgnored") // the loop's end cancels it
-  boolean noticeLater(PipelinedLogAppender appender) {
-    if (!behind.add(appender)) {
-      return false;
+  void joinRound(PipelinedLogAppender appender) {
+    if (inRound.add(appender) && inRound.size() == 1) {
+      loop.schedule(this::endRound, roundNanos, TimeUnit.NANOSECONDS);
     }
-    if (behind.size() == 1) {
-      loop.schedule(this::notice, noticeNanos, TimeUnit.NANOSECONDS);
-    }
-    return true;
   }
 
-  private void notice() {
-    List<PipelinedLogAppender> due = new ArrayList<>(behind);
-    behind = new LinkedHashSet<>();
-    due.forEach(PipelinedLogAppender::onCommitNotice);
+  private void endRound() {
+    List<PipelinedLogAppender> due = new ArrayList<>(inRound);
+    inRound = new LinkedHashSet<>();
+    due.forEach(PipelinedLogAppender::onRoundEnd);
   }
 
   private void startTicking() {

@@ -11,7 +11,9 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -37,6 +39,7 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
@@ -55,6 +58,8 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
   private final ExecutorService blocking =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raft-rpc-", 0).factory());
   private final Map<NodeId, FollowerLoop> loops = new ConcurrentHashMap<>();
+  private final Map<LeaderState, FollowerPaces> paces =
+      Collections.synchronizedMap(new WeakHashMap<>());
   private final AtomicBoolean closed = new AtomicBoolean();
   private final RaftInbound inbound;
   private final ConnectionWatcher watcher =
@@ -108,12 +113,23 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
                 () -> transport.connected(node).isPresent(),
                 transport.eventLoop(node),
                 tickMillis,
-                config.commitNoticeDelay()));
+                config.round()));
   }
 
-  void send(NodeId to, RaftCall call, MessageLite request, boolean askClock, ReplyHandler handler) {
-    transport.request(
-        to, call.service, new ProtoMessage(request), requestTimeout, askClock, handler);
+  /// Returns what the appenders of one leader share, for as long as Ratis knows that leader.
+  FollowerPaces paces(LeaderState leader) {
+    return paces.computeIfAbsent(leader, _ -> new FollowerPaces());
+  }
+
+  /// Exchanges clock readings with a follower whose entries are held back.
+  void askClock(NodeId follower) {
+    if (config.askClock()) {
+      transport.askClock(follower, Long.MAX_VALUE);
+    }
+  }
+
+  void send(NodeId to, RaftCall call, MessageLite request, ReplyHandler handler) {
+    transport.request(to, call.service, new ProtoMessage(request), requestTimeout, handler);
   }
 
   @Override

@@ -34,8 +34,10 @@ import org.slf4j.LoggerFactory;
 /// back to the oldest append without a reply (never below the match index) and waits for the next
 /// tick or connection.
 ///
-/// The commit index rides on appends and heartbeats; a follower that is behind without either gets
-/// a heartbeat after a short delay rather than at once.
+/// What nobody waits for is done once a *round* while the group is busy (ADR-0037): the follower
+/// learns what is committed, so that it applies many entries at a time, and a spare one ({@link
+/// FollowerPaces}) gets its entries. The commit index rides on appends; after a round without any
+/// it takes a heartbeat.
 ///
 /// State belongs to the event loop; Ratis calls {@link #start}, {@link #stopAsync}, {@link
 /// #notifyLogAppender}, {@link #triggerHeartbeat} and {@link #getCallId} from any thread, none of
@@ -59,12 +61,20 @@ final class PipelinedLogAppender extends LogAppenderBase {
   private final FollowerLoop loop;
   private final SnapshotNotice snapshotNotice;
   private final AppendWindow window;
+  private final FollowerPaces paces;
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicLong callId = new AtomicLong();
   private int errors;
   private int waitTicks;
-  private long noticedCommit = RaftLog.INVALID_LOG_INDEX;
+  private boolean inRound;
+  private boolean appendedInRound;
+
+  /// What was committed when the round began.
+  private long roundCommit = RaftLog.INVALID_LOG_INDEX;
+
+  /// For the entries before this one the follower has been asked for its clock.
+  private long askedBefore;
 
   PipelinedLogAppender(
       RaftServer.Division server, LeaderState leader, FollowerInfo follower, PeerRaftRpc rpc) {
@@ -74,6 +84,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     long tick = server.properties().minRpcTimeoutMs() / TICKS_PER_TIMEOUT;
     this.loop = rpc.loop(this.follower, Math.clamp(tick, TICK_MILLIS_MIN, TICK_MILLIS_MAX));
     this.window = new AppendWindow(rpc.config());
+    this.paces = rpc.paces(leader);
     this.snapshotNotice = new SnapshotNotice(this, rpc);
   }
 
@@ -102,6 +113,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   public CompletableFuture<LifeCycle.State> stopAsync() {
     state.set(State.CLOSED);
     loop.remove(this);
+    paces.lost(follower);
     return CompletableFuture.completedFuture(LifeCycle.State.CLOSED);
   }
 
@@ -111,7 +123,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     throw new UnsupportedOperationException("driven by its event loop");
   }
 
-  /// News of a commit alone does not wake the event loop: see {@link #noticeLater}.
+  /// News of a commit alone does not wake the event loop: see {@link #joinRound}.
   @Override
   public void notifyLogAppender() {
     if (shouldSendAppendEntries()) {
@@ -163,29 +175,38 @@ final class PipelinedLogAppender extends LogAppenderBase {
     schedule();
   }
 
-  /// Tells the follower the commit index if it has been behind since the last look.
-  void onCommitNotice() {
+  /// Sends what has waited for the round's end.
+  void onRoundEnd() {
+    boolean quiet = !appendedInRound && window.isEmpty();
+    inRound = false;
+    appendedInRound = false;
+    paces.silent(follower, window.oldestNanos());
     if (!isRunning() || !loop.isConnected() || waitTicks > 0) {
       return;
     }
     try {
-      if (window.isEmpty() && getFollower().getCommitIndex() < noticedCommit) {
+      if (quiet && !hasAppendEntries() && isBehindCommit()) {
         rpc.counters().commitNotices.increment();
         sendHeartbeat();
-      } else {
-        noticeLater();
+        return;
       }
     } catch (RaftLogIOException | RuntimeException e) {
       failedStep(e);
     }
+    advance(0);
   }
 
-  /// Looks at the follower's commit index soon, while it may be behind.
-  private void noticeLater() {
-    long commit = getRaftLog().getLastCommittedIndex();
-    boolean mayBeBehind = !window.isEmpty() || commit > getFollower().getCommitIndex();
-    if (mayBeBehind && loop.noticeLater(this)) {
-      noticedCommit = commit;
+  private boolean isBehindCommit() {
+    return getFollower().getCommitIndex() < getRaftLog().getLastCommittedIndex();
+  }
+
+  /// Takes part in a round while there may be something to send at its end.
+  private void joinRound() {
+    if (!inRound && (!window.isEmpty() || isBehindCommit())) {
+      inRound = true;
+      appendedInRound = false;
+      roundCommit = getRaftLog().getLastCommittedIndex();
+      loop.joinRound(this);
     }
   }
 
@@ -194,6 +215,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   /// @param slackMillis heartbeats that fall due so soon are sent already
   private void advance(long slackMillis) {
     if (!isRunning() || !loop.isConnected()) {
+      paces.lost(follower);
       return;
     }
     try {
@@ -205,18 +227,33 @@ final class PipelinedLogAppender extends LogAppenderBase {
         snapshotNotice.send(firstAvailable);
         return;
       }
-      while (waitTicks == 0 && window.isOpen() && hasAppendEntries()) {
-        if (!sendEntries()) {
-          break;
-        }
+      if (hasAppendEntries()) {
+        replicate();
       }
-      noticeLater();
+      joinRound();
     } catch (RaftLogIOException | RuntimeException e) {
       failedStep(e);
     }
   }
 
+  /// Sends new entries, unless they can wait. Their writers wait for the follower's clock in any
+  /// case (C2), which comes in time by itself only with an acknowledgement that is needed.
+  private void replicate() throws RaftLogIOException {
+    int voters = getServer().getRaftConf().getCurrentPeers().size();
+    FollowerPaces.Part part = paces.part(follower, voters);
+    long next = getRaftLog().getNextIndex();
+    if (part != FollowerPaces.Part.NEEDED && next > askedBefore) {
+      askedBefore = next;
+      rpc.askClock(follower);
+    }
+    boolean more = part != FollowerPaces.Part.SPARE || !inRound;
+    while (more && waitTicks == 0 && window.isOpen() && hasAppendEntries()) {
+      more = sendEntries();
+    }
+  }
+
   private void failedStep(Exception e) {
+    paces.lost(follower);
     waitTicks = WAIT_TICKS_MAX;
     if (isRunning()) {
       log.atWarn().addKeyValue("replica", this).setCause(e).log("log appender failed; it retries");
@@ -239,17 +276,20 @@ final class PipelinedLogAppender extends LogAppenderBase {
       rpc.counters().appends.increment();
       rpc.counters().appendedEntries.add(count);
     }
-    send(request);
+    appendedInRound = true;
+    send(inRound ? request.toBuilder().setLeaderCommit(roundCommit).build() : request);
     return count > 0;
   }
 
   /// Ratis takes a learner that became a voter to be initializing until the next change of leader;
   /// being told so it would neither vote nor stand for election.
   private AppendEntriesRequestProto asVoter(AppendEntriesRequestProto request) {
-    boolean voter =
-        request.getInitializing()
-            && getServer().getRaftConf().getPeer(getFollowerId(), RaftPeerRole.FOLLOWER) != null;
+    boolean voter = request.getInitializing() && isVoter();
     return voter ? request.toBuilder().setInitializing(false).build() : request;
+  }
+
+  private boolean isVoter() {
+    return getServer().getRaftConf().getPeer(getFollowerId(), RaftPeerRole.FOLLOWER) != null;
   }
 
   private void send(AppendEntriesRequestProto built) {
@@ -261,8 +301,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     if (!heartbeat) {
       window.add(sent);
     }
-    boolean askClock = !heartbeat && rpc.config().askClock();
-    rpc.send(follower, RaftCall.APPEND, request, askClock, new Reply(sent));
+    rpc.send(follower, RaftCall.APPEND, request, new Reply(sent));
   }
 
   private final class Reply implements ReplyHandler {
@@ -298,6 +337,11 @@ final class PipelinedLogAppender extends LogAppenderBase {
     FollowerInfo info = getFollower();
     info.updateLastRespondedAppendEntriesSendTime(sent.sentAt());
     info.updateLastRpcResponseTime();
+    if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
+      paces.lost(follower);
+    } else if (!sent.isHeartbeat() && isVoter()) {
+      paces.answered(follower, sent.elapsedNanos());
+    }
     switch (reply.getResult()) {
       case SUCCESS -> {
         errors = 0;
@@ -347,6 +391,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   }
 
   private void appendFailed(SentAppend sent, PeerFailure failure) {
+    paces.lost(follower);
     getFollower().getErrorState().updateErrorCount(true);
     errors++;
     waitTicks = Math.min(errors, WAIT_TICKS_MAX);

@@ -6,15 +6,14 @@ import java.time.Duration;
 ///
 /// @param appendsMax appends of one group on their way to one follower
 /// @param appendBytesMax their bytes; one append is always allowed
-/// @param commitNoticeDelay a follower whose commit index no append has moved for once to twice so
-///   long is told it; without a delay every lone entry would cost a message and a reply more per
-///   follower
-/// @param askClock followers send their clock reading as soon as an append has arrived, before it
-///   is on disk
-public record RaftRpcConfig(
-    int appendsMax, long appendBytesMax, Duration commitNoticeDelay, boolean askClock) {
+/// @param round how often the followers of a busy group learn what is committed, and the spare ones
+///   among them get their entries; so also the longest that a follower which stalls holds an entry
+///   up
+/// @param askClock followers whose acknowledgement is not waited for send their clock reading at
+///   once when there is a new entry
+public record RaftRpcConfig(int appendsMax, long appendBytesMax, Duration round, boolean askClock) {
   public static final RaftRpcConfig DEFAULT =
-      new RaftRpcConfig(64, 16L << 20, Duration.ofMillis(10), true);
+      new RaftRpcConfig(64, 16L << 20, Duration.ofMillis(20), true);
 
   public RaftRpcConfig {
     if (appendsMax < 1) {
@@ -23,9 +22,8 @@ public record RaftRpcConfig(
     if (appendBytesMax < 1) {
       throw new IllegalArgumentException("node.raft.rpc.append-bytes-max must be positive");
     }
-    if (commitNoticeDelay.isNegative()) {
-      throw new IllegalArgumentException(
-          "node.raft.rpc.commit-notice-delay must not be negative: " + commitNoticeDelay);
+    if (round.isNegative()) {
+      throw new IllegalArgumentException("node.raft.rpc.round must not be negative: " + round);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.Timestamp;
@@ -33,5 +34,9 @@ final class SentAppend {
 
   Timestamp sentAt() {
     return sentAt;
+  }
+
+  long elapsedNanos() {
+    return sentAt.elapsedTime().toLong(TimeUnit.NANOSECONDS);
   }
 }

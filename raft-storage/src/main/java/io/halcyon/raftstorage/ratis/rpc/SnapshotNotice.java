@@ -35,7 +35,6 @@ final class SnapshotNotice {
         appender.follower(),
         RaftCall.SNAPSHOT,
         appender.newInstallSnapshotNotificationRequest(firstAvailable),
-        false,
         new ReplyHandler() {
           @Override
           public void received(byte[] body) {

@@ -138,7 +138,7 @@ public final class RpcComparisonNode implements PeerListener {
           new RaftRpcConfig(
               defaults.appendsMax(),
               defaults.appendBytesMax(),
-              defaults.commitNoticeDelay(),
+              defaults.round(),
               variant.equals("halcyon-ask"));
       HalcyonRpcType.select(properties, parameters, transport, config, counters);
     }

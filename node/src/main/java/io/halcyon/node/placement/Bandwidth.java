@@ -1,0 +1,61 @@
+package io.halcyon.node.placement;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.proto.v1.ClusterState;
+import java.time.Duration;
+import java.util.Set;
+
+/// Paces what a node fetches of other nodes' replicas. A replica that only changes places is in no
+/// hurry; one that its shard lacks is. Fetches of a kind share its limit, and time in which nothing
+/// is fetched is not saved up.
+///
+/// Thread-safe.
+public final class Bandwidth {
+  private final Limit moves;
+  private final Limit repairs;
+
+  public Bandwidth(PlacementConfig config, PhysicalClock clock) {
+    this.moves = new Limit(config.moveBytesPerSecond(), clock);
+    this.repairs = new Limit(config.repairBytesPerSecond(), clock);
+  }
+
+  /// Counts bytes of a shard that have arrived, and returns how long to wait before taking more.
+  public Duration pause(ClusterState state, ShardId shard, int bytes) {
+    return (onlyMoves(state, shard) ? moves : repairs).pause(bytes);
+  }
+
+  private static boolean onlyMoves(ClusterState state, ShardId id) {
+    Layout layout = new Layout(state, Set.of());
+    return state.getShardsList().stream()
+        .filter(shard -> shard.getId() == id.value())
+        .anyMatch(shard ->
+            shard.getMove().getFrom() != 0
+                && Layout.replicas(shard).stream().allMatch(layout::isUp));
+  }
+
+  private static final class Limit {
+    private final long bytesPerSecond;
+    private final PhysicalClock clock;
+
+    @GuardedBy("this")
+    private long freeNanos;
+
+    Limit(long bytesPerSecond, PhysicalClock clock) {
+      this.bytesPerSecond = bytesPerSecond;
+      this.clock = clock;
+      this.freeNanos = clock.monotonicNanos();
+    }
+
+    synchronized Duration pause(int bytes) {
+      if (bytesPerSecond == 0) {
+        return Duration.ZERO;
+      }
+      long now = clock.monotonicNanos();
+      long wait = Math.max(0, freeNanos - now);
+      freeNanos = now + wait + bytes * 1_000_000_000L / bytesPerSecond;
+      return Duration.ofNanos(wait);
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.halcyon.node.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.FakeClock;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaMove;
+import io.halcyon.proto.v1.ReplicaRecord;
+import io.halcyon.proto.v1.ShardRecord;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class BandwidthTest {
+  private static final ShardId SHARD = new ShardId(1);
+  private final FakeClock clock = new FakeClock();
+  private final Bandwidth bandwidth =
+      new Bandwidth(new PlacementConfig(Duration.ZERO, 1, true, Duration.ZERO, 100, 1_000), clock);
+
+  private Duration fetch(NodeRecord.Liveness giver) {
+    ClusterState state =
+        ClusterState.newBuilder()
+            .addNodes(NodeRecord.newBuilder().setId(1).setLiveness(giver))
+            .addShards(
+                ShardRecord.newBuilder()
+                    .setId(SHARD.value())
+                    .addReplicas(ReplicaRecord.newBuilder().setNode(1))
+                    .setMove(ReplicaMove.newBuilder().setFrom(1).setTo(2)))
+            .build();
+    return bandwidth.pause(state, SHARD, 100);
+  }
+
+  @Test
+  void aRepairHasALimitOfItsOwnAndDoesNotWaitForMoves() {
+    assertThat(fetch(NodeRecord.Liveness.ACTIVE)).isZero();
+    assertThat(fetch(NodeRecord.Liveness.ACTIVE)).hasSeconds(1);
+    assertThat(fetch(NodeRecord.Liveness.DOWN)).isZero();
+    assertThat(fetch(NodeRecord.Liveness.DOWN)).hasMillis(100);
+  }
+
+  @Test
+  void idleTimeIsNotSavedUp() {
+    clock.advance(Duration.ofHours(1));
+    assertThat(fetch(NodeRecord.Liveness.ACTIVE)).isZero();
+    assertThat(fetch(NodeRecord.Liveness.ACTIVE)).hasSeconds(1);
+  }
+}
