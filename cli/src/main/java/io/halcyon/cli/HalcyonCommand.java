@@ -17,6 +17,7 @@ import io.halcyon.cli.kv.KvContext;
 import io.halcyon.cli.kv.TxnGroupCommand;
 import io.halcyon.cli.output.Failures;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.cli.recovery.RecoverCommand;
 import io.halcyon.cli.server.ConfigCommand;
 import io.halcyon.cli.server.NodeCommand;
 import io.halcyon.cli.server.RouterCommand;
@@ -74,6 +75,7 @@ public final class HalcyonCommand implements Runnable {
     root.addSubcommand(new DoctorCommand(terminal));
     root.addSubcommand("backup", BackupCommand.line(terminal));
     root.addSubcommand(new RestoreCommand(terminal));
+    root.addSubcommand("recover", RecoverCommand.line(terminal));
     root.addSubcommand("cert", CertificateCommand.line(terminal));
     root.addSubcommand("verify", VerifyCommand.line(terminal));
     root.addSubcommand(new ChaosCommand(terminal));

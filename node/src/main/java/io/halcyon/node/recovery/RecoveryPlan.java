@@ -1,0 +1,146 @@
+package io.halcyon.node.recovery;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaRecord;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Says how a cluster goes on with the nodes that are left. It follows from their reports alone, so
+/// that each of them carries out the same one.
+///
+/// A shard whose majority is left stays as it is. Any other goes on from the replica with the most
+/// recent log (Ongaro and Ousterhout 2014, section 5.4.1) as its only voter, and placement makes
+/// the others anew. So does the system shard in any case, since its record has to be rewritten.
+///
+/// @param lost the nodes that take part in the cluster and have no report
+/// @param state what the cluster knows of itself afterwards
+public record RecoveryPlan(
+    List<Survivor> survivors, List<NodeId> lost, List<Fate> shards, ClusterState state) {
+  /// Routers may have heard of later states from lost nodes, and take only what is later still.
+  private static final long VERSIONS_SKIPPED = 1_000_000;
+
+  private static final Comparator<Survivor.Held> RECENCY =
+      Comparator.comparingLong(Survivor.Held::term)
+          .thenComparingLong(Survivor.Held::index)
+          .thenComparing(Survivor.Held::node, Comparator.reverseOrder());
+
+  /// What becomes of a shard.
+  ///
+  /// @param best the replica with the most recent log
+  /// @param left the nodes that have a replica
+  /// @param majority whether these are one: then every acknowledged write is in `best`
+  public record Fate(Survivor.Held best, List<NodeId> left, boolean majority) {
+    public Fate {
+      left = List.copyOf(left);
+    }
+
+    /// Returns whether `best` becomes the only voter.
+    public boolean forced() {
+      return !majority || best.shard().equals(ShardId.SYSTEM);
+    }
+  }
+
+  public RecoveryPlan {
+    survivors = List.copyOf(survivors);
+    lost = List.copyOf(lost);
+    shards = List.copyOf(shards);
+  }
+
+  /// Plans with the reports of all nodes that are left, at least one, in any order.
+  ///
+  /// @throws HalcyonException with `Invalid` if they do not belong together, or a recovery is not
+  ///   needed, or cannot help
+  public static RecoveryPlan of(List<Survivor> survivors) {
+    Set<NodeId> left = survivors.stream().map(Survivor::node).collect(Collectors.toSet());
+    if (survivors.stream().map(each -> each.state().getClusterId()).distinct().count() != 1) {
+      throw refused("the reports are not of one cluster");
+    }
+    if (left.size() < survivors.size()) {
+      throw refused("two reports are of the same node");
+    }
+    ClusterState before =
+        survivors.stream()
+            .max(
+                Comparator.comparingLong((Survivor each) -> each.state().getVersion())
+                    .thenComparing(Survivor::node))
+            .orElseThrow()
+            .state();
+    List<Fate> shards =
+        before.getShardsList().stream()
+            .map(shard -> fate(new ShardId(shard.getId()), survivors))
+            .toList();
+    if (shards.stream().allMatch(Fate::majority)) {
+      throw refused(
+          "every shard has its majority: start these nodes again, and name the lost ones with `halcyon admin node decommission`");
+    }
+    List<NodeId> lost =
+        before.getNodesList().stream()
+            .filter(node -> takesPart(before, node))
+            .map(node -> new NodeId(node.getId()))
+            .filter(node -> !left.contains(node))
+            .toList();
+    return new RecoveryPlan(survivors, lost, shards, after(before, lost, shards));
+  }
+
+  private static boolean takesPart(ClusterState state, NodeRecord node) {
+    return node.getLiveness() != NodeRecord.Liveness.DOWN
+        || state.getShardsList().stream()
+            .flatMap(shard -> shard.getReplicasList().stream())
+            .anyMatch(replica -> replica.getNode() == node.getId());
+  }
+
+  private static Fate fate(ShardId shard, List<Survivor> survivors) {
+    List<Survivor.Held> replicas =
+        survivors.stream()
+            .flatMap(each -> each.replicas().stream())
+            .filter(replica -> replica.shard().equals(shard))
+            .toList();
+    if (replicas.isEmpty()) {
+      throw refused(
+          "none of these nodes has a whole replica of "
+              + shard
+              + ": add the report of one that has, or restore a backup into a new cluster");
+    }
+    Survivor.Held best = Collections.max(replicas, RECENCY);
+    List<NodeId> left = replicas.stream().map(Survivor.Held::node).sorted().toList();
+    return new Fate(
+        best,
+        left,
+        best.voters().stream().filter(left::contains).count() > best.voters().size() / 2);
+  }
+
+  private static ClusterState after(ClusterState before, List<NodeId> lost, List<Fate> shards) {
+    ClusterState.Builder after =
+        before.toBuilder().setVersion(before.getVersion() + VERSIONS_SKIPPED);
+    for (NodeRecord.Builder node : after.getNodesBuilderList()) {
+      if (lost.contains(new NodeId(node.getId()))) {
+        node.setLiveness(NodeRecord.Liveness.DOWN).setDecommissioning(true);
+      }
+    }
+    for (int i = 0; i < shards.size(); i++) {
+      if (shards.get(i).forced()) {
+        long node = shards.get(i).best().node().value();
+        after
+            .getShardsBuilder(i)
+            .clearMove()
+            .clearLeaderHint()
+            .clearFounded()
+            .clearReplicas()
+            .addReplicas(ReplicaRecord.newBuilder().setNode(node).setGeneration(1));
+      }
+    }
+    return after.build();
+  }
+
+  static HalcyonException refused(String why) {
+    return new HalcyonException(new Failure.Invalid(why));
+  }
+}

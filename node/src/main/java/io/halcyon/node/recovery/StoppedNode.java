@@ -1,0 +1,167 @@
+package io.halcyon.node.recovery;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.node.identity.NodeDirectory;
+import io.halcyon.node.identity.NodeIdentity;
+import io.halcyon.node.system.SystemShard;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.raftstorage.engine.StorageConfig;
+import io.halcyon.raftstorage.engine.StorageEnvironment;
+import io.halcyon.raftstorage.engine.Version;
+import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.ratis.StoppedLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The data directory of a node that does not run, locked until this is closed. Not thread-safe.
+public final class StoppedNode implements AutoCloseable {
+  private final NodeDirectory directory;
+  private final NodeIdentity identity;
+  private ClusterState newest;
+
+  /// Greatest timestamp of any version of the cluster's record that was seen.
+  private long recordTimestamp;
+
+  private StoppedNode(NodeDirectory directory) throws IOException {
+    this.directory = directory;
+    this.identity = directory.identity().orElseThrow(() -> noNode(directory.root()));
+    this.newest = directory.state().orElseThrow(() -> noNode(directory.root()));
+  }
+
+  /// Locks a node's directory.
+  ///
+  /// @throws IOException if it is none, or the node runs
+  public static StoppedNode open(Path data) throws IOException {
+    if (!Files.isDirectory(data)) {
+      throw noNode(data);
+    }
+    NodeDirectory directory = NodeDirectory.open(data);
+    try {
+      return new StoppedNode(directory);
+    } catch (IOException e) {
+      directory.close();
+      throw e;
+    }
+  }
+
+  private static IOException noNode(Path data) {
+    return new IOException(data + " is not the data directory of a node of a cluster");
+  }
+
+  /// Reads all logs and says what the node has; no data is changed.
+  ///
+  /// @param damaged is told of each replica that is left out for damage
+  public Survivor inspect(Consumer<Failure> damaged) throws IOException {
+    List<Survivor.Held> replicas = new ArrayList<>();
+    for (ShardId shard : directory.held()) {
+      try {
+        StoppedLog log = read(shard);
+        if (log.last().term() > 0) {
+          replicas.add(
+              new Survivor.Held(
+                  shard, identity.node(), log.last().term(), log.last().index(), log.voters()));
+        }
+      } catch (HalcyonException e) {
+        if (!(e.failure() instanceof Failure.Corrupted)) {
+          throw e;
+        }
+        damaged.accept(e.failure());
+      }
+    }
+    return new Survivor(identity.node(), identity.incarnation(), newest, replicas);
+  }
+
+  /// Does this node's part of a plan. May be repeated until the node is started; then it deletes
+  /// its replicas of shards that go on from another's.
+  ///
+  /// @return the shards that go on from this node
+  /// @throws HalcyonException with `Invalid` if the plan has no current report of this node
+  public List<ShardId> apply(RecoveryPlan plan) throws IOException {
+    NodeId self = identity.node();
+    boolean reported =
+        plan.state().getClusterId().equals(identity.clusterId())
+            && plan.survivors().stream()
+                .anyMatch(each ->
+                    each.node().equals(self) && each.incarnation() == identity.incarnation());
+    if (!reported) {
+      throw RecoveryPlan.refused(
+          "no report is of "
+              + self
+              + " as it is now: stop all nodes, inspect each, and start none before all are done");
+    }
+    String address =
+        plan.state().getNodesList().stream()
+            .filter(node -> node.getId() == self.value())
+            .findFirst()
+            .orElseThrow()
+            .getRaftAddress();
+    List<ShardId> own =
+        plan.shards().stream()
+            .filter(fate -> fate.forced() && fate.best().node().equals(self))
+            .map(fate -> fate.best().shard())
+            .toList();
+    for (ShardId shard : own) {
+      read(shard).makeOnlyVoter(self, address, term -> entry(shard, term, plan.state()));
+    }
+    directory.saveState(plan.state());
+    return own;
+  }
+
+  private byte[] entry(ShardId shard, long term, ClusterState state) {
+    EntryWriter entry = new EntryWriter().begin(term);
+    if (!shard.equals(ShardId.SYSTEM)) {
+      return entry.finish(0, 0);
+    }
+    long at = recordTimestamp + 1;
+    byte[] value = state.toByteArray();
+    entry.put(SystemShard.recordKey(), at, 0, value, 0, value.length);
+    return entry.finish(at, 0);
+  }
+
+  private StoppedLog read(ShardId shard) throws IOException {
+    if (directory.isRepairing(shard)) {
+      throw new HalcyonException(new Failure.Corrupted(shard, "its replacement was not finished"));
+    }
+    try (StorageEnvironment storage = StorageEnvironment.open(StorageConfig.DEFAULT);
+        StoreHome home =
+            StoreHome.open(shard, directory.stores().resolve(shard.toString()), storage)) {
+      Version stored = home.store().newest(SystemShard.recordKey());
+      if (stored != null) {
+        seen(SystemShard.parse(stored.value()), stored.timestamp());
+      }
+      return StoppedLog.read(
+          directory.raft(),
+          identity.clusterId(),
+          shard,
+          home.store().applied(),
+          shard.equals(ShardId.SYSTEM) ? this::seen : _ -> {});
+    }
+  }
+
+  private void seen(EntryReader entry) {
+    while (entry.next()) {
+      SystemShard.written(entry).ifPresent(state -> seen(state, entry.timestamp()));
+    }
+  }
+
+  private void seen(ClusterState state, long timestamp) {
+    recordTimestamp = Math.max(recordTimestamp, timestamp);
+    if (state.getVersion() > newest.getVersion()) {
+      newest = state;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    directory.close();
+  }
+}

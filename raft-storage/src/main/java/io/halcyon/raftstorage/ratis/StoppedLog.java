@@ -1,0 +1,162 @@
+package io.halcyon.raftstorage.ratis;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.raftstorage.engine.AppliedPosition;
+import io.halcyon.raftstorage.entry.EntryReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.SizeInBytes;
+
+/// The log of a replica whose node does not run, for the recovery of a shard that has lost its
+/// majority (ADR-0038). The caller holds the lock of the node's directory. Not thread-safe.
+public final class StoppedLog {
+  /// Lost replicas may have known of later terms than this one has; none will have come that far.
+  private static final long TERMS_SKIPPED = 1_000_000;
+
+  private final Path group;
+  private final Path current;
+  private AppliedPosition last;
+  private LogEntryProto configuration = LogEntryProto.getDefaultInstance();
+
+  /// Whether the store has all that the files have and more, as after a checkpoint.
+  private boolean overtaken = true;
+
+  private StoppedLog(Path group, AppliedPosition stored) {
+    this.group = group;
+    this.current = group.resolve("current");
+    this.last = stored;
+  }
+
+  /// Reads a replica's log; changes nothing.
+  ///
+  /// @param directory that of {@link RatisHost.Setup}
+  /// @param stored what the replica's store has applied
+  /// @param entries is shown each entry that takes effect if it is committed, in no order
+  /// @throws HalcyonException with `Corrupted` if the log is missing or damaged
+  public static StoppedLog read(
+      Path directory,
+      String clusterId,
+      ShardId shard,
+      AppliedPosition stored,
+      Consumer<EntryReader> entries)
+      throws IOException {
+    String name = GroupNames.of(clusterId).group(shard).getUuid().toString();
+    StoppedLog log = new StoppedLog(directory.resolve(RatisHost.GROUPS).resolve(name), stored);
+    Optional<String> damage =
+        Files.isDirectory(log.current)
+            ? LogSegments.damage(log.current)
+            : Optional.of("its log is missing");
+    if (damage.isPresent()) {
+      throw new HalcyonException(new Failure.Corrupted(shard, damage.get()));
+    }
+    Path applied = log.current.resolve("raft-meta.conf");
+    if (Files.exists(applied)) {
+      log.configuration = LogEntryProto.parseFrom(Files.readAllBytes(applied));
+    }
+    for (Path file : LogSegments.files(log.current)) {
+      LogSegments.entries(file).forEach(entry -> log.note(entry, entries));
+    }
+    return log;
+  }
+
+  private void note(LogEntryProto entry, Consumer<EntryReader> entries) {
+    if (entry.getIndex() >= last.index()) {
+      last = new AppliedPosition(entry.getTerm(), entry.getIndex());
+      overtaken = false;
+    }
+    if (entry.hasConfigurationEntry() && entry.getIndex() >= configuration.getIndex()) {
+      configuration = entry;
+    }
+    if (entry.hasStateMachineLogEntry()) {
+      EntryReader reader = EntryBytes.reader(entry.getStateMachineLogEntry().getLogData());
+      if (reader.evaluatedTerm() == entry.getTerm()) {
+        entries.accept(reader);
+      }
+    }
+  }
+
+  /// Returns the last entry, committed or not; its term is 0 if the replica never had one.
+  public AppliedPosition last() {
+    return last;
+  }
+
+  /// Returns the voters; none if they are not known, or just changing.
+  public List<NodeId> voters() {
+    RaftConfigurationProto members = configuration.getConfigurationEntry();
+    return members.getOldPeersCount() > 0
+        ? List.of()
+        : members.getPeersList().stream()
+            .map(peer -> GroupNames.node(RaftPeerId.valueOf(peer.getId())))
+            .sorted()
+            .toList();
+  }
+
+  /// Makes this replica the only voter of its group. When it is opened it commits all that it has,
+  /// and whatever only others had is lost. May be repeated after a crash, with the log read anew.
+  ///
+  /// @param address where the node listens for its peers
+  /// @param entry makes one more entry to append, for the term that it is given
+  public void makeOnlyVoter(NodeId self, String address, LongFunction<byte[]> entry)
+      throws IOException {
+    long term = skipTerms();
+    if (overtaken) {
+      for (Path file : LogSegments.files(current)) {
+        Files.delete(file);
+      }
+    }
+    var voter =
+        RaftPeerProto.newBuilder()
+            .setId(GroupNames.peer(self).toByteString())
+            .setAddress(address)
+            .setStartupRole(RaftPeerRole.FOLLOWER);
+    var effects =
+        StateMachineLogEntryProto.newBuilder()
+            .setClientId(ClientId.randomId().toByteString())
+            .setLogData(UnsafeByteOperations.unsafeWrap(entry.apply(term)));
+    LogSegments.append(
+        current,
+        List.of(
+            after(1, term)
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(voter))
+                .build(),
+            after(2, term).setStateMachineLogEntry(effects).build()));
+  }
+
+  private LogEntryProto.Builder after(int count, long term) {
+    return LogEntryProto.newBuilder().setTerm(term).setIndex(last.index() + count);
+  }
+
+  private long skipTerms() throws IOException {
+    try (RaftStorage storage =
+        RaftStorage.newBuilder()
+            .setDirectory(group.toFile())
+            .setOption(RaftStorage.StartupOption.RECOVER)
+            .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+            .build()) {
+      storage.initialize();
+      long term = storage.getMetadataFile().getMetadata().getTerm() + TERMS_SKIPPED;
+      storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, null));
+      DurableFiles.force(current);
+      return term;
+    }
+  }
+}
