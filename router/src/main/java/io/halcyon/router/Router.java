@@ -7,11 +7,14 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.router.access.Access;
+import io.halcyon.router.activity.ClusterEvents;
+import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
 import io.halcyon.router.bulk.BulkAccess;
+import io.halcyon.router.console.Activity;
 import io.halcyon.router.console.Console;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.NodeConnections;
@@ -26,6 +29,7 @@ import io.halcyon.router.rpc.RouterServer;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.sql.LoopTimeouts;
 import io.halcyon.router.sql.SqlConfig;
+import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.router.transact.KvPrograms;
 import io.halcyon.router.transact.Obstacles;
@@ -135,6 +139,8 @@ public final class Router implements AutoCloseable {
     OneShots oneShots = new OneShots(transactions);
     KvFront front =
         new KvFront(dispatcher, new KvPrograms(oneShots), admission, clock, config.kv(), metrics);
+    ClusterEvents events = new ClusterEvents(clock);
+    view.onChange(map -> events.heard(map.state()));
     ClusterLink cluster = ClusterLink.start(config.contacts(), view, loops, config.retry(), clock);
     closers.push(cluster::close);
     Watches watches =
@@ -158,8 +164,11 @@ public final class Router implements AutoCloseable {
     LoopTimeouts timeouts = new LoopTimeouts(loops.next());
     // Whoever gets a notification tells his own by this number: routers must not number alike.
     AtomicInteger sessions = new AtomicInteger((int) (Randomness.identity() >>> 34));
-    SqlSessions sql =
-        new SqlSessions(config.sql(), engine, clock, timeouts, sessions::incrementAndGet, access);
+    StatementLog statements =
+        new StatementLog(clock, config.console().slowStatement(), metrics::statement);
+    SqlServices services =
+        new SqlServices(engine, clock, timeouts, sessions::incrementAndGet, access, statements);
+    SqlSessions sql = new SqlSessions(config.sql(), services);
     Feeds feeds = new Feeds(watches, engine, storage, access, config.watch().feedsMax());
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
     metrics.gauge("halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", sql::count);
@@ -181,11 +190,13 @@ public final class Router implements AutoCloseable {
             hlc,
             access));
     if (config.postgres().enabled()) {
-      servePostgres(
-          new PostgresServer.Services(
-              engine, clock, timeouts, sessions::incrementAndGet, tls, access));
+      servePostgres(new PostgresServer.Services(services, tls));
     }
-    serveHttp(metrics, new Console(operators::cluster, clock));
+    serveHttp(
+        metrics,
+        new Console(operators, events, new Activity(statements, transactions.conflicts()), clock),
+        tls,
+        access);
   }
 
   private void gauges(RouterMetrics metrics, Watches watches) {
@@ -282,15 +293,31 @@ public final class Router implements AutoCloseable {
     postgresPort = server.port();
   }
 
-  private void serveHttp(RouterMetrics metrics, Console console) throws IOException {
+  private void serveHttp(RouterMetrics metrics, Console console, @Nullable Tls tls, Access access)
+      throws IOException {
     HttpEndpoints.Builder pages =
         HttpEndpoints.builder().metrics(metrics::scrape).readiness(this::problem);
-    console.addTo(pages);
+    if (access.isOpen()) {
+      console.addAll(pages);
+    } else {
+      console.addOverview(pages);
+    }
     HttpEndpoints http =
         pages.start(new InetSocketAddress(config.listen().host(), config.listen().httpPort()));
     // Last to go: /healthz answers while operations under way are being finished.
     closers.addLast(http::close);
     httpPort = http.port();
+    if (tls != null && config.console().httpsPort() != 0) {
+      HttpEndpoints.Builder guarded =
+          HttpEndpoints.builder()
+              .metrics(metrics::scrape)
+              .readiness(this::problem)
+              .guarded(tls, Console.superusers(access));
+      console.addAll(guarded);
+      closers.push(
+          guarded.start(new InetSocketAddress(config.listen().host(), config.console().httpsPort()))
+              ::close);
+    }
   }
 
   private Optional<String> problem() {
@@ -320,7 +347,7 @@ public final class Router implements AutoCloseable {
     return config.listen().host() + ":" + postgresPort;
   }
 
-  /// Returns the router's view of the cluster. Returns what an operator can have done.
+  /// Returns what an operator can have done.
   public ClusterAdmin admin() {
     return Objects.requireNonNull(admin);
   }

@@ -1,6 +1,7 @@
 package io.halcyon.router;
 
 import io.halcyon.core.config.Describe;
+import io.halcyon.router.console.ConsoleConfig;
 import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.router.kv.AdmissionConfig;
 import io.halcyon.router.kv.KvConfig;
@@ -26,6 +27,7 @@ import java.util.List;
 /// @param watch watches
 /// @param sql SQL, however it is asked for
 /// @param postgres SQL over the PostgreSQL protocol
+/// @param console the console
 /// @param auditAccess whether it is written down who uses which data
 @Describe("The router.")
 public record RouterConfig(
@@ -43,6 +45,7 @@ public record RouterConfig(
     @Describe("Watches.") WatchConfig watch,
     @Describe("SQL, however it is asked for.") SqlConfig sql,
     @Describe("SQL over the PostgreSQL protocol.") PostgresConfig postgres,
+    @Describe("The console.") ConsoleConfig console,
     @Describe(
             "Write down which user reads and writes which tables and keys (docs/security.md). Needs TLS.")
         boolean auditAccess) {
@@ -60,6 +63,7 @@ public record RouterConfig(
           WatchConfig.DEFAULT,
           SqlConfig.DEFAULT,
           PostgresConfig.DEFAULT,
+          ConsoleConfig.DEFAULT,
           false);
 
   private static final int CONNECTIONS_MAX = 64;
@@ -77,6 +81,10 @@ public record RouterConfig(
       throw new IllegalArgumentException(
           "router.audit-access needs router.tls: without it nobody is asked who he is");
     }
+    if (console.httpsPort() != 0 && tls.ca() == null) {
+      throw new IllegalArgumentException(
+          "router.console.https-port needs router.tls; without it the whole console is on router.listen.http-port");
+    }
     if (closeGrace.isNegative()) {
       throw new IllegalArgumentException("router.close-grace must not be negative: " + closeGrace);
     }
@@ -84,27 +92,32 @@ public record RouterConfig(
 
   /// Returns the same settings with other contacts.
   public RouterConfig withContacts(List<String> addresses) {
-    return with(listen, tls, addresses, sql, postgres);
+    return with(listen, tls, addresses, sql, postgres, console);
   }
 
   /// Returns the same settings with another TLS.
   public RouterConfig withTls(TlsConfig protection) {
-    return with(listen, protection, contacts, sql, postgres);
+    return with(listen, protection, contacts, sql, postgres, console);
   }
 
   /// Returns the same settings with others of the PostgreSQL protocol.
   public RouterConfig withPostgres(PostgresConfig others) {
-    return with(listen, tls, contacts, sql, others);
+    return with(listen, tls, contacts, sql, others, console);
   }
 
   /// Returns the same settings with others of SQL.
   public RouterConfig withSql(SqlConfig others) {
-    return with(listen, tls, contacts, others, postgres);
+    return with(listen, tls, contacts, others, postgres, console);
   }
 
   /// Returns the same settings, listening elsewhere.
   public RouterConfig withListen(ListenConfig elsewhere) {
-    return with(elsewhere, tls, contacts, sql, postgres);
+    return with(elsewhere, tls, contacts, sql, postgres, console);
+  }
+
+  /// Returns the same settings with others of the console.
+  public RouterConfig withConsole(ConsoleConfig others) {
+    return with(listen, tls, contacts, sql, postgres, others);
   }
 
   private RouterConfig with(
@@ -112,7 +125,8 @@ public record RouterConfig(
       TlsConfig newTls,
       List<String> newContacts,
       SqlConfig newSql,
-      PostgresConfig newPostgres) {
+      PostgresConfig newPostgres,
+      ConsoleConfig newConsole) {
     return new RouterConfig(
         newListen,
         newTls,
@@ -126,6 +140,7 @@ public record RouterConfig(
         watch,
         newSql,
         newPostgres,
+        newConsole,
         auditAccess);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.config.ConfigDocument;
 import io.halcyon.core.config.ConfigLoader;
+import io.halcyon.router.console.ConsoleConfig;
 import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.router.kv.AdmissionConfig;
 import io.halcyon.router.kv.KvConfig;
@@ -37,6 +38,7 @@ class RouterConfigTest {
           connections-per-node: 2
           close-grace: 1s
           audit-access: true
+          console: {https-port: 42, slow-statement: 43ms}
           retry: {backoff-min: 2ms, backoff-max: 3ms, attempt-timeout: 4s, attempts-max: 5}
           admission: {operations-max: 6, bytes-max: 2000000, retry-after: 7ms}
           kv:
@@ -128,6 +130,7 @@ class RouterConfigTest {
                     41,
                     Duration.ofSeconds(39)),
                 new PostgresConfig(false, 34, 350_000, 360_000, Duration.ofSeconds(36)),
+                new ConsoleConfig(42, Duration.ofMillis(43)),
                 true));
   }
 

@@ -301,7 +301,8 @@ class RouterIT {
 
   @Test
   void servesAPageForPeople() throws Exception {
-    assertThat(http("/").body()).contains("<title>Halcyon</title>", "cluster.json");
+    assertThat(http("/").body()).contains("<title>Halcyon</title>", "console.js");
+    assertThat(http("/console.js").body()).contains("cluster.json");
     assertThat(http("/cluster.json").body())
         .contains("\"clusterId\":\"fake\"", "\"findings\":[", "\"ring\":[[");
   }

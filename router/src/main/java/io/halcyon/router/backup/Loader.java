@@ -61,7 +61,7 @@ public final class Loader {
   /// Writes all records; when it returns, they are committed.
   public LoadResponse load(LoadRequest request) {
     int size = request.getRecords().size();
-    Failure refused = admission.admit(size);
+    Failure refused = admission.admitBulk(size);
     if (refused != null) {
       throw new HalcyonException(refused);
     }

@@ -9,6 +9,8 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.SqlFailure;
+import io.halcyon.router.activity.Phase;
+import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -82,7 +84,7 @@ public final class RunningScan implements ShardScan {
   @Override
   public byte @Nullable [] next() {
     while (open > 0) {
-      Answered answered = take();
+      Answered answered = RunningStatement.during(Phase.READ, this::take);
       open--;
       if (answered.failure instanceof HalcyonException e) {
         // What has been returned cannot be told from what another shard will: all is read anew.

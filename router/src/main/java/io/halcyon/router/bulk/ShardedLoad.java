@@ -5,6 +5,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.wire.PairReader;
 import io.halcyon.core.wire.PairWriter;
 import io.halcyon.proto.internal.v1.CallResult;
+import io.halcyon.router.activity.Phase;
+import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.sql.storage.KeyLoad;
@@ -75,7 +77,7 @@ final class ShardedLoad implements KeyLoad {
 
   private void settle(Sent sent) {
     try {
-      var _ = ShardCalls.await(sent.answer);
+      var _ = RunningStatement.during(Phase.WRITE, () -> ShardCalls.await(sent.answer));
     } catch (HalcyonException e) {
       if (!(e.failure() instanceof Failure.NotOwner)) {
         throw e;

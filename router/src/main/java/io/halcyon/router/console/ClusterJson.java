@@ -1,6 +1,5 @@
 package io.halcyon.router.console;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.proto.v1.ClusterState;
@@ -10,21 +9,22 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.RingChange;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.VnodeLoad;
+import io.halcyon.router.activity.Recent;
 import io.halcyon.router.admin.Checkup;
 import io.halcyon.router.admin.ClusterFigures;
 import io.halcyon.router.admin.Finding;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /// Writes a cluster as the console's page wants it: `clusterId`, `ringEpoch`, `findings`, `nodes`,
 /// `shards`, `ring` (entries `[from, to, shard, goal]`, ends as parts of the whole, from 0 to 1),
-/// and `change` while tokens are to move.
+/// `hot` virtual nodes, `events`, and `change` while tokens are to move.
 final class ClusterJson {
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final int HOT_SHOWN = 8;
 
   private final ClusterState state;
   private final List<ReplicaStatus> replicas;
@@ -38,18 +38,14 @@ final class ClusterJson {
     this.json = json;
   }
 
-  static String of(GetClusterResponse cluster) {
-    StringWriter text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(text)) {
+  static String of(GetClusterResponse cluster, Recent<String> events) {
+    return Json.object(json -> {
       new ClusterJson(cluster, json).write(Checkup.of(cluster));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return text.toString();
+      Json.dated(json, "events", events, what -> json.writeStringField("what", what));
+    });
   }
 
   private void write(List<Finding> findings) throws IOException {
-    json.writeStartObject();
     json.writeStringField("clusterId", state.getClusterId());
     json.writeNumberField("ringEpoch", state.getRing().getEpoch());
     json.writeArrayFieldStart("findings");
@@ -74,7 +70,35 @@ final class ClusterJson {
     json.writeEndArray();
     ring();
     change();
-    json.writeEndObject();
+    hot();
+  }
+
+  private void hot() throws IOException {
+    record Vnode(int shard, long token) {}
+    // Followers serve stale reads, and a leader of a moment ago has its count still.
+    Map<Vnode, Double> rates = new HashMap<>();
+    for (ReplicaStatus replica : replicas) {
+      for (VnodeLoad load : replica.getLoad().getVnodesList()) {
+        rates.merge(new Vnode(replica.getShard(), load.getToken()), load.getRate(), Double::sum);
+      }
+    }
+    double all = rates.values().stream().mapToDouble(Double::doubleValue).sum();
+    var hottest =
+        rates.entrySet().stream()
+            .filter(each -> each.getValue() > 0)
+            .sorted(Map.Entry.<Vnode, Double>comparingByValue().reversed())
+            .limit(HOT_SHOWN)
+            .toList();
+    Json.objects(
+        json,
+        "hot",
+        hottest,
+        each -> {
+          json.writeNumberField("shard", each.getKey().shard());
+          json.writeStringField("token", "%016x".formatted(each.getKey().token()));
+          json.writeNumberField("rate", each.getValue());
+          json.writeNumberField("share", each.getValue() / all);
+        });
   }
 
   private void node(NodeRecord node) throws IOException {

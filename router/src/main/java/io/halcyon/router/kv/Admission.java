@@ -5,8 +5,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds what is in flight through this router, by operations and by bytes; what does not fit is
-/// shed at once rather than queued. Thread-safe and lock-free.
+/// shed at once rather than queued. Bulk work is shed first, then new requests; transactions under
+/// way come last, since others wait for their locks. Thread-safe and lock-free.
 public final class Admission {
+  /// Shares of the bounds that may be in use for work of a kind to be admitted.
+  private static final double BULK_SHARE = 0.5;
+
+  private static final double NEW_SHARE = 0.875;
+
   private final AdmissionConfig config;
   private final AtomicLong operations = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
@@ -21,7 +27,28 @@ public final class Admission {
   ///
   /// @return null when admitted
   public @Nullable Failure admit(int size) {
-    return closed ? new Failure.Unavailable("the router is shutting down") : admitUnderWay(size);
+    return admitNew(size, NEW_SHARE);
+  }
+
+  /// The same for what has time, such as a restore.
+  public @Nullable Failure admitBulk(int size) {
+    return admitNew(size, BULK_SHARE);
+  }
+
+  private @Nullable Failure admitNew(int size, double share) {
+    if (closed) {
+      return new Failure.Unavailable("the router is shutting down");
+    }
+    if (operations.get() >= share * config.operationsMax()) {
+      return overloaded(operations.get() + " operations");
+    }
+    return bytes.get() >= share * config.bytesMax()
+        ? overloaded(bytes.get() + " bytes")
+        : admitUnderWay(size);
+  }
+
+  private Failure overloaded(String what) {
+    return new Failure.Overloaded("the router has " + what + " in flight", config.retryAfter());
   }
 
   /// Admits a part of something that is under way already: also at shutdown, so that it can end.
@@ -30,14 +57,11 @@ public final class Admission {
   public @Nullable Failure admitUnderWay(int size) {
     if (operations.incrementAndGet() > config.operationsMax()) {
       operations.decrementAndGet();
-      return new Failure.Overloaded(
-          "the router has " + config.operationsMax() + " operations in flight",
-          config.retryAfter());
+      return overloaded(config.operationsMax() + " operations");
     }
     if (bytes.addAndGet(size) > config.bytesMax()) {
       release(size);
-      return new Failure.Overloaded(
-          "the router has " + config.bytesMax() + " bytes in flight", config.retryAfter());
+      return overloaded(config.bytesMax() + " bytes");
     }
     return null;
   }

@@ -42,6 +42,10 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
           .description("Operations that found no believed leader for their shard")
           .register(registry);
 
+  private final Timer statements =
+      timer("halcyon.router.sql.statement", "Statements of SQL, however they ended")
+          .register(registry);
+
   private final TransactionMetrics transactions = new TransactionMetrics(registry);
 
   public RouterMetrics() {
@@ -66,13 +70,23 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   }
 
   private Timer timer(KvOperation operation) {
-    return Timer.builder("halcyon.router.operation")
-        .description("Operations answered with success, from arrival to answer")
+    return timer(
+            "halcyon.router.operation", "Operations answered with success, from arrival to answer")
         .tag("operation", name(operation))
+        .register(registry);
+  }
+
+  private static Timer.Builder timer(String name, String description) {
+    return Timer.builder(name)
+        .description(description)
         .publishPercentileHistogram()
         .minimumExpectedValue(LATENCY_MIN)
-        .maximumExpectedValue(LATENCY_MAX)
-        .register(registry);
+        .maximumExpectedValue(LATENCY_MAX);
+  }
+
+  /// A statement of SQL has ended after so long.
+  public void statement(long nanos) {
+    statements.record(nanos, TimeUnit.NANOSECONDS);
   }
 
   /// Returns what transactions tell.

@@ -1,5 +1,6 @@
 package io.halcyon.router.pgwire;
 
+import io.halcyon.router.activity.StatementLog;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.Prepared;
@@ -26,6 +27,7 @@ final class ExtendedQuery {
   private final SqlSession session;
   private final WireClient client;
   private final MessageReader reader;
+  private final StatementLog log;
   private final Map<String, Parsed> statements = new HashMap<>();
   private final Map<String, Portal> portals = new HashMap<>();
   private String text = "";
@@ -51,10 +53,11 @@ final class ExtendedQuery {
     }
   }
 
-  ExtendedQuery(SqlSession session, WireClient client, MessageReader reader) {
+  ExtendedQuery(SqlSession session, WireClient client, MessageReader reader, StatementLog log) {
     this.session = session;
     this.client = client;
     this.reader = reader;
+    this.log = log;
   }
 
   /// Returns the text of the statement that was last spoken of.
@@ -200,6 +203,12 @@ final class ExtendedQuery {
       client.emptyQuery();
       return;
     }
+    try (var _ = log.begin(session.identity(), portal.parsed.sql())) {
+      execute(portal, statement, most);
+    }
+  }
+
+  private void execute(Portal portal, Statement statement, int most) throws IOException {
     client.use(portal.formats, false);
     Prepared prepared = portal.parsed.prepared();
     if (prepared == null) {

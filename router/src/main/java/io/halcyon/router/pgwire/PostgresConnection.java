@@ -1,9 +1,9 @@
 package io.halcyon.router.pgwire;
 
 import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
+import io.halcyon.router.activity.StatementLog;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.error.SqlError;
@@ -14,7 +14,6 @@ import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import java.io.IOException;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,7 +30,6 @@ final class PostgresConnection {
   private static final int GSS_REQUEST = 80_877_104;
   private static final int CANCEL_REQUEST = 80_877_102;
   private static final int VERSION_3 = 3;
-  private static final long EPOCH_MICROS = Duration.ofDays(10_957).toMillis() * 1_000;
 
   private final PostgresServer server;
   private final Socket accepted;
@@ -104,7 +102,7 @@ final class PostgresConnection {
       Map<String, String> asked = startup();
       if (asked != null) {
         boolean proved =
-            new Authentication(server.services().access(), reader, writer)
+            new Authentication(server.services().sql().access(), reader, writer)
                 .prove(asked.getOrDefault("user", ""), socket);
         socket.setSoTimeout(0);
         serve(asked, proved);
@@ -224,17 +222,18 @@ final class PostgresConnection {
       throw SqlError.unsupported("the replication protocol");
     }
     Settings settings = new Settings(user, wanted);
-    Access access = server.services().access();
+    Access access = server.services().sql().access();
     Caller caller = new Caller(user, proved, accepted.getInetAddress().getHostAddress());
-    EngineSession engine = server.services().engine().open();
+    EngineSession engine = server.services().sql().engine().open();
     try (var _ = access.enter(caller);
         SqlSession opened =
-            new SqlSession(
-                engine,
-                settings,
-                new Identity(user, database, processId, proved, access.oversight(caller)),
-                () -> micros(server.services().clock()),
-                server.services().timeouts())) {
+            server
+                .services()
+                .sql()
+                .session(
+                    engine,
+                    settings,
+                    new Identity(user, database, processId, proved, access.oversight(caller)))) {
       session = opened;
       WireClient client = new WireClient(reader, writer, opened::context);
       greet(client, settings);
@@ -269,10 +268,6 @@ final class PostgresConnection {
     return options;
   }
 
-  private static long micros(PhysicalClock clock) {
-    return clock.millis() * 1_000 - EPOCH_MICROS;
-  }
-
   private void greet(WireClient client, Settings settings) {
     writer.begin('R').int32(0).end();
     for (String name : Settings.REPORTED) {
@@ -287,13 +282,14 @@ final class PostgresConnection {
     private final SqlSession session;
     private final WireClient client;
     private final ExtendedQuery extended;
+    private final StatementLog statements = server.services().sql().statements();
     private final Deliveries deliveries;
 
     Conversation(SqlSession session, WireClient client, Deliveries deliveries) {
       this.deliveries = deliveries;
       this.session = session;
       this.client = client;
-      this.extended = new ExtendedQuery(session, client, reader);
+      this.extended = new ExtendedQuery(session, client, reader, statements);
     }
 
     void run() throws IOException {
@@ -413,7 +409,9 @@ final class PostgresConnection {
     private void query(String sql) {
       extended.simpleQueryBegins();
       client.use(new int[0], true);
-      session.query(sql, client);
+      try (var _ = statements.begin(session.identity(), sql)) {
+        session.query(sql, client);
+      }
       if (session.state() == SqlSession.State.IDLE) {
         extended.transactionEnded();
       }
@@ -421,7 +419,11 @@ final class PostgresConnection {
 
     private void sync() {
       client.skipToSync(false);
-      session.endImplicit();
+      if (session.state() == SqlSession.State.IMPLICIT) {
+        try (var _ = statements.begin(session.identity(), "COMMIT")) {
+          session.endImplicit();
+        }
+      }
       if (session.state() == SqlSession.State.IDLE) {
         extended.transactionEnded();
       }

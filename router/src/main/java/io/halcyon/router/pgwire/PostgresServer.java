@@ -1,11 +1,8 @@
 package io.halcyon.router.pgwire;
 
-import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
-import io.halcyon.router.access.Access;
+import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
-import io.halcyon.sql.engine.SqlEngine;
-import io.halcyon.sql.session.Timeouts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -14,7 +11,6 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,16 +24,8 @@ public final class PostgresServer implements AutoCloseable {
 
   /// What connections are served with.
   ///
-  /// @param processIds numbers connections, for `pg_backend_pid()` and cancel requests
-  /// @param access decides who may log in
   /// @param tls null: connections are in the clear; else others are refused
-  public record Services(
-      SqlEngine engine,
-      PhysicalClock clock,
-      Timeouts timeouts,
-      IntSupplier processIds,
-      @Nullable Tls tls,
-      Access access) {}
+  public record Services(SqlServices sql, @Nullable Tls tls) {}
 
   private final PostgresConfig config;
   private final Services services;
@@ -112,7 +100,7 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   private void serve(Socket socket) throws IOException {
-    int processId = services.processIds().getAsInt();
+    int processId = services.sql().processIds().getAsInt();
     int secret;
     synchronized (random) {
       secret = random.nextInt();
@@ -144,8 +132,8 @@ public final class PostgresServer implements AutoCloseable {
       log.atDebug().setCause(e).log("closing the PostgreSQL port");
     }
     connections.values().forEach(PostgresConnection::end);
-    long until = services.clock().monotonicNanos() + grace.toNanos();
-    while (!connections.isEmpty() && services.clock().monotonicNanos() - until < 0) {
+    long until = services.sql().clock().monotonicNanos() + grace.toNanos();
+    while (!connections.isEmpty() && services.sql().clock().monotonicNanos() - until < 0) {
       java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
     }
     connections.values().forEach(PostgresConnection::closeSocket);

@@ -3,7 +3,6 @@ package io.halcyon.router.sql;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.v1.SqlDescribe;
 import io.halcyon.proto.v1.SqlDescription;
 import io.halcyon.proto.v1.SqlEnd;
@@ -14,7 +13,6 @@ import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.router.access.Caller;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.Prepared;
-import io.halcyon.sql.engine.SqlEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Script;
@@ -23,9 +21,7 @@ import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
-import io.halcyon.sql.session.Timeouts;
 import java.io.EOFException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,13 +39,10 @@ public final class SqlConversation {
   public static final int PIPELINED_MAX = 32;
 
   private static final Logger log = LoggerFactory.getLogger(SqlConversation.class);
-  private static final long EPOCH_MICROS = Duration.ofDays(10_957).toMillis() * 1_000;
   private static final String DEFAULT_NAME = "halcyon";
 
   private final Outlet outlet;
-  private final SqlEngine engine;
-  private final PhysicalClock clock;
-  private final Timeouts timeouts;
+  private final SqlServices services;
   private final int processId;
   private final Caller caller;
   // Bounded by the flow control of the call; empty: there are no more.
@@ -68,18 +61,10 @@ public final class SqlConversation {
   private volatile boolean ending;
   private long lastId;
 
-  SqlConversation(
-      Outlet outlet,
-      SqlEngine engine,
-      PhysicalClock clock,
-      Timeouts timeouts,
-      int processId,
-      Caller caller) {
+  SqlConversation(Outlet outlet, SqlServices services, int processId, Caller caller) {
     this.caller = caller;
     this.outlet = outlet;
-    this.engine = engine;
-    this.clock = clock;
-    this.timeouts = timeouts;
+    this.services = services;
     this.processId = processId;
   }
 
@@ -181,12 +166,10 @@ public final class SqlConversation {
       return;
     }
     try (SqlSession session =
-        new SqlSession(
-            engine.open(),
+        services.session(
+            services.engine().open(),
             settings,
-            new Identity(user, database, processId, caller.authenticated(), oversight),
-            () -> clock.millis() * 1_000 - EPOCH_MICROS,
-            timeouts)) {
+            new Identity(user, database, processId, caller.authenticated(), oversight))) {
       MessageClient client = new MessageClient(outlet, this::nextOfCopy, session::context);
       client.answers(first.getId(), false);
       Settings.REPORTED.forEach(name -> client.setting(name, settings.get(name)));
@@ -274,7 +257,9 @@ public final class SqlConversation {
         throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
       }
       if (request.hasExecute()) {
-        execute(execute, session, client);
+        try (var _ = services.statements().begin(session.identity(), sql)) {
+          execute(execute, session, client);
+        }
       } else {
         client.send(
             SqlResponse.newBuilder().setDescription(describe(request.getDescribe(), session)));

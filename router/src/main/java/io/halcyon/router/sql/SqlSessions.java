@@ -5,42 +5,24 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
-import io.halcyon.sql.engine.SqlEngine;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.session.Timeouts;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntSupplier;
 
 /// The sessions of SQL over gRPC: opens them, bounds how many there are, ends them. Thread-safe.
 public final class SqlSessions {
   private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
   private final SqlConfig config;
-  private final SqlEngine engine;
-  private final PhysicalClock clock;
-  private final Timeouts timeouts;
-  private final IntSupplier processIds;
-  private final Access access;
+  private final SqlServices services;
   private final Set<SqlConversation> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /// @param processIds numbers sessions, for `pg_backend_pid()`
-  public SqlSessions(
-      SqlConfig config,
-      SqlEngine engine,
-      PhysicalClock clock,
-      Timeouts timeouts,
-      IntSupplier processIds,
-      Access access) {
-    this.access = access;
+  public SqlSessions(SqlConfig config, SqlServices services) {
     this.config = config;
-    this.engine = engine;
-    this.clock = clock;
-    this.timeouts = timeouts;
-    this.processIds = processIds;
+    this.services = services;
   }
 
   /// Begins a conversation, on a virtual thread of its own.
@@ -57,9 +39,9 @@ public final class SqlSessions {
                   .formatted(open.size()),
               RETRY_AFTER));
     }
-    int number = processIds.getAsInt();
-    SqlConversation conversation =
-        new SqlConversation(outlet, engine, clock, timeouts, number, caller);
+    Access access = services.access();
+    int number = services.processIds().getAsInt();
+    SqlConversation conversation = new SqlConversation(outlet, services, number, caller);
     open.add(conversation);
     Thread.ofVirtual()
         .name("halcyon-sql-" + number)
@@ -87,6 +69,7 @@ public final class SqlSessions {
   public void close(Duration grace) {
     closed = true;
     open.forEach(SqlConversation::end);
+    PhysicalClock clock = services.clock();
     long until = clock.monotonicNanos() + grace.toNanos();
     while (!open.isEmpty() && clock.monotonicNanos() - until < 0) {
       LockSupport.parkNanos(5_000_000);

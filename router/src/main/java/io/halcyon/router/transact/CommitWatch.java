@@ -1,15 +1,19 @@
 package io.halcyon.router.transact;
 
+import io.halcyon.router.activity.Recent;
 import io.halcyon.txn.coordinator.Answer;
+import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Statement;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Times one transaction for its metrics, by what passes between coordinator and shards. Not
 /// thread-safe.
 final class CommitWatch {
   private final TransactionEvents events;
+  private final Recent<Conflict> conflicts;
   private long prepareNanos;
   private long decideNanos;
   private long resolveNanos;
@@ -18,8 +22,9 @@ final class CommitWatch {
   private boolean lost;
   private boolean ended;
 
-  CommitWatch(TransactionEvents events) {
+  CommitWatch(TransactionEvents events, Recent<Conflict> conflicts) {
     this.events = events;
+    this.conflicts = conflicts;
   }
 
   void said(Statement statement) {
@@ -87,11 +92,19 @@ final class CommitWatch {
         if (!lost) {
           lost = true;
           events.restarted(restart.conflict().kind());
+          conflicts.add(restart.conflict());
         }
       }
-      case Answer.Locked _, Answer.Refused _ -> lockDone(nanos);
+      case Answer.Locked _ -> lockDone(nanos);
+      case Answer.Refused refused -> {
+        lockDone(nanos);
+        conflicts.add(refused.conflict());
+      }
       case Answer.Ambiguous _ -> ended(TransactionEvents.End.AMBIGUOUS);
-      case Answer.Failed failed -> failed(failed.reason());
+      case Answer.Failed failed -> {
+        Optional.ofNullable(failed.conflict()).ifPresent(conflicts::add);
+        failed(failed.reason());
+      }
       case Answer.Rows _, Answer.Done _ -> {
         // It goes on.
       }

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Conflicts as clients see them: the other transaction by its name, the key without its keyspace,
 /// and what would help.
-final class Conflicts {
+public final class Conflicts {
   private Conflicts() {}
 
-  static TxnConflict of(Conflict conflict) {
+  public static TxnConflict of(Conflict conflict) {
     TxnRef other = conflict.other();
     return new TxnConflict(
         cause(conflict.kind()),

@@ -5,6 +5,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.ring.Tokens;
+import io.halcyon.router.activity.Phase;
+import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
 import io.halcyon.sql.storage.KeyRange;
@@ -336,7 +338,23 @@ final class StoredTransaction implements StorageTransaction {
   private Answer ask(Statement statement) {
     CompletableFuture<Answer> answered = new CompletableFuture<>();
     driver.strand().execute(() -> say(statement, answered));
-    return await(answered);
+    return RunningStatement.during(phase(statement), () -> await(answered));
+  }
+
+  private static Phase phase(Statement statement) {
+    return switch (statement) {
+      case Statement.Get _, Statement.Scan _, Statement.Ranges _ -> Phase.READ;
+      case Statement.Lock _ -> Phase.LOCK;
+      case Statement.Commit _ -> Phase.WRITE;
+      case Statement.Put _,
+          Statement.NewSnapshot _,
+          Statement.Savepoint _,
+          Statement.RollbackTo _,
+          Statement.ReleaseSavepoint _,
+          Statement.Restart _,
+          Statement.Rollback _ ->
+          Phase.ROUTER;
+    };
   }
 
   private void say(Statement statement, CompletableFuture<Answer> answered) {

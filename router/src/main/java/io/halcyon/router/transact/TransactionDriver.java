@@ -75,7 +75,7 @@ final class TransactionDriver {
     this.routing = routing;
     this.coordinator = coordinator;
     this.origin = origin;
-    this.watch = new CommitWatch(transactions.events());
+    this.watch = new CommitWatch(transactions.events(), transactions.conflicts());
     this.number = transactions.nextNumber();
     this.bornMillis = transactions.millis();
     this.saidMillis = bornMillis;

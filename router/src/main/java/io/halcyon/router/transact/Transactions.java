@@ -6,12 +6,14 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.activity.Recent;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.txn.coordinator.Conflict;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.record.Owner;
@@ -53,6 +55,7 @@ public final class Transactions {
   private final Admission admission;
   private final TransactionsConfig config;
   private final TransactionEvents events;
+  private final Recent<Conflict> conflicts;
   private final Backoff backoff;
   private final long names = Randomness.identity();
   private final AtomicLong numbers = new AtomicLong();
@@ -83,6 +86,7 @@ public final class Transactions {
     this.bufferedBytesMax =
         Math.min(config.bufferedBytesMax(), Runtime.getRuntime().maxMemory() / HEAP_PART);
     this.events = events;
+    this.conflicts = new Recent<>(clock);
   }
 
   /// Opens a session.
@@ -236,6 +240,11 @@ public final class Transactions {
 
   ShardCalls calls() {
     return calls;
+  }
+
+  /// Returns why attempts have lost of late.
+  public Recent<Conflict> conflicts() {
+    return conflicts;
   }
 
   TransactionEvents events() {

@@ -2,6 +2,10 @@ package io.halcyon.rpc.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.halcyon.rpc.tls.Login;
+import io.halcyon.rpc.tls.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,11 +18,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Serves `/healthz` (the process is alive), `/readyz` (it can serve; else 503 with the reason),
-/// `/metrics` (Prometheus text) and further pages over HTTP.
+/// `/metrics` (Prometheus text) and further pages and actions over HTTP or HTTPS.
 ///
 /// Requests run on virtual threads, a bounded number at a time; more are answered 503. Thread-safe.
 public final class HttpEndpoints implements AutoCloseable {
@@ -27,17 +32,31 @@ public final class HttpEndpoints implements AutoCloseable {
   private static final int CONCURRENT_MAX = 64;
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
+  /// A page of another site cannot make a browser send it, so it cannot act in its user's name.
+  private static final String ACTION_HEADER = "Halcyon-Action";
+
+  /// Decides who is served; may block.
+  public interface Gate {
+    /// Returns the answer for somebody who is not; one with status 401 asks him to log in.
+    ///
+    /// @param from the address of his machine
+    Optional<HttpPage> refusal(@Nullable Login login, String from);
+  }
+
   private final HttpServer server;
   private final ExecutorService executor;
   private final Map<String, Supplier<HttpPage>> pages;
+  private final Map<String, Supplier<HttpPage>> actions;
+  private final Gate gate;
   private final Semaphore running = new Semaphore(CONCURRENT_MAX);
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private HttpEndpoints(
-      HttpServer server, ExecutorService executor, Map<String, Supplier<HttpPage>> pages) {
+  private HttpEndpoints(HttpServer server, ExecutorService executor, Builder builder) {
     this.server = server;
     this.executor = executor;
-    this.pages = Map.copyOf(pages);
+    this.pages = Map.copyOf(builder.pages);
+    this.actions = Map.copyOf(builder.actions);
+    this.gate = builder.gate;
   }
 
   public static Builder builder() {
@@ -70,20 +89,27 @@ public final class HttpEndpoints implements AutoCloseable {
 
   private HttpPage answer(HttpExchange exchange) {
     String method = exchange.getRequestMethod();
-    if (!method.equals("GET") && !method.equals("HEAD")) {
-      return HttpPage.text(405, "only GET and HEAD\n");
+    String path = exchange.getRequestURI().getPath();
+    Supplier<HttpPage> page = actions.get(path);
+    if (page == null) {
+      if (!method.equals("GET") && !method.equals("HEAD")) {
+        return HttpPage.text(405, "only GET and HEAD\n");
+      }
+      page = pages.get(path);
+    } else if (!method.equals("POST") || !exchange.getRequestHeaders().containsKey(ACTION_HEADER)) {
+      return HttpPage.text(405, "only POST, with a header " + ACTION_HEADER + "\n");
     }
-    Supplier<HttpPage> page = pages.get(exchange.getRequestURI().getPath());
     if (page == null) {
       return HttpPage.text(404, "not found\n");
     }
     try {
-      return page.get();
+      Optional<Login> login =
+          Login.ofHeader(exchange.getRequestHeaders().getFirst("Authorization"));
+      return gate.refusal(
+              login.orElse(null), exchange.getRemoteAddress().getAddress().getHostAddress())
+          .orElseGet(page);
     } catch (RuntimeException e) {
-      log.atWarn()
-          .addKeyValue("path", exchange.getRequestURI().getPath())
-          .setCause(e)
-          .log("page failed");
+      log.atWarn().addKeyValue("path", path).setCause(e).log("page failed");
       return HttpPage.text(500, "internal error\n");
     }
   }
@@ -91,6 +117,12 @@ public final class HttpEndpoints implements AutoCloseable {
   private static void send(HttpExchange exchange, HttpPage page) throws IOException {
     try (exchange) {
       exchange.getResponseHeaders().set("Content-Type", page.contentType());
+      exchange.getResponseHeaders().set("X-Frame-Options", "DENY");
+      if (page.status() == 401) {
+        exchange
+            .getResponseHeaders()
+            .set("WWW-Authenticate", "Basic realm=\"Halcyon\", charset=\"UTF-8\"");
+      }
       if (exchange.getRequestMethod().equals("HEAD")) {
         exchange.sendResponseHeaders(page.status(), -1);
         return;
@@ -104,6 +136,9 @@ public final class HttpEndpoints implements AutoCloseable {
   /// Collects the pages; not thread-safe.
   public static final class Builder {
     private final Map<String, Supplier<HttpPage>> pages = new TreeMap<>();
+    private final Map<String, Supplier<HttpPage>> actions = new TreeMap<>();
+    private Gate gate = (_, _) -> Optional.empty();
+    private @Nullable Tls tls;
 
     private Builder() {
       page("/healthz", () -> HttpPage.text(200, "ok\n"));
@@ -137,6 +172,29 @@ public final class HttpEndpoints implements AutoCloseable {
       return this;
     }
 
+    /// Serves something that changes things at exactly this path: for POST with a header
+    /// `Halcyon-Action`.
+    public Builder action(String path, Supplier<HttpPage> action) {
+      actions.put(path, action);
+      return this;
+    }
+
+    /// Serves over HTTPS, and only those whom the gate lets in.
+    public Builder guarded(Tls protection, Gate keeper) {
+      tls = protection;
+      gate = keeper;
+      return this;
+    }
+
+    private HttpServer bind(InetSocketAddress address) throws IOException {
+      if (tls == null) {
+        return HttpServer.create(address, BACKLOG);
+      }
+      HttpsServer server = HttpsServer.create(address, BACKLOG);
+      server.setHttpsConfigurator(new HttpsConfigurator(tls.accepting()));
+      return server;
+    }
+
     /// Starts on the loopback address.
     ///
     /// @param port 0 takes a free one
@@ -147,10 +205,10 @@ public final class HttpEndpoints implements AutoCloseable {
 
     /// @throws IOException if the address cannot be bound
     public HttpEndpoints start(InetSocketAddress address) throws IOException {
-      HttpServer server = HttpServer.create(address, BACKLOG);
+      HttpServer server = bind(address);
       ExecutorService executor =
           Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("halcyon-http-", 0).factory());
-      HttpEndpoints endpoints = new HttpEndpoints(server, executor, pages);
+      HttpEndpoints endpoints = new HttpEndpoints(server, executor, this);
       server.createContext("/", endpoints::serve);
       server.setExecutor(executor);
       server.start();

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A user with his password, as HTTP has them (RFC 7617). Travels over TLS only.
 public record Login(String user, String password) {
@@ -27,7 +28,11 @@ public record Login(String user, String password) {
 
   /// Reads the headers of a call; empty if they say none, or nothing sensible.
   public static Optional<Login> of(Metadata headers) {
-    String value = headers.get(KEY);
+    return ofHeader(headers.get(KEY));
+  }
+
+  /// The same of the value of an `Authorization` header.
+  public static Optional<Login> ofHeader(@Nullable String value) {
     if (value == null || !value.startsWith(SCHEME)) {
       return Optional.empty();
     }

@@ -154,6 +154,11 @@ public final class Tls {
     return socket;
   }
 
+  /// Returns what an HTTPS server shows its certificate with.
+  public SSLContext accepting() {
+    return accepting;
+  }
+
   private SSLContext context(Counterpart counterpart) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");

@@ -83,6 +83,10 @@ public final class SqlSession implements AutoCloseable {
     this.runs = new Runs(this, timeouts);
   }
 
+  public Identity identity() {
+    return identity;
+  }
+
   public State state() {
     return state;
   }

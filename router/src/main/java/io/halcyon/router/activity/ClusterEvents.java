@@ -1,0 +1,110 @@
+package io.halcyon.router.activity;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaRecord;
+import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.release.Levels;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// Puts into words how each state of the cluster that this router hears of differs from the one
+/// before. What came and went between two of them is not seen. Thread-safe.
+public final class ClusterEvents {
+  private final Recent<String> events;
+
+  @GuardedBy("this")
+  private ClusterState last = ClusterState.getDefaultInstance();
+
+  public ClusterEvents(PhysicalClock clock) {
+    this.events = new Recent<>(clock);
+  }
+
+  public Recent<String> events() {
+    return events;
+  }
+
+  /// Takes a state; one that is not newer than the last is passed over.
+  public synchronized void heard(ClusterState state) {
+    ClusterState before = last;
+    if (state.getVersion() <= before.getVersion()) {
+      return;
+    }
+    last = state;
+    if (before.getVersion() == 0) {
+      events.add("this router has found its cluster");
+      return;
+    }
+    Map<String, Fact> was = facts(before);
+    Map<String, Fact> is = facts(state);
+    was.forEach((subject, fact) -> {
+      if (!is.containsKey(subject)) {
+        events.add(fact.ended());
+      }
+    });
+    is.forEach((subject, fact) -> {
+      if (!fact.equals(was.get(subject))) {
+        events.add(fact.began());
+      }
+    });
+  }
+
+  /// What is said when something comes to be so, and when nothing of its subject is left.
+  private record Fact(String began, String ended) {}
+
+  private static Map<String, Fact> facts(ClusterState state) {
+    Map<String, Fact> facts = new LinkedHashMap<>();
+    state.getNodesList().forEach(node -> add(facts, node));
+    state.getShardsList().forEach(shard -> add(facts, shard));
+    if (state.hasRingChange()) {
+      facts.put(
+          "ring",
+          new Fact("data begins to move between shards", "data has stopped moving between shards"));
+    }
+    if (ClusterSettings.PAUSED.equals(state.getSettingsOrDefault(ClusterSettings.REBALANCE, ""))) {
+      facts.put("paused", new Fact("rebalancing is paused", "rebalancing goes on"));
+    }
+    facts.put("level", new Fact("the cluster works at level " + Levels.of(state), ""));
+    return facts;
+  }
+
+  private static void add(Map<String, Fact> facts, NodeRecord node) {
+    String name = "n" + node.getId();
+    if (node.getIncarnation() > 0) {
+      facts.put(
+          name,
+          new Fact(
+              name + " is " + node.getLiveness().name().toLowerCase(Locale.ROOT),
+              name + " is gone"));
+    }
+    if (node.getDraining()) {
+      facts.put(name + " drained", new Fact(name + " is drained", name + " may lead again"));
+    }
+    if (node.getDecommissioning()) {
+      facts.put(
+          name + " leaves",
+          new Fact(name + " is being decommissioned", name + " may have replicas again"));
+    }
+    if (!node.getSlow().isEmpty()) {
+      facts.put(
+          name + " slow",
+          new Fact(name + " is slow: " + node.getSlow(), name + " is no longer slow"));
+    }
+  }
+
+  private static void add(Map<String, Fact> facts, ShardRecord shard) {
+    String name = "s" + shard.getId();
+    String hosts =
+        shard.getReplicasList().stream()
+            .map(ReplicaRecord::getNode)
+            .sorted()
+            .map(node -> "n" + node)
+            .collect(Collectors.joining(", "));
+    facts.put(name, new Fact(name + " is on " + hosts, name + " has ended"));
+  }
+}

@@ -1,0 +1,20 @@
+package io.halcyon.router.activity;
+
+import java.util.Locale;
+
+/// What a statement spends its time on; at each moment on exactly one of these.
+public enum Phase {
+  /// Planning, evaluating, pausing before another try, and waiting for the client.
+  ROUTER,
+  /// Waiting for what shards read.
+  READ,
+  /// Waiting for locks, and the rows that come with them.
+  LOCK,
+  /// Waiting for a commit or a load: logs, disks and the floor, and locks not taken before.
+  WRITE;
+
+  /// Returns its name in logs and on pages.
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,32 @@
+package io.halcyon.router.activity;
+
+import io.halcyon.sql.lexer.Lexer;
+import io.halcyon.sql.lexer.TokenList;
+
+/// Takes out of a statement's text what may be somebody's data or password: constants become `?`,
+/// comments go, and so does everything from the first thing that is no token.
+final class Redaction {
+  private static final int CHARS_MAX = 2_000;
+
+  private Redaction() {}
+
+  static String of(String sql) {
+    TokenList tokens = Lexer.scan(sql.substring(0, Math.min(sql.length(), CHARS_MAX)));
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < tokens.count(); i++) {
+      if (i > 0 && tokens.start(i) > tokens.end(i - 1)) {
+        text.append(' ');
+      }
+      switch (tokens.kind(i)) {
+        case STRING, BITS, HEX, INTEGER, NUMERIC -> text.append('?');
+        case IDENTIFIER, KEYWORD, SYMBOL, OPERATOR, PARAMETER ->
+            text.append(sql, tokens.start(i), tokens.end(i));
+        case ERROR -> {
+          return text + "...";
+        }
+        case END -> text.append(sql.length() > CHARS_MAX ? "..." : "");
+      }
+    }
+    return text.toString().strip();
+  }
+}

@@ -1,0 +1,77 @@
+package io.halcyon.router.activity;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.session.Identity;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Knows the statements that run at this router, at most one for each session, and keeps and logs
+/// the slow ones. Thread-safe.
+public final class StatementLog {
+  private static final Logger log = LoggerFactory.getLogger(StatementLog.class);
+  private static final int REPORTED_MAX = 50;
+
+  private final PhysicalClock clock;
+  private final long slowNanos;
+  private final LongConsumer timed;
+  private final Set<RunningStatement> running = ConcurrentHashMap.newKeySet();
+  private final Recent<StatementReport> slow;
+
+  /// @param slowAfter what takes that long is slow; zero for nothing
+  /// @param timed is told the nanoseconds of every statement
+  public StatementLog(PhysicalClock clock, Duration slowAfter, LongConsumer timed) {
+    this.clock = clock;
+    this.slowNanos = slowAfter.isZero() ? Long.MAX_VALUE : slowAfter.toNanos();
+    this.timed = timed;
+    this.slow = new Recent<>(clock);
+  }
+
+  /// The calling thread runs a statement, until the result is closed.
+  public RunningStatement begin(Identity who, String sql) {
+    RunningStatement statement = new RunningStatement(this, clock, who, sql);
+    running.add(statement);
+    return statement;
+  }
+
+  void ended(RunningStatement statement, long nanos) {
+    running.remove(statement);
+    timed.accept(nanos);
+    if (nanos >= slowNanos) {
+      StatementReport report = statement.report();
+      slow.add(report);
+      Map<String, Long> millis = new LinkedHashMap<>();
+      report
+          .nanos()
+          .forEach(
+              (phase, spent) -> millis.put(phase.label(), TimeUnit.NANOSECONDS.toMillis(spent)));
+      log.atInfo()
+          .addKeyValue("session", report.session())
+          .addKeyValue("user", report.user())
+          .addKeyValue("millis", millis)
+          .addKeyValue("sql", report.text())
+          .log("slow statement");
+    }
+  }
+
+  /// Returns those that have been running for longest, the oldest first.
+  public List<StatementReport> running() {
+    return running.stream()
+        .sorted(Comparator.comparingLong(RunningStatement::beganNanos))
+        .limit(REPORTED_MAX)
+        .map(RunningStatement::report)
+        .toList();
+  }
+
+  public Recent<StatementReport> slow() {
+    return slow;
+  }
+}

@@ -1,0 +1,73 @@
+package io.halcyon.router.activity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.testing.FakeClock;
+import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.Oversight;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class StatementLogTest {
+  private static final Identity ANN = new Identity("ann", "shop", 7, true, Oversight.NONE);
+  private final FakeClock clock = new FakeClock();
+  private final StatementLog log = new StatementLog(clock, Duration.ofSeconds(1), _ -> {});
+
+  private List<StatementReport> spend(Phase phase, long millis) {
+    return RunningStatement.during(
+        phase,
+        () -> {
+          clock.advanceMillis(millis);
+          return log.running();
+        });
+  }
+
+  @Test
+  void thePhasesOfASlowStatementAreAllOfItsTime() {
+    try (var _ = log.begin(ANN, "UPDATE t SET a = 1")) {
+      clock.advanceMillis(1);
+      assertThat(spend(Phase.LOCK, 900))
+          .extracting(StatementReport::now)
+          .containsExactly(Phase.LOCK);
+      assertThat(spend(Phase.WRITE, 99))
+          .extracting(StatementReport::totalNanos)
+          .containsExactly(1_000_000_000L);
+    }
+    assertThat(log.running()).isEmpty();
+    assertThat(log.slow().newestFirst().getFirst().what().nanos())
+        .isEqualTo(
+            Map.of(Phase.ROUTER, 1_000_000L, Phase.LOCK, 900_000_000L, Phase.WRITE, 99_000_000L));
+  }
+
+  @Test
+  void quickStatementsAreForgottenAndSlowOnesInTheEnd() {
+    log.begin(ANN, "SELECT 1").close();
+    assertThat(log.slow().newestFirst()).isEmpty();
+    for (int i = 0; i < 60; i++) {
+      try (var _ = log.begin(ANN, "TABLE t" + i)) {
+        clock.advanceMillis(1_000);
+      }
+    }
+    assertThat(log.slow().newestFirst())
+        .hasSize(50)
+        .first()
+        .extracting(each -> each.what().text())
+        .isEqualTo("TABLE t59");
+  }
+
+  @Test
+  void noConstantOrCommentIsShownNotEvenAPartOfOne() {
+    assertThat(Redaction.of("ALTER USER a /* secret */ PASSWORD 'secret' -- secret"))
+        .isEqualTo("ALTER USER a PASSWORD ?");
+    assertThat(Redaction.of("SELECT $1, $x$secret$x$, E'se\\'cret', 4.2, X'2A', f(42)"))
+        .isEqualTo("SELECT $1, ?, ?, ?, ?, f(?)");
+    for (String opening : List.of("'", "$$", "/*", "--", "U&'")) {
+      assertThat(Redaction.of("SELECT " + opening + "secret ".repeat(1_000)))
+          .startsWith("SELECT")
+          .endsWith("...")
+          .doesNotContain("secret");
+    }
+  }
+}
