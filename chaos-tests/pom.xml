@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>chaos-tests</artifactId>
-  <description>Runs of `chaos` against servers as cli built them, short in every build and long by command.</description>
+  <description>Runs of `chaos` against servers as cli built them, short in every build and long by command; and the Helm chart, with its pods as containers.</description>
 
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>chaos</artifactId><scope>test</scope></dependency>
@@ -22,6 +22,15 @@
       <groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-batch</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-autoscaling</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 

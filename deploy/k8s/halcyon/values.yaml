@@ -40,6 +40,13 @@ node:
   volumesWhenScaled: Retain
   # SIGTERM moves the node's leaders to others within this many seconds, then it stops.
   drainSeconds: 30
+  # Before an upgrade to a lower count a job moves all data off the nodes that go; if it cannot, the upgrade fails.
+  # Give `helm upgrade` a --timeout as long as the wait. Tools that run this hook at the first install, too, as Argo CD
+  # does, need it off until the cluster is there.
+  scaleIn:
+    enabled: true
+    wait: 1h
+  # Beside host, zone and region, which are those of the pod's machine.
   labels: {}
   settings: {}
   # Merged over the pod template: anything that a pod has, for instance nodeSelector and tolerations.
@@ -85,6 +92,14 @@ tls:
   # Secrets with ca.crt, tls.crt and tls.key, as cert-manager writes them; give both or none. Common names: node, router.
   nodeSecret: ""
   routerSecret: ""
+  # Or an issuer of cert-manager, which then makes and renews both. Whoever else it signs for can log in: use one of its own.
+  issuer:
+    name: ""
+    kind: Issuer
+
+users:
+  # A Secret with an entry for each user, his password as its value. Each install and upgrade makes them so.
+  secret: ""
 
 # Only pods of the same namespace reach the routers, unless more peers (of NetworkPolicy) are named.
 networkPolicy:

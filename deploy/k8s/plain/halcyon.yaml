@@ -1,5 +1,5 @@
 # What the chart renders as release `halcyon`; not to be edited. After a change of the chart:
-# mvn -pl cli -am test -Dtest=PlainManifestsTest -Dhalcyon.rewrite=true -Dsurefire.failIfNoSpecifiedTests=false
+# mvn -pl chaos-tests -am test -Dtest=PlainManifestsTest -Dhalcyon.rewrite=true -Dsurefire.failIfNoSpecifiedTests=false
 ---
 # Source: halcyon/templates/networkpolicy.yaml
 # Nodes talk to nodes and routers only.
@@ -259,6 +259,8 @@ spec:
           value: /tls/tls.crt
         - name: HALCYON_ROUTER_TLS_KEY
           value: /tls/tls.key
+        - name: HALCYON_ROUTER_CONSOLE_HTTPS_PORT
+          value: "7443"
         - name: HALCYON_TLS_CA
           value: /tls/ca.crt
         - name: HALCYON_TLS_CERT
@@ -288,6 +290,8 @@ spec:
           name: postgres
         - containerPort: 7480
           name: http
+        - containerPort: 7443
+          name: console
         readinessProbe:
           failureThreshold: 2
           httpGet:
@@ -398,6 +402,14 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: spec.nodeName
+        - name: ZONE
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.labels['topology.kubernetes.io/zone']
+        - name: REGION
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.labels['topology.kubernetes.io/region']
         - name: HALCYON_JAVA_OPTS
           value: -Xms1024m -Xmx1024m -XX:MaxDirectMemorySize=256m -XX:+ExitOnOutOfMemoryError
             -Djava.io.tmpdir=/tmp
@@ -412,7 +424,7 @@ spec:
         - name: HALCYON_NODE_ADVERTISE_HOST
           value: $(POD_NAME).halcyon-nodes.halcyon.svc.cluster.local
         - name: HALCYON_NODE_LABELS
-          value: host=$(MACHINE)
+          value: host=$(MACHINE),region=$(REGION),zone=$(ZONE)
         - name: HALCYON_NODE_MEMBERSHIP_JOIN
           value: halcyon-node-0.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-1.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-2.halcyon-nodes.halcyon.svc.cluster.local:7410
         - name: HALCYON_NODE_MEMBERSHIP_BOOTSTRAP_NODES

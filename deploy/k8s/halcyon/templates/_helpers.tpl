@@ -131,3 +131,44 @@ readinessProbe:
 - name: HALCYON_TLS_KEY
   value: /tls/tls.key
 {{- end -}}
+
+{{/* A pod that runs one `halcyon` command against the routers, as the first user: `args`, and perhaps a `secret`,
+     which it finds at /secret. */}}
+{{- define "halcyon.commandPod" -}}
+restartPolicy: Never
+automountServiceAccountToken: false
+enableServiceLinks: false
+{{- with .root.Values.image.pullSecrets }}
+imagePullSecrets: {{ toYaml . | nindent 2 }}
+{{- end }}
+securityContext: {{- include "halcyon.podSecurity" .root | nindent 2 }}
+containers:
+  - name: command
+    image: {{ include "halcyon.image" .root }}
+    imagePullPolicy: {{ .root.Values.image.pullPolicy }}
+    {{- if .root.Values.tls.enabled }}
+    env:
+      {{- include "halcyon.clientSettings" .root | nindent 6 }}
+    {{- end }}
+    args: {{- append .args (printf "--router=%s:7400" (include "halcyon.fullname" .root)) | toYaml | nindent 6 }}
+    resources: {{- include "halcyon.resources" (dict "memoryMiB" 512 "cpu" (dict "request" "100m")) | nindent 6 }}
+    securityContext: {{- include "halcyon.containerSecurity" .root | nindent 6 }}
+    volumeMounts:
+      - {name: tmp, mountPath: /tmp}
+      {{- if .root.Values.tls.enabled }}
+      - {name: tls, mountPath: /tls, readOnly: true}
+      {{- end }}
+      {{- if .secret }}
+      - {name: secret, mountPath: /secret, readOnly: true}
+      {{- end }}
+volumes:
+  - name: tmp
+    emptyDir: {}
+  {{- if .root.Values.tls.enabled }}
+  {{- include "halcyon.tlsVolume" (dict "root" .root "part" "router") | nindent 2 }}
+  {{- end }}
+  {{- if .secret }}
+  - name: secret
+    secret: {secretName: {{ .secret }}, defaultMode: 288}
+  {{- end }}
+{{- end -}}

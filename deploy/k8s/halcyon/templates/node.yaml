@@ -91,6 +91,11 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: MACHINE
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+        # Kubernetes 1.35 and later gives pods these labels of their machine; before, they are empty.
+        - name: ZONE
+          valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.topology.zoneKey }}']"}}
+        - name: REGION
+          valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
         - name: HALCYON_JAVA_OPTS
           value: {{ include "halcyon.java" .Values.node.memoryMiB | quote }}
         - name: HALCYON_NODE_DATA
@@ -105,7 +110,7 @@ spec:
         - name: HALCYON_NODE_ADVERTISE_HOST
           value: $(POD_NAME).{{ $full }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
         - name: HALCYON_NODE_LABELS
-          value: host=$(MACHINE){{ range $key, $value := .Values.node.labels }},{{ $key }}={{ $value }}{{ end }}
+          value: host=$(MACHINE){{ range $key, $value := merge (dict) .Values.node.labels (dict "zone" "$(ZONE)" "region" "$(REGION)") }},{{ $key }}={{ $value }}{{ end }}
         - name: HALCYON_NODE_MEMBERSHIP_JOIN
           value: {{ include "halcyon.nodes" . }}
         - name: HALCYON_NODE_MEMBERSHIP_BOOTSTRAP_NODES

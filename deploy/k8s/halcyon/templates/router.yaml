@@ -59,6 +59,8 @@ spec:
           value: {{ mul .Values.router.spillMiB 1048576 | quote }}
         {{- include "halcyon.tlsSettings" (dict "root" . "part" "router") | nindent 8 }}
         {{- if .Values.tls.enabled }}
+        - name: HALCYON_ROUTER_CONSOLE_HTTPS_PORT
+          value: "7443"
         {{- include "halcyon.clientSettings" . | nindent 8 }}
         {{- end }}
         {{- include "halcyon.settings" .Values.router.settings | nindent 8 }}
@@ -66,6 +68,9 @@ spec:
         - {name: grpc, containerPort: 7400}
         - {name: postgres, containerPort: 7432}
         - {name: http, containerPort: 7480}
+        {{- if .Values.tls.enabled }}
+        - {name: console, containerPort: 7443}
+        {{- end }}
       {{- include "halcyon.probes" . | nindent 6 }}
       # The service stops sending new clients before the process stops taking them.
       lifecycle:

@@ -1,8 +1,36 @@
+{{- if and .Values.tls.issuer.name .Values.tls.nodeSecret -}}
+{{- fail "give tls.issuer.name or secrets of your own, not both" -}}
+{{- end -}}
 {{- if and .Values.tls.enabled (ne (empty .Values.tls.nodeSecret) (empty .Values.tls.routerSecret)) -}}
 {{- fail "tls.nodeSecret and tls.routerSecret must be given together: both rest on one authority" -}}
 {{- end -}}
 {{- if and .Values.tls.enabled (not .Values.tls.nodeSecret) -}}
 {{- $full := include "halcyon.fullname" . -}}
+{{- $domain := printf "%s.svc.%s" .Release.Namespace .Values.clusterDomain -}}
+{{- $nodeNames := list (printf "*.%s-nodes.%s" $full $domain) -}}
+{{- $names := list "localhost" -}}
+{{- range $service := list $full (printf "%s-routers" $full) -}}
+{{- $names = concat $names (list $service (printf "%s.%s" $service $.Release.Namespace) (printf "%s.%s.svc" $service $.Release.Namespace) (printf "%s.%s" $service $domain)) -}}
+{{- end -}}
+{{- if .Values.tls.issuer.name }}
+{{- range $part, $dns := dict "node" $nodeNames "router" $names }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ $full }}-{{ $part }}
+  labels:
+    {{- include "halcyon.labels" $ | nindent 4 }}
+spec:
+  secretName: {{ $full }}-{{ $part }}-tls
+  commonName: {{ $part }}
+  dnsNames: {{- toYaml $dns | nindent 4 }}
+  ipAddresses: [127.0.0.1]
+  usages: [digital signature, server auth, client auth]
+  privateKey: {algorithm: ECDSA, encoding: PKCS8, rotationPolicy: Always}
+  issuerRef: {{- toYaml $.Values.tls.issuer | nindent 4 }}
+{{- end }}
+{{- else }}
 {{- /* An upgrade keeps the certificates: pods are replaced one by one. */ -}}
 {{- $old := dict -}}
 {{- if .Release.IsUpgrade -}}
@@ -14,13 +42,8 @@
 {{- $_ := set $secrets $name (lookup "v1" "Secret" $.Release.Namespace (printf "%s-%s" $full $name)).data -}}
 {{- end -}}
 {{- else -}}
-{{- $domain := printf "%s.svc.%s" .Release.Namespace .Values.clusterDomain -}}
 {{- $ca := genCA "Halcyon CA" 3650 -}}
-{{- $node := genSignedCert "node" nil (list (printf "*.%s-nodes.%s" $full $domain)) 3650 $ca -}}
-{{- $names := list "localhost" -}}
-{{- range $service := list $full (printf "%s-routers" $full) -}}
-{{- $names = concat $names (list $service (printf "%s.%s" $service $.Release.Namespace) (printf "%s.%s.svc" $service $.Release.Namespace) (printf "%s.%s" $service $domain)) -}}
-{{- end -}}
+{{- $node := genSignedCert "node" nil $nodeNames 3650 $ca -}}
 {{- $router := genSignedCert "router" (list "127.0.0.1") $names 3650 $ca -}}
 {{- $_ := set $secrets "ca" (dict "ca.crt" (b64enc $ca.Cert) "ca.key" (b64enc $ca.Key)) -}}
 {{- $_ := set $secrets "node-tls" (dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $node.Cert) "tls.key" (b64enc $node.Key)) -}}
@@ -39,5 +62,6 @@ metadata:
     helm.sh/resource-policy: keep
 type: Opaque
 data: {{- toYaml $data | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -17,7 +17,7 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.images.builder.ImageFromDockerfile;
 
 /// What this build has made, as something that runs: the `halcyon` command, and the image.
-final class ThisBuild {
+public final class ThisBuild {
   private static final String BASE = System.getProperty("halcyon.chaos.base-image", "halcyon-base");
   private static final Path SOURCES = path("halcyon.chaos.sources", "..");
 
@@ -40,7 +40,7 @@ final class ThisBuild {
   }
 
   /// Returns why the image cannot be built here, and what to do; empty if it can.
-  static Optional<String> imageObstacle() {
+  public static Optional<String> imageObstacle() {
     return Backend.CONTAINERS.obstacle().or(ThisBuild::baseObstacle);
   }
 
@@ -58,7 +58,7 @@ final class ThisBuild {
   /// ends. Nothing is fetched from a registry.
   ///
   /// @return its name
-  static synchronized String image() throws IOException {
+  public static synchronized String image() throws IOException {
     String name = image;
     if (name == null) {
       name = build();

@@ -38,7 +38,11 @@ public final class AdminCommand implements Runnable {
   public static CommandLine line(Terminal terminal) {
     CommandLine line = new CommandLine(new AdminCommand());
     for (Object command :
-        List.of(new Cluster(terminal), new TransferLeader(terminal), new HotCommand(terminal))) {
+        List.of(
+            new Cluster(terminal),
+            new TransferLeader(terminal),
+            new HotCommand(terminal),
+            new UsersCommand(terminal))) {
       line.addSubcommand(command);
     }
     line.addSubcommand("node", NodeCommand.line(terminal));

@@ -4,6 +4,7 @@ import io.halcyon.cli.admin.rpc.AdminConnection;
 import io.halcyon.cli.admin.rpc.TxnConnection;
 import io.halcyon.cli.connection.RouterOptions;
 import io.halcyon.cli.output.OutputFormat;
+import io.halcyon.client.HalcyonClient;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,6 +41,10 @@ final class AdminOptions {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
+  }
+
+  HalcyonClient connectAsClient() {
+    return HalcyonClient.builder().routers(shared.routers()).timeout(timeout).build();
   }
 
   /// Returns what to throw for an argument that makes no sense.

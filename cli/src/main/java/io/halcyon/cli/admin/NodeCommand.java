@@ -1,16 +1,10 @@
 package io.halcyon.cli.admin;
 
-import io.halcyon.cli.admin.rpc.AdminConnection;
 import io.halcyon.cli.output.Printer;
-import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.HalcyonException;
-import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +30,6 @@ import picocli.CommandLine.Spec;
       "  halcyon admin node recommission n4"
     })
 final class NodeCommand implements Runnable {
-  private static final long POLL_MILLIS = 500;
 
   @Spec
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -50,13 +43,14 @@ final class NodeCommand implements Runnable {
     line.addSubcommand(new Undrain(terminal));
     line.addSubcommand(new Decommission(terminal));
     line.addSubcommand(new Recommission(terminal));
+    line.addSubcommand(new ShrinkCommand(terminal));
     return line;
   }
 
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "name what to do: drain, undrain, decommission, recommission");
+        spec.commandLine(), "name what to do: drain, undrain, decommission, recommission, shrink");
   }
 
   private static Row row(long node, String state) {
@@ -136,12 +130,7 @@ final class NodeCommand implements Runnable {
         description = "Only begin; `halcyon admin cluster` shows the rest.")
     private boolean noWait;
 
-    @Option(
-        names = "--wait",
-        paramLabel = "TIME",
-        defaultValue = "1h",
-        description = "How long to wait for the end (${DEFAULT-VALUE}); exit code 1 after it.")
-    private Duration patience = Duration.ZERO;
+    @Mixin private final Emptying emptying = new Emptying();
 
     Decommission(Terminal terminal) {
       this.terminal = terminal;
@@ -151,11 +140,9 @@ final class NodeCommand implements Runnable {
     public Integer call() {
       long id = options.number(node, 'n');
       Printer printer = new Printer(terminal, options.format());
-      try (var admin = options.connect();
-          var progress = new Progress(terminal, "replicas moved")) {
+      try (var admin = options.connect()) {
         int before = admin.decommission(id);
-        long left = noWait ? before : awaitEmpty(admin, id, before, progress);
-        progress.clear();
+        long left = noWait ? before : emptying.await(admin, Set.of(id), before, terminal);
         boolean done = left == 0;
         printer.single(
             row(id, done ? "decommissioned" : "decommissioning").with("replicasLeft", left),
@@ -164,28 +151,6 @@ final class NodeCommand implements Runnable {
                 : "n" + id + " is being decommissioned, replicas left: " + left);
         return done || noWait ? 0 : 1;
       }
-    }
-
-    private long awaitEmpty(AdminConnection admin, long id, int before, Progress progress) {
-      long left = before;
-      while (left > 0 && progress.elapsed().compareTo(patience) < 0) {
-        try {
-          new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-          throw new HalcyonException(new Failure.Unavailable("interrupted; the move goes on"));
-        }
-        left = replicas(admin, id);
-        progress.at(before - left, before == 0 ? 1 : (double) (before - left) / before);
-      }
-      return left;
-    }
-
-    private static long replicas(AdminConnection admin, long id) {
-      return admin.cluster().getState().getShardsList().stream()
-          .flatMap(shard -> shard.getReplicasList().stream())
-          .filter(replica -> replica.getNode() == id)
-          .count();
     }
   }
 

@@ -1,4 +1,4 @@
-package io.halcyon.cli.kubernetes;
+package io.halcyon.chaos.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +26,7 @@ class PlainManifestsTest {
   private static final String HEADER =
       """
       # What the chart renders as release `halcyon`; not to be edited. After a change of the chart:
-      # mvn -pl cli -am test -Dtest=PlainManifestsTest -Dhalcyon.rewrite=true -Dsurefire.failIfNoSpecifiedTests=false
+      # mvn -pl chaos-tests -am test -Dtest=PlainManifestsTest -Dhalcyon.rewrite=true -Dsurefire.failIfNoSpecifiedTests=false
       """;
 
   /// Tests of the chart are for Helm to run.

@@ -1,4 +1,4 @@
-package io.halcyon.cli.kubernetes;
+package io.halcyon.chaos.kubernetes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.marcnuri.helm.Helm;
@@ -13,14 +13,19 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -41,11 +46,30 @@ final class Chart {
           Map.entry("NetworkPolicy", NetworkPolicy.class),
           Map.entry("ConfigMap", ConfigMap.class),
           Map.entry("CronJob", CronJob.class),
+          Map.entry("Job", Job.class),
           Map.entry("Pod", Pod.class));
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  private static final Path WITH_HOOKS = copyWithHooksShown();
+
   private Chart() {}
+
+  /// Helm's library leaves hooks out of what it renders, so their annotation gets another name.
+  private static Path copyWithHooksShown() {
+    try (Stream<Path> files = Files.walk(DIRECTORY)) {
+      Path copy = Files.createTempDirectory(Path.of("target"), "chart").toAbsolutePath();
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Path to = copy.resolve(DIRECTORY.relativize(file));
+        Files.createDirectories(to.getParent());
+        Files.writeString(
+            to, Files.readString(file).replace("helm.sh/hook:", "helm.sh/hook-shown:"));
+      }
+      return copy;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   /// Renders it as release `shop` in namespace `data`.
   ///
@@ -56,7 +80,7 @@ final class Chart {
 
   static String renderAs(String release, String namespace, String... values) {
     TemplateCommand command =
-        new Helm(DIRECTORY)
+        new Helm(WITH_HOOKS)
             .template()
             .withName(release)
             .withNamespace(namespace)

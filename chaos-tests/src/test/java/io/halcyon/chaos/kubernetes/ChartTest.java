@@ -1,4 +1,4 @@
-package io.halcyon.cli.kubernetes;
+package io.halcyon.chaos.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -47,20 +47,36 @@ import org.junit.jupiter.params.provider.ValueSource;
     disabledReason = "Helm's library is to be had for this platform only")
 class ChartTest {
   private static final String[] ALL = {
-    "metrics.serviceMonitor.enabled", "true",
-    "metrics.rules.enabled", "true",
-    "metrics.dashboards.enabled", "true",
-    "router.autoscaling.enabled", "true",
-    "node.storage.className", "fast",
-    "node.labels.zone", "a",
-    "networkPolicy.clientsFrom[0].namespaceSelector.matchLabels.team", "shop",
-    "networkPolicy.metricsFrom[0].namespaceSelector.matchLabels.team", "ops",
-    "topology.antiAffinity", "preferred",
-    "image.pullSecrets[0].name", "registry",
-    "backup.enabled", "true",
-    "backup.place", "s3://backups/shop",
-    "backup.secret", "store",
-    "backup.keySecret", "backup-key",
+    "metrics.serviceMonitor.enabled",
+    "true",
+    "metrics.rules.enabled",
+    "true",
+    "metrics.dashboards.enabled",
+    "true",
+    "router.autoscaling.enabled",
+    "true",
+    "node.storage.className",
+    "fast",
+    "node.labels.zone",
+    "a",
+    "networkPolicy.clientsFrom[0].namespaceSelector.matchLabels.team",
+    "shop",
+    "networkPolicy.metricsFrom[0].namespaceSelector.matchLabels.team",
+    "ops",
+    "topology.antiAffinity",
+    "preferred",
+    "image.pullSecrets[0].name",
+    "registry",
+    "users.secret",
+    "users",
+    "backup.enabled",
+    "true",
+    "backup.place",
+    "s3://backups/shop",
+    "backup.secret",
+    "store",
+    "backup.keySecret",
+    "backup-key",
   };
 
   private static final String PLAIN = Chart.render();
@@ -322,6 +338,19 @@ class ChartTest {
     assertThat(Chart.all(off, Secret.class)).isEmpty();
     assertThatThrownBy(() -> Chart.render("tls.nodeSecret", "mine"))
         .hasMessageContaining("must be given together");
+  }
+
+  @Test
+  void certManagerFillsTheSecretsThatPodsMount() {
+    List<Map<String, Object>> objects = Chart.objects(Chart.render("tls.issuer.name", "own"));
+    assertThat(objects).noneMatch(object -> "Secret".equals(object.get("kind")));
+    assertThat(objects)
+        .filteredOn(object -> "Certificate".equals(object.get("kind")))
+        .map(object -> new ObjectMapper().<JsonNode>valueToTree(object).path("spec"))
+        .allMatch(spec -> spec.at("/issuerRef/name").asText().equals("own"))
+        .map(spec -> spec.path("commonName").asText() + " in " + spec.path("secretName").asText())
+        .containsExactly(
+            "node in " + secretOf(nodes(PLAIN)), "router in " + secretOf(routers(PLAIN)));
   }
 
   private static String secretOf(PodTemplateSpec template) {

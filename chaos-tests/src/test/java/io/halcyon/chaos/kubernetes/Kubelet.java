@@ -1,0 +1,289 @@
+package io.halcyon.chaos.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.model.Bind;
+import com.github.dockerjava.api.model.Capability;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.halcyon.chaos.run.ThisBuild;
+import io.halcyon.core.hlc.SystemClock;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.Network;
+import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
+import org.testcontainers.containers.wait.strategy.WaitAllStrategy;
+import org.testcontainers.utility.DockerImageName;
+
+/// Runs pods as containers of this build's image, in a network of their own: with the arguments,
+/// environment, user, limits, restrictions and volumes that their specs have, and nothing else.
+final class Kubelet implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMinutes(4);
+
+  private final Path directory;
+  private final Network network = Network.newNetwork();
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final List<GenericContainer<?>> containers = new ArrayList<>();
+  private final Map<String, Map<String, byte[]>> secrets = new HashMap<>();
+
+  /// @param directory holds the volumes
+  Kubelet(Path directory) {
+    this.directory = directory;
+  }
+
+  void secret(String name, Map<String, byte[]> entries) {
+    secrets.put(name, entries);
+  }
+
+  /// A pod that has been started.
+  final class Running {
+    private final PodSpec spec;
+    private final Container container;
+    private final GenericContainer<?> started;
+
+    private Running(PodSpec spec, GenericContainer<?> started) {
+      this.spec = spec;
+      this.container = spec.getContainers().getFirst();
+      this.started = started;
+    }
+
+    /// Returns `host:port` at which this machine reaches a port of it.
+    String address(String port) {
+      int inside =
+          container.getPorts().stream()
+              .filter(each -> each.getName().equals(port))
+              .findAny()
+              .orElseThrow()
+              .getContainerPort();
+      return started.getHost() + ":" + started.getMappedPort(inside);
+    }
+
+    String ip() {
+      return String.valueOf(
+          started
+              .getContainerInfo()
+              .getNetworkSettings()
+              .getNetworks()
+              .values()
+              .iterator()
+              .next()
+              .getIpAddress());
+    }
+
+    String log() {
+      return started.getLogs();
+    }
+
+    /// Returns a page; empty unless it is served with status 200.
+    Optional<String> page(String port, String path) {
+      var request =
+          HttpRequest.newBuilder(URI.create("http://" + address(port) + path))
+              .timeout(Duration.ofSeconds(30))
+              .build();
+      return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+          .handle((answer, _) ->
+              Optional.ofNullable(answer)
+                  .filter(each -> each.statusCode() == 200)
+                  .map(HttpResponse::body))
+          .join();
+    }
+
+    void awaitReady() {
+      for (Probe probe :
+          List.of(
+              container.getStartupProbe(),
+              container.getReadinessProbe(),
+              container.getLivenessProbe())) {
+        await(() -> {
+          assertThat(started.isRunning()).as(this::log).isTrue();
+          return page(probe.getHttpGet().getPort().getStrVal(), probe.getHttpGet().getPath())
+              .isPresent();
+        });
+      }
+    }
+
+    /// Waits for its end, and returns the exit code.
+    long awaitEnd() {
+      await(() -> !started.isRunning());
+      return Objects.requireNonNull(started.getCurrentContainerInfo().getState().getExitCodeLong());
+    }
+
+    /// Ends it as a deleted pod is ended: its hook, SIGTERM, and SIGKILL after the grace.
+    long delete() throws IOException, InterruptedException {
+      if (container.getLifecycle() != null) {
+        String[] hook =
+            container.getLifecycle().getPreStop().getExec().getCommand().toArray(String[]::new);
+        assertThat(started.execInContainer(hook).getExitCode()).isZero();
+      }
+      started
+          .getDockerClient()
+          .stopContainerCmd(started.getContainerId())
+          .withTimeout(spec.getTerminationGracePeriodSeconds().intValue())
+          .exec();
+      return awaitEnd();
+    }
+
+    private void await(BooleanSupplier condition) {
+      long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
+      while (!condition.getAsBoolean()) {
+        assertThat(SystemClock.INSTANCE.monotonicNanos()).as(this::log).isLessThan(end);
+        LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+      }
+    }
+  }
+
+  /// Starts a pod, without waiting for anything.
+  ///
+  /// @param hostNames what services would make it known by
+  Running start(String name, PodSpec spec, String... hostNames) throws IOException {
+    Container container = spec.getContainers().getFirst();
+    List<Bind> binds = new ArrayList<>();
+    for (VolumeMount mount : container.getVolumeMounts()) {
+      binds.add(
+          Bind.parse(
+              volume(name, spec, mount.getName())
+                  + ":"
+                  + mount.getMountPath()
+                  + (Objects.equals(mount.getReadOnly(), true) ? ":ro" : ":rw")));
+    }
+    GenericContainer<?> made =
+        container()
+            .withNetworkAliases(hostNames)
+            .withEnv(environment(name, container))
+            .withCommand(container.getArgs().toArray(String[]::new))
+            .withExposedPorts(
+                container.getPorts().stream()
+                    .map(ContainerPort::getContainerPort)
+                    .toArray(Integer[]::new))
+            .withCreateContainerCmdModifier(command -> confine(command, spec, binds));
+    made.start();
+    return new Running(spec, made);
+  }
+
+  /// Has another container take the first free address, as happens to that of a deleted pod.
+  void takeAddress() throws IOException {
+    container()
+        .withCreateContainerCmdModifier(command -> command.withEntrypoint("sleep"))
+        .withCommand("1h")
+        .start();
+  }
+
+  private GenericContainer<?> container() throws IOException {
+    GenericContainer<?> made =
+        new GenericContainer<>(DockerImageName.parse(ThisBuild.image()))
+            .withNetwork(network)
+            .withStartupCheckStrategy(new Unchecked())
+            .waitingFor(new WaitAllStrategy());
+    containers.add(made);
+    return made;
+  }
+
+  /// A job may have ended by the time anybody looks.
+  private static final class Unchecked extends StartupCheckStrategy {
+    @Override
+    public StartupStatus checkStartupState(DockerClient client, String container) {
+      return StartupStatus.SUCCESSFUL;
+    }
+  }
+
+  private static void confine(CreateContainerCmd command, PodSpec spec, List<Bind> binds) {
+    Container container = spec.getContainers().getFirst();
+    var security = container.getSecurityContext();
+    command.withUser(
+        spec.getSecurityContext().getRunAsUser() + ":" + spec.getSecurityContext().getRunAsGroup());
+    Objects.requireNonNull(command.getHostConfig())
+        .withBinds(binds)
+        .withReadonlyRootfs(security.getReadOnlyRootFilesystem())
+        .withCapDrop(
+            security.getCapabilities().getDrop().stream()
+                .map(Capability::valueOf)
+                .toArray(Capability[]::new))
+        .withSecurityOpts(List.of("no-new-privileges=" + !security.getAllowPrivilegeEscalation()))
+        .withMemory(
+            Quantity.getAmountInBytes(container.getResources().getLimits().get("memory"))
+                .longValue());
+  }
+
+  /// Returns where a volume is; one that the spec does not have is the pod's own claim.
+  Path volume(String pod, PodSpec spec, String name) throws IOException {
+    Volume volume =
+        spec.getVolumes().stream()
+            .filter(each -> each.getName().equals(name))
+            .findAny()
+            .orElseGet(Volume::new);
+    var claim = volume.getPersistentVolumeClaim();
+    Path place =
+        volume.getEmptyDir() == null && volume.getSecret() == null
+            ? Files.createDirectories(
+                directory.resolve(claim == null ? name + "-" + pod : claim.getClaimName()))
+            : Files.createTempDirectory(directory, name);
+    int group = spec.getSecurityContext().getFsGroup().intValue();
+    share(place, group, 0770);
+    if (volume.getSecret() != null) {
+      for (var entry :
+          Objects.requireNonNull(secrets.get(volume.getSecret().getSecretName())).entrySet()) {
+        share(
+            Files.write(place.resolve(entry.getKey()), entry.getValue()),
+            group,
+            volume.getSecret().getDefaultMode());
+      }
+    }
+    return place;
+  }
+
+  private static void share(Path file, int group, int mode) throws IOException {
+    Files.setAttribute(file, "unix:gid", group);
+    Files.setAttribute(file, "unix:mode", mode);
+  }
+
+  private static Map<String, String> environment(String pod, Container container) {
+    Map<String, String> environment = new HashMap<>();
+    for (EnvVar variable : container.getEnv()) {
+      String value =
+          variable.getValueFrom() == null
+              ? variable.getValue()
+              : switch (variable.getValueFrom().getFieldRef().getFieldPath()) {
+                case "metadata.name" -> pod;
+                case "spec.nodeName" -> "machine-of-" + pod;
+                case "metadata.labels['topology.kubernetes.io/zone']" -> "zone-of-" + pod;
+                case "metadata.labels['topology.kubernetes.io/region']" -> "";
+                default -> throw new AssertionError("no such field here: " + variable);
+              };
+      for (Map.Entry<String, String> known : environment.entrySet()) {
+        value = value.replace("$(" + known.getKey() + ")", known.getValue());
+      }
+      environment.put(variable.getName(), value);
+    }
+    return environment;
+  }
+
+  @Override
+  public void close() {
+    containers.forEach(GenericContainer::stop);
+    network.close();
+    http.close();
+  }
+}

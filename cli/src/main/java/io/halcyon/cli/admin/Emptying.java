@@ -1,0 +1,58 @@
+package io.halcyon.cli.admin;
+
+import io.halcyon.cli.admin.rpc.AdminConnection;
+import io.halcyon.cli.output.Progress;
+import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.ReplicaRecord;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/// Waits until nodes that are decommissioned hold nothing; a picocli mixin.
+final class Emptying {
+  private static final long POLL_MILLIS = 500;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      defaultValue = "1h",
+      description = "How long to wait for the end (${DEFAULT-VALUE}); exit code 1 after it.")
+  private Duration patience = Duration.ZERO;
+
+  /// Returns how many replicas are left on the nodes when none are, or the time is over.
+  ///
+  /// @param before how many they have now
+  long await(AdminConnection admin, Set<Long> nodes, long before, Terminal terminal) {
+    long left = before;
+    try (var progress = new Progress(terminal, "replicas moved")) {
+      while (left > 0 && progress.elapsed().compareTo(patience) < 0) {
+        new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        left = replicas(admin.cluster().getState(), nodes);
+        progress.at(before - left, (double) (before - left) / before);
+      }
+      progress.clear();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("interrupted; the move goes on"));
+    }
+    return left;
+  }
+
+  /// Counts what the nodes hold; what is on its way to them may have a vote already.
+  static long replicas(ClusterState state, Set<Long> nodes) {
+    return state.getShardsList().stream()
+        .flatMap(shard ->
+            Stream.concat(
+                    shard.getReplicasList().stream().map(ReplicaRecord::getNode),
+                    Stream.of(shard.getMove().getTo()))
+                .distinct())
+        .filter(nodes::contains)
+        .count();
+  }
+}

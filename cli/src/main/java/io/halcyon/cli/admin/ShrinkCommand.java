@@ -1,0 +1,82 @@
+package io.halcyon.cli.admin;
+
+import io.halcyon.cli.output.Printer;
+import io.halcyon.cli.output.Row;
+import io.halcyon.cli.output.Terminal;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.node.placement.Placement;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Decommissions by addresses, which is all that an orchestrator knows of nodes.
+@Command(
+    name = "shrink",
+    header =
+        "Decommissions all nodes but those at some addresses, and waits until they hold nothing.",
+    description =
+        "Refused as a whole if too few active nodes would be left. Does nothing if all nodes stay. The Helm chart runs it before it takes pods away.",
+    footerHeading = "%nExamples:%n",
+    footer = "  halcyon admin node shrink --keep a:7410,b:7410,c:7410")
+final class ShrinkCommand implements Callable<Integer> {
+  @Mixin private final AdminOptions options = new AdminOptions();
+  @Mixin private final Emptying emptying = new Emptying();
+  private final Terminal terminal;
+
+  @Option(
+      names = "--keep",
+      required = true,
+      split = ",",
+      paramLabel = "ADDRESS",
+      description = "The nodes that stay, as the column RPC of `halcyon admin cluster` has them.")
+  private List<String> keep = new ArrayList<>();
+
+  ShrinkCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() {
+    try (var admin = options.connect()) {
+      ClusterState state = admin.cluster().getState();
+      if (state.getNodesCount() == 0) {
+        throw new HalcyonException(
+            new Failure.Unavailable("the router has not heard of the cluster yet"));
+      }
+      Set<Long> leaving =
+          state.getNodesList().stream()
+              .filter(node -> !keep.contains(node.getRpcAddress()))
+              .map(NodeRecord::getId)
+              .collect(Collectors.toCollection(TreeSet::new));
+      List<String> names = leaving.stream().map(id -> "n" + id).toList();
+      Placement.refusal(state, leaving)
+          .ifPresent(why -> {
+            throw new HalcyonException(
+                new Failure.Invalid(names + " cannot be decommissioned: " + why));
+          });
+      long held = 0;
+      for (long node : leaving) {
+        held += admin.decommission(node);
+      }
+      long left =
+          emptying.await(
+              admin, leaving, Math.max(held, Emptying.replicas(state, leaving)), terminal);
+      new Printer(terminal, options.format())
+          .single(
+              Row.of("nodes", names).with("replicasLeft", left),
+              leaving.isEmpty()
+                  ? "all nodes stay"
+                  : "replicas left on " + String.join(", ", names) + ": " + left);
+      return left == 0 ? 0 : 1;
+    }
+  }
+}

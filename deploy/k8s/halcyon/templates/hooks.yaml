@@ -1,0 +1,37 @@
+{{- $full := include "halcyon.fullname" . -}}
+{{- /* Where Helm cannot look (helm template, Argo CD) the job runs, and does nothing if all nodes stay. */ -}}
+{{- $running := dict -}}
+{{- if .Release.IsUpgrade -}}
+{{- $running = lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-node" $full) -}}
+{{- end -}}
+{{- if and .Values.node.scaleIn.enabled (or (not $running) (gt (int $running.spec.replicas) (int .Values.node.count))) }}
+---
+# Empties the nodes that a lower node.count takes away. If it fails, Helm changes nothing.
+{{- $args := list "admin" "node" "shrink" (printf "--keep=%s" (include "halcyon.nodes" .)) (printf "--wait=%s" .Values.node.scaleIn.wait) }}
+{{ include "halcyon.hook" (dict "root" . "name" "scale-in" "when" "pre-upgrade" "retries" 1 "args" $args) }}
+{{- end }}
+{{- if .Values.users.secret }}
+---
+# Tries again until a new cluster serves.
+{{ include "halcyon.hook" (dict "root" . "name" "users" "when" "post-install,post-upgrade" "retries" 6 "args" (list "admin" "users" "--from=/secret") "secret" .Values.users.secret) }}
+{{- end }}
+{{- define "halcyon.hook" -}}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "halcyon.fullname" .root }}-{{ .name }}
+  labels:
+    {{- include "halcyon.labels" .root | nindent 4 }}
+    app.kubernetes.io/component: {{ .name }}
+  annotations:
+    helm.sh/hook: {{ .when }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: {{ .retries }}
+  template:
+    metadata:
+      labels:
+        {{- include "halcyon.labels" .root | nindent 8 }}
+        app.kubernetes.io/component: {{ .name }}
+    spec: {{- include "halcyon.commandPod" . | nindent 6 }}
+{{- end -}}
