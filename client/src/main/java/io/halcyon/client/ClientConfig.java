@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param addresses of routers, `host:port` each; the client uses one at a time, so that its
 ///   operations share batches, and turns to another when that fails
 /// @param timeout of each call, retries included
-/// @param connectionsPerRouter more than 1 only helps where one core of the router is not enough
+/// @param connectionsPerRouter more than 1 only helps where one core of the router is not enough,
+///   or where more than 2,048 key-value calls have to be on the wire at once
 /// @param outstandingMax most unanswered calls; more fail with `Overloaded`
 /// @param eventLoops threads of the client
 /// @param tls protects connections; null: they are in the clear

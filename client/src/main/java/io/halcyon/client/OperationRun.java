@@ -5,6 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.wire.MalformedFrameException;
 import io.halcyon.rpc.FrameConnection;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// connection and the timers hand it from thread to thread.
 final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Call {
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final Failure NOT_SENT =
+      new Failure.Overloaded(
+          "this client makes calls faster than the cluster answers them", Session.OVERLOAD_RETRY);
 
   private final Session session;
   private final Request<T> request;
@@ -24,6 +28,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
   private Routers.@Nullable Link link;
   private int attempts;
   private boolean open;
+  private boolean inWindow;
 
   OperationRun(Session session, Request<T> request, long deadlineNanos) {
     this.session = session;
@@ -35,10 +40,45 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
     return future;
   }
 
+  /// Makes an attempt when the window has room, unless most of the time has passed by then.
   @Override
   public void attempt() {
+    if (inWindow) {
+      send();
+      return;
+    }
+    Runnable start =
+        () -> {
+          inWindow = true;
+          send();
+        };
+    if (!session.window().enter(start)) {
+      session.within(
+          Duration.ofNanos((deadlineNanos - session.nowNanos()) / 4 * 3),
+          future,
+          () -> {
+            if (session.window().withdraw(start)) {
+              abandon(NOT_SENT);
+            }
+          });
+    }
+  }
+
+  private void leaveWindow() {
+    if (inWindow) {
+      inWindow = false;
+      session.window().leave();
+    }
+  }
+
+  private void ended() {
+    leaveWindow();
+    session.ended();
+  }
+
+  private void send() {
     if (future.isDone()) {
-      session.ended(); // the caller has cancelled it
+      ended(); // the caller has cancelled it
       return;
     }
     attempts++;
@@ -63,7 +103,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
       end(new Failure.Internal("unreadable answer: " + e.getMessage()));
       return;
     }
-    session.ended();
+    ended();
     future.complete(result);
   }
 
@@ -75,6 +115,9 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
         failedLink != null
             && RetryRules.blamesRouter(failure)
             && session.routers().moveOn(failedLink);
+    if (!(failure instanceof Failure.Overloaded)) {
+      leaveWindow(); // to queue anew: calls for a shard without a leader must let others by
+    }
     if (!RetryRules.mayRetry(failure)
         || attempts >= session.retry().attemptsMax()
         || session.isClosed()) {
@@ -106,7 +149,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
   }
 
   private void end(Failure failure) {
-    session.ended();
+    ended();
     future.completeExceptionally(new HalcyonException(failure));
   }
 }

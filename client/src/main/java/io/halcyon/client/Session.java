@@ -28,13 +28,18 @@ import java.util.random.RandomGenerator;
 /// What all views of one client share: connections, request ids, the bound on calls under way, and
 /// the timers of calls that wait for their next attempt. Thread-safe.
 final class Session implements AutoCloseable {
-  private static final Duration OVERLOAD_RETRY = Duration.ofMillis(20);
+  static final Duration OVERLOAD_RETRY = Duration.ofMillis(20);
+
+  /// Enough for 100,000 calls a second that take 20 ms each.
+  static final int WINDOW_PER_CONNECTION = 2048;
+
   private static final Failure CLOSED = new Failure.Unavailable("the client is closed");
 
   private final ClientConfig config;
   private final EventLoops loops;
   private final ScheduledExecutorService timers;
   private final Routers routers;
+  private final CallWindow window;
   private final RouterChannels channels;
   private final WatchStreams watches;
   private final TransactionStreams transactions;
@@ -52,6 +57,7 @@ final class Session implements AutoCloseable {
     this.config = config;
     this.loops = EventLoops.start(config.eventLoops(), config.tls());
     this.timers = loops.next();
+    this.window = new CallWindow(WINDOW_PER_CONNECTION * config.connectionsPerRouter());
     this.routers = new Routers(config, loops, random.nextInt(config.addresses().size()));
     this.channels = new RouterChannels(config.addresses(), loops);
     this.watches = new WatchStreams(channels);
@@ -127,6 +133,10 @@ final class Session implements AutoCloseable {
     if (pausing.remove(call)) {
       call.abandon(CLOSED);
     }
+  }
+
+  CallWindow window() {
+    return window;
   }
 
   Routers routers() {

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -187,6 +188,46 @@ class RetriesIT {
     }
     assertThat(failureOf(() -> client.get("k"))).isInstanceOf(Failure.Overloaded.class);
     assertThat(unanswered).noneMatch(CompletableFuture::isDone);
+  }
+
+  @Test
+  void aWriteThatHasWaitedTooLongForItsTurnIsNeverSent() {
+    HalcyonClient client =
+        client(HalcyonClient.builder().addresses(first.address()).timeout(Duration.ofMinutes(5)));
+    fillWindow(client);
+    assertThat(failureOf(() -> client.withTimeout(Duration.ofMillis(100)).increment("n", 1)))
+        .isInstanceOf(Failure.Overloaded.class);
+    assertThat(first.received).filteredOn(request -> request.kind().writes()).hasSize(1);
+  }
+
+  @Test
+  void aBurstLargerThanTheWindowIsAnsweredOnceEach() {
+    HalcyonClient client =
+        client(HalcyonClient.builder().addresses(first.address()).timeout(Duration.ofMinutes(5)));
+    int calls = 4 * Session.WINDOW_PER_CONNECTION;
+    Stream.generate(() -> client.async().get("k"))
+        .limit(calls)
+        .toList()
+        .forEach(CompletableFuture::join);
+    assertThat(first.received).hasSize(calls);
+  }
+
+  @Test
+  void closingTheClientEndsCallsThatWaitForTheirTurn() {
+    HalcyonClient client =
+        client(HalcyonClient.builder().addresses(first.address()).timeout(Duration.ofMinutes(5)));
+    fillWindow(client);
+    var waiting = Stream.generate(() -> client.async().get("k")).limit(20_000).toList();
+    client.close();
+    assertThat(waiting).allMatch(call -> call.handle((_, e) -> e).join() != null);
+  }
+
+  private void fillWindow(HalcyonClient client) {
+    client.put("warm", "up");
+    for (int i = 0; i < Session.WINDOW_PER_CONNECTION; i++) {
+      first.script.add((_, _) -> {});
+      var _ = client.async().get("k");
+    }
   }
 
   @Test

@@ -6,10 +6,11 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.wire.OpReply;
 import io.halcyon.proto.v1.FailureDetail;
 import io.netty.channel.EventLoop;
-import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -31,7 +32,8 @@ final class OutstandingOperations {
   private final EventLoop loop;
   private final Consumer<ClientOperation> released;
   private final Runnable unsentExpired;
-  private final LongObjectHashMap<ClientOperation> byId = new LongObjectHashMap<>();
+  // Not an open-addressed map: consecutive ids are one run in it, which each removal walks.
+  private final Map<Long, ClientOperation> byId = new HashMap<>();
   private final LongAdder expired = new LongAdder();
   private long lastId;
   private @Nullable ScheduledFuture<?> sweep;

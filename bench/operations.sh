@@ -1,0 +1,91 @@
+#!/usr/bin/env bash
+# operations.sh [PART...] - what a cluster's clients notice of its operation, and how fast data moves.
+#
+#   overload   puts at five times the rate that the cluster can do, beside that rate
+#   grow       YCSB-B at a fixed rate while a fourth node takes its share, beside a quiet time
+#   roll       the same load while each node and router is restarted
+#   move       a shard is added without a throttle
+#   backup     a backup, and its restore into a new cluster
+#
+# Without arguments all of them. Three nodes and two routers are started by `halcyon cluster start`.
+# Environment: KEYS (100000), VALUE_BYTES (1000), RATE of YCSB-B (500), DURATION in seconds (30), HALCYON, BENCH_WORK.
+set -euo pipefail
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+halcyon=${HALCYON:-$here/../halcyon}
+work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}/operations
+duration=${DURATION:-30}
+export HALCYON_ROUTER=127.0.0.1:7400,127.0.0.1:7401
+
+cluster() { "$halcyon" cluster "$@" --data "$work/cluster"; }
+
+fresh() {
+  [ ! -d "$work/cluster" ] || cluster stop >&2
+  rm -rf "$work/cluster"
+  cluster start --routers 2 >&2
+}
+
+load() { # label flags...; each second's line goes to LABEL.log, the result to LABEL.json, too
+  rm -f "$work/$1.json"
+  "$halcyon" bench kv --router "$HALCYON_ROUTER" --keys "${KEYS:-100000}" --value-bytes "${VALUE_BYTES:-1000}" \
+    --out "$work/$1.json" --label "$@" 2>"$work/$1.log"
+}
+
+steady() { load "$1" --no-load --workload ycsb-b --rate "${RATE:-500}" --clients 5000 --duration "$2"; }
+
+under_load() { # label seconds command...
+  : >"$work/$1.log"
+  steady "$1" "$2" &
+  until grep -v warm-up "$work/$1.log" | grep -q ' ops '; do kill -0 $!; sleep 0.2; done
+  time "${@:3}"
+  kill -0 $! 2>/dev/null || echo "the load ended too early: raise DURATION" >&2
+  wait $!
+}
+
+overload() {
+  load peak --no-load --steps put:2048 --duration $((duration / 2))
+  local peak
+  peak=$(python3 -c 'import json, sys; print(int(json.load(sys.stdin)["ops_per_s"]))' <"$work/peak.json")
+  # Enough clients for all that are begun within their time limit of 10 s; four in five must fail.
+  load overload --no-load --workload put --rate $((5 * peak)) --clients $((60 * peak)) --warm-up 12 \
+    --duration "$duration" || echo "the generator ended with $?" >&2
+  cluster status
+}
+
+take_share() {
+  cluster add-node
+  # The console's events cost less to ask for than a command's JVM.
+  until [ "$(curl -sf http://127.0.0.1:7480/cluster.json | grep -oE 'is on n[1-3], n[1-3], n4' | wc -l)" -ge 3 ]; do sleep 1; done
+}
+
+grow() {
+  steady quiet "$duration"
+  under_load grow $((3 * duration / 2)) take_share
+  "$halcyon" admin cluster
+}
+
+restart_each() { for member in n1 n2 n3 r1 r2; do cluster restart $member; done; }
+
+roll() { under_load roll $((5 * duration)) restart_each; }
+
+move() { time "$halcyon" admin shard add; }
+
+backup() {
+  rm -rf "$work/backup"
+  "$halcyon" backup create --to "$work/backup"
+  fresh
+  "$halcyon" restore --from "$work/backup"
+}
+
+TIMEFORMAT='took %R s'
+[ $# -gt 0 ] || set -- move backup roll grow overload
+mkdir -p "$work"
+trap 'cluster stop >&2' EXIT
+fresh
+load loaded --steps ycsb-b:32 --duration 1 >&2
+for part in "$@"; do
+  echo "## $part"
+  case $part in
+    overload | grow | roll | move | backup) "$part" ;;
+    *) echo "no such part: $part" >&2 && exit 2 ;;
+  esac
+done
