@@ -21,6 +21,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// What one replica does beside applying: flushing its store and purging its log, fetching a
 /// checkpoint, looking for the reason of a failure. At most one flush and one fetch are under way
@@ -69,8 +70,11 @@ final class ReplicaTasks {
         var _ = division.getRaftLog().purge(Math.min(last, store.durableIndex()));
       }
     } catch (HalcyonException | IOException | IllegalStateException e) {
-      // A replica closed meanwhile, or a failing disk: the next write tells which.
-      log.atWarn().addKeyValue("why", e.toString()).log("log could not be purged");
+      // A store that is being swapped or closed is tried again; of a disk the next write tells
+      // more.
+      log.atLevel(e instanceof IOException || home.failure() != null ? Level.WARN : Level.DEBUG)
+          .addKeyValue("why", e.toString())
+          .log("log could not be purged");
     } finally {
       flushing.set(false);
     }

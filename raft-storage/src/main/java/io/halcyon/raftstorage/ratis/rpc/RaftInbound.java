@@ -147,14 +147,21 @@ final class RaftInbound {
   private void handOver(Lane lane, RaftRpcRequestProto header, Answer answer, Runnable task) {
     ByteString group = header.getRaftGroupId().getId();
     lane.submit(() -> {
+      RaftServer.Division division;
       try {
-        lane.division(server.getDivision(RaftGroupId.valueOf(group)));
+        division = server.getDivision(RaftGroupId.valueOf(group));
       } catch (IOException e) {
         // Groups come and go; a lane for one that is not here must not stay.
         lanes.remove(group, lane);
         answer.fail(e.toString());
         return;
       }
+      if (division.getInfo().getCurrentRole() == null) {
+        // Ratis would refuse, too, but log an error for each heartbeat of each restart.
+        answer.fail("the replica is still reading its log");
+        return;
+      }
+      lane.division(division);
       task.run();
     });
   }
