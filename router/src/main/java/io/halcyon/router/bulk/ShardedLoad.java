@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /// One load: gathers the keys of each shard into batches, each of them one log entry, and keeps a
@@ -26,7 +27,7 @@ final class ShardedLoad implements KeyLoad {
   private static final int ROUNDS_MAX = 50;
 
   /// A batch that has not been answered.
-  private record Sent(byte[] pairs, CompletableFuture<CallResult> answer) {}
+  private record Sent(byte[] pairs, long epoch, CompletableFuture<CallResult> answer) {}
 
   private final BulkAccess loads;
   private final Map<Integer, PairWriter> gathered = new HashMap<>();
@@ -52,7 +53,7 @@ final class ShardedLoad implements KeyLoad {
   private void send(int shard, PairWriter pairs) {
     byte[] bytes = pairs.toBytes();
     pairs.clear();
-    underWay.add(new Sent(bytes, loads.send(bytes, shard, map.epoch())));
+    underWay.add(new Sent(bytes, map.epoch(), loads.send(bytes, shard, map.epoch())));
     while (underWay.size() > UNDER_WAY_PER_SHARD * map.ringShards().size()) {
       settle(underWay.remove());
     }
@@ -61,11 +62,13 @@ final class ShardedLoad implements KeyLoad {
   @Override
   public void finish() {
     while (true) {
-      gathered.forEach((shard, pairs) -> {
-        if (pairs.count() > 0) {
-          send(shard, pairs);
-        }
-      });
+      // A copy: what is refused meanwhile may belong to a shard that is new.
+      new TreeMap<>(gathered)
+          .forEach((shard, pairs) -> {
+            if (pairs.count() > 0) {
+              send(shard, pairs);
+            }
+          });
       if (underWay.isEmpty()) {
         return;
       }
@@ -82,16 +85,27 @@ final class ShardedLoad implements KeyLoad {
       if (!(e.failure() instanceof Failure.NotOwner)) {
         throw e;
       }
+      if (sent.epoch == map.epoch()) {
+        awaitNewerMap();
+      }
       sortAgain(sent.pairs);
+    }
+  }
+
+  private void awaitNewerMap() {
+    // By a new ring each shard may refuse once what was gathered by the old one.
+    if (++refusals > ROUNDS_MAX + gathered.size()) {
+      throw new HalcyonException(new Failure.Unavailable("the ring does not come to rest"));
+    }
+    long before = map.epoch();
+    map = loads.mapAfter(refusals);
+    if (map.epoch() != before) {
+      refusals = 0;
     }
   }
 
   /// The ring has moved on, and nothing of the batch was written.
   private void sortAgain(byte[] pairs) {
-    if (++refusals > ROUNDS_MAX) {
-      throw new HalcyonException(new Failure.Unavailable("the ring does not come to rest"));
-    }
-    map = loads.mapAfter(refusals);
     PairReader pair = new PairReader(pairs);
     while (pair.next()) {
       gathered

@@ -12,6 +12,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.wire.Bodies;
 import io.halcyon.core.wire.OpRequest;
+import io.halcyon.core.wire.PairReader;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardExportResponse;
@@ -23,6 +24,7 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.WatchEvent;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -117,7 +119,7 @@ public final class FakeCluster {
     hints = named;
   }
 
-  /// Adds a shard: the ring moves on, and with it the data.
+  /// Adds a shard: the ring moves on; data stays where it was written.
   public synchronized void addShard(int shard) {
     ring = ring.withShard(new ShardId(shard), 1);
     shards.put(shard, new FakeShard(clock::incrementAndGet));
@@ -287,9 +289,22 @@ public final class FakeCluster {
               CallResult.newBuilder()
                   .setShardExport(ShardExportResponse.newBuilder().setResolved(true))
                   .build());
-      case MULTI_GET, SCAN, SHARD_LOAD, SHARD_DROP, SHARD_FRAGMENT, KIND_NOT_SET ->
+      case SHARD_LOAD -> load(request.shard(), call.getShardLoad().getPairs().toByteArray());
+      case MULTI_GET, SCAN, SHARD_DROP, SHARD_FRAGMENT, KIND_NOT_SET ->
           throw new HalcyonException(new Failure.Invalid("not for nodes: " + call.getKindCase()));
     };
+  }
+
+  private byte[] load(int shard, byte[] pairs) {
+    for (PairReader pair = new PairReader(pairs); pair.next(); ) {
+      if (shardOf(pair.key()) != shard) {
+        throw new HalcyonException(new Failure.NotOwner(new ShardId(shard), ring.epoch()));
+      }
+    }
+    for (PairReader pair = new PairReader(pairs); pair.next(); ) {
+      put(pair.key(), new String(pair.value(), StandardCharsets.UTF_8));
+    }
+    return bytes(CallResult.getDefaultInstance());
   }
 
   private static byte[] bytes(CallResult result) {
