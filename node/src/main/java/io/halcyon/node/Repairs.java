@@ -89,7 +89,8 @@ final class Repairs {
     try {
       // Removed only if nothing has failed since the last failure was taken.
       while (!failures.remove(shard, TAKEN)) {
-        if (failures.put(shard, TAKEN) instanceof Failure.Corrupted) {
+        if (failures.put(shard, TAKEN) instanceof Failure.Corrupted
+            || resources.directory().isRepairing(shard)) {
           replace(shard);
         } else {
           reopen(shard);
@@ -115,14 +116,26 @@ final class Repairs {
             node.identity().node(),
             new ReplicaSteps(resources.view(), resources.peers()),
             new LocalReplicas(),
-            () -> unwanted(shard))
+            () -> unwanted(shard) || replacementFailed(shard))
         .run(shard);
+    if (replacementFailed(shard)) {
+      pause();
+    }
+  }
+
+  /// Returns whether the new replica has failed, too: its leader would wait for it in vain.
+  private boolean replacementFailed(ShardId shard) {
+    return !TAKEN.equals(failures.get(shard)) && resources.directory().isRepairing(shard);
+  }
+
+  private static void pause() throws InterruptedException {
+    new CountDownLatch(1).await(REOPEN_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /// Opens a replica again with the files that it has. If that fails it is told as any failure.
   private void reopen(ShardId shard) throws InterruptedException {
     close(shard);
-    new CountDownLatch(1).await(REOPEN_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    pause();
     if (!unwanted(shard)) {
       log.atInfo().addKeyValue("shard", shard).log("opening the replica again");
       node.holdings().reopen(shard);

@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Damage to what a replica has stored: found, reported, never served, and healed from the others
 /// without anybody's help. Each test damages all three replicas, one after the other, so that what
@@ -241,13 +243,29 @@ class CorruptionIT {
     }
   }
 
-  @Test
-  void aReplacementThatARestartInterruptedBeginsAnew() throws Exception {
+  /// What an earlier attempt has fetched.
+  enum Checkpoint {
+    NONE,
+    WHOLE,
+    /// Makes the next attempt fail, too.
+    DAMAGED
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aReplacementThatWasInterruptedOrFailsBeginsAnew(Checkpoint left) throws Exception {
     fill();
     try (var cluster = start(Duration.ZERO)) {
       cluster.node(3).kill();
+      Path store = store(3, 1);
       Path marks = Files.createDirectories(of(3).resolve("repairing"));
-      Files.createFile(marks.resolve(store(3, 1).getFileName()));
+      Files.createFile(marks.resolve(store.getFileName()));
+      if (left == Checkpoint.DAMAGED) {
+        flip(files(store, "MANIFEST.*").getLast(), 20);
+      }
+      if (left != Checkpoint.NONE) {
+        Files.move(store, store.resolveSibling("s1.ready"));
+      }
       cluster.node(3).start();
       awaitRepaired(cluster, 3, List.of(1));
       assertThat(marks).isEmptyDirectory();

@@ -37,7 +37,8 @@ public final class ReplicaRepair {
   private final LocalReplica local;
   private final BooleanSupplier closed;
 
-  /// @param closed whether the node is closing, or has nothing to do with the shard any more
+  /// @param closed whether to give up: the node is closing, has nothing to do with the shard any
+  ///   more, or the new replica has failed
   public ReplicaRepair(
       NodeId self, ReplicaSteps steps, LocalReplica local, BooleanSupplier closed) {
     this.self = self;
@@ -46,7 +47,7 @@ public final class ReplicaRepair {
     this.closed = closed;
   }
 
-  /// Repairs this node's replica of a shard; returns when it is whole or the node closes.
+  /// Repairs this node's replica of a shard; returns when it is whole or given up.
   public void run(ShardId shard) throws InterruptedException {
     if (!steps.others(shard, self)) {
       log.atError()
