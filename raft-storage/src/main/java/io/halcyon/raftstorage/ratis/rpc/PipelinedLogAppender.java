@@ -383,7 +383,9 @@ final class PipelinedLogAppender extends LogAppenderBase {
     rpc.counters().inconsistencies.increment();
     getFollower().getErrorState().updateErrorCount(true);
     errors++;
-    if (errors > QUICK_RETRIES) {
+    // A pause is never prolonged: heartbeats go on during it, and are rejected until what it holds
+    // back has been sent.
+    if (errors > QUICK_RETRIES && waitTicks == 0) {
       waitTicks = Math.min(errors - QUICK_RETRIES, WAIT_TICKS_MAX);
     }
     window.reset();
