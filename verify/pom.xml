@@ -12,6 +12,7 @@
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>checker</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -51,7 +51,10 @@ public final class ClientDatabase implements Database {
   public Session sqlSession(int number) {
     usesSql = true;
     HalcyonClient client = connections.get(number % connections.size());
-    return new SqlPairs(client.sql().with(options), SqlSchema.of(prefix));
+    return new SqlPairs(
+        client.sql().with(options),
+        SqlSchema.of(prefix),
+        under -> FeedFollower.ofRows(client, prefix, under));
   }
 
   @Override

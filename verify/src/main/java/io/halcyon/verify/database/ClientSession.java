@@ -74,7 +74,7 @@ final class ClientSession implements Session {
 
   @Override
   public Follower follow(String under) {
-    return new FeedFollower(client, prefix, under);
+    return FeedFollower.ofKeys(client, prefix, under);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.halcyon.verify.database;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.halcyon.client.Feed;
 import io.halcyon.client.FeedBatch;
 import io.halcyon.client.FeedEvent;
@@ -11,29 +13,72 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
-/// Follows keys by a change feed.
+/// Follows keys, or the rows that stand for them, by a change feed.
 final class FeedFollower implements Follower {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration PROGRESS = Duration.ofMillis(100);
 
+  private static final ObjectMapper JSON = new ObjectMapper();
+
   private final HalcyonClient client;
-  private final String prefix;
+  private final Function<FeedEvent, Optional<Change>> meaning;
   private final String marker;
   private final Feed feed;
   private final List<Change> told = new ArrayList<>();
   private HlcTimestamp resolved = HlcTimestamp.ZERO;
   private HlcTimestamp last = HlcTimestamp.ZERO;
 
+  private FeedFollower(
+      HalcyonClient client,
+      String prefix,
+      FeedSpec spec,
+      Function<FeedEvent, Optional<Change>> meaning) {
+    this.client = client;
+    this.meaning = meaning;
+    this.marker = prefix + "follower";
+    this.feed = client.feed(spec.withInitialScan().withBefore().progress(PROGRESS));
+  }
+
   /// @param prefix of all keys, which are known without it
   /// @param under what the keys begin with behind that
-  FeedFollower(HalcyonClient client, String prefix, String under) {
-    this.client = client;
-    this.prefix = prefix;
-    this.marker = prefix + "follower";
-    this.feed =
-        client.feed(
-            FeedSpec.keys(prefix + under).withInitialScan().withBefore().progress(PROGRESS));
+  static Follower ofKeys(HalcyonClient client, String prefix, String under) {
+    return new FeedFollower(
+        client, prefix, FeedSpec.keys(prefix + under), event -> Optional.of(pair(event, prefix)));
+  }
+
+  /// The same for the table of {@link SqlPairs}, which has other rows, too.
+  static Follower ofRows(HalcyonClient client, String prefix, String under) {
+    FeedSpec table = FeedSpec.tables(SqlSchema.of(prefix).in("@pair"));
+    return new FeedFollower(
+        client,
+        prefix,
+        table,
+        event -> Optional.of(row(event)).filter(row -> row.key().startsWith(under)));
+  }
+
+  private static Change pair(FeedEvent event, String prefix) {
+    return new Change(
+        event.keyText().substring(prefix.length()),
+        event.beforeText().orElse(null),
+        event.afterText().orElse(null));
+  }
+
+  private static Change row(FeedEvent event) {
+    return new Change(
+        column(event.keyText(), "k"),
+        event.beforeText().map(row -> column(row, "v")).orElse(null),
+        event.afterText().map(row -> column(row, "v")).orElse(null));
+  }
+
+  private static String column(String row, String name) {
+    try {
+      return JSON.readTree(row).path(name).asText();
+    } catch (JsonProcessingException e) {
+      throw new WrongAnswerException("the feed told a row that is no JSON: " + e.getMessage());
+    }
   }
 
   @Override
@@ -59,11 +104,7 @@ final class FeedFollower implements Follower {
               .formatted(event.keyText(), event.timestamp(), last, resolved));
     }
     last = event.timestamp();
-    told.add(
-        new Change(
-            event.keyText().substring(prefix.length()),
-            event.beforeText().orElse(null),
-            event.afterText().orElse(null)));
+    meaning.apply(event).ifPresent(told::add);
   }
 
   private void resolve(HlcTimestamp at) {

@@ -5,8 +5,6 @@ import static io.halcyon.verify.database.SqlFailures.translated;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
-import io.halcyon.core.failure.Failure;
-import io.halcyon.core.failure.HalcyonException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,8 +23,10 @@ final class SqlPairs implements Session {
   private final SqlClient sql;
   private final SqlSchema schema;
   private final Rows single;
+  private final Function<String, Follower> followers;
 
-  SqlPairs(SqlClient sql, SqlSchema schema) {
+  SqlPairs(SqlClient sql, SqlSchema schema, Function<String, Follower> followers) {
+    this.followers = followers;
     this.sql = sql;
     this.schema = schema;
     this.single = new Rows(schema, sql::query);
@@ -98,8 +98,7 @@ final class SqlPairs implements Session {
 
   @Override
   public Follower follow(String prefix) {
-    throw new HalcyonException(
-        new Failure.Unsupported("a change feed of rows is not checked, only one of keys"));
+    return followers.apply(prefix);
   }
 
   @Override

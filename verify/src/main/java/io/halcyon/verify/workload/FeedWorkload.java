@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// followed: what each change has replaced is what the feed has told before, two such keys are
 /// always equal, and in the end the feed has told what a scan finds.
 ///
+/// Some keys are written only once: a write that slips in below what the feed has resolved stays
+/// visible there, where on a busy key a later one would hide it.
+///
 /// Whoever looks notes the keys with which something is wrong.
 final class FeedWorkload implements Workload {
   static final String WRONG = "changes that do not fit";
@@ -62,15 +65,17 @@ final class FeedWorkload implements Workload {
         following.unlock();
       }
     }
-    String value = Long.toString(values.incrementAndGet());
+    long serial = values.incrementAndGet();
+    String value = Long.toString(serial);
+    if (choice >= 60 || (number < TWINS && !setting.transactions())) {
+      return log.tell(client, _ -> client.session().put(key(KEYS + serial), value));
+    }
     if (number >= TWINS) {
       return choice < 30
           ? log.tell(client, _ -> client.session().delete(key(number)))
           : log.tell(client, _ -> client.session().put(key(number), value));
     }
-    if (!setting.transactions()) {
-      return log.tell(client, _ -> client.session().put(key(number + KEYS), value));
-    }
+
     return log.tell(
         client,
         _ ->
@@ -139,7 +144,7 @@ final class FeedWorkload implements Workload {
             Map<String, String> found = client.session().scan(PREFIX);
             Map<String, String> told = new HashMap<>();
             copy.forEach((number, value) -> told.put(key(number), value));
-            for (long number = 0; number < 2L * KEYS; number++) {
+            for (long number = 0; number <= KEYS + values.get(); number++) {
               if (!Objects.equals(found.get(key(number)), told.get(key(number)))) {
                 wrong.add(number);
               }

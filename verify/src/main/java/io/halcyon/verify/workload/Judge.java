@@ -57,18 +57,19 @@ public final class Judge {
       case LIST_APPEND, SQL_LIST_APPEND -> List.of(isolation(history));
       case REGISTER, SQL_REGISTER ->
           throw new IllegalArgumentException(kind.title() + " records calls, not transactions");
-      case LONG_FORK -> List.of(promise(history, new LongForkCheck()), isolation(history));
-      case WRITE_SKEW ->
+      case LONG_FORK, SQL_LONG_FORK ->
+          List.of(promise(history, new LongForkCheck()), isolation(history));
+      case WRITE_SKEW, SQL_WRITE_SKEW ->
           List.of(
               promise(history, new WriteSkewCheck(WriteSkewWorkload::pairOf)), isolation(history));
-      case MONOTONIC -> List.of(monotonic(history));
-      case SETS -> List.of(sets(history));
-      case CAUSAL_REVERSE ->
+      case MONOTONIC, SQL_MONOTONIC -> List.of(monotonic(history));
+      case SETS, SQL_SETS -> List.of(sets(history));
+      case CAUSAL_REVERSE, SQL_CAUSAL_REVERSE ->
           List.of(promise(history, new CausalReverseCheck()), isolation(history));
       case QUEUE ->
           List.of(promise(history, new QueueCheck(QueueWorkload.QUEUE, QueueWorkload.TAKEN, true)));
       case SEQUENCE -> List.of(promise(history, new SequenceCheck(SequenceWorkload.GIVEN, true)));
-      case FEED -> List.of(promise(history, new NothingWrongCheck(FeedWorkload.WRONG)));
+      case FEED, SQL_FEED -> List.of(promise(history, new NothingWrongCheck(FeedWorkload.WRONG)));
       case CONSTRAINTS ->
           List.of(promise(history, new NothingWrongCheck(ConstraintsWorkload.WRONG)));
     };

@@ -18,6 +18,13 @@ public enum WorkloadKind {
   SQL_BANK("sql-bank", "the same as bank, over rows of a table", true),
   SQL_LIST_APPEND("sql-list-append", "the same as list-append, over rows of a table", true),
   SQL_REGISTER("sql-register", "the same as register, over rows of a table", true),
+  SQL_LONG_FORK("sql-long-fork", "the same as long-fork, over rows of a table", true),
+  SQL_WRITE_SKEW("sql-write-skew", "the same as write-skew, over rows of a table", true),
+  SQL_MONOTONIC("sql-monotonic", "the same as monotonic, over rows of a table", true),
+  SQL_SETS("sql-sets", "the same as sets, over rows of a table", true),
+  SQL_CAUSAL_REVERSE(
+      "sql-causal-reverse", "the same as causal-reverse, over rows of a table", true),
+  SQL_FEED("sql-feed", "the same as feed, over rows of a table", true),
   QUEUE("queue", "with SKIP LOCKED each row of a queue is taken once", true),
   SEQUENCE("sequence", "no value of a sequence is given out twice, and they grow", true),
   CONSTRAINTS(
@@ -63,23 +70,22 @@ public enum WorkloadKind {
 
   /// Returns a fresh run of the workload.
   public Workload create(Setting setting) {
-    return switch (this) {
-      case BANK -> new BankWorkload(setting);
-      case LIST_APPEND -> new ListAppendWorkload(setting);
-      case REGISTER -> new RegisterWorkload(setting);
-      case LONG_FORK -> new LongForkWorkload(setting);
-      case WRITE_SKEW -> new WriteSkewWorkload(setting);
-      case MONOTONIC -> new MonotonicWorkload(setting);
-      case SETS -> new SetsWorkload(setting);
-      case CAUSAL_REVERSE -> new CausalReverseWorkload(setting);
-      case FEED -> new FeedWorkload(setting);
-      case SQL_BANK -> new OverSql(new BankWorkload(setting));
-      case SQL_LIST_APPEND -> new OverSql(new ListAppendWorkload(setting));
-      case SQL_REGISTER -> new OverSql(new RegisterWorkload(setting));
-      case QUEUE -> new OverSql(new QueueWorkload(setting));
-      case SEQUENCE -> new OverSql(new SequenceWorkload(setting));
-      case CONSTRAINTS -> new OverSql(new ConstraintsWorkload(setting));
-    };
+    Workload workload =
+        switch (this) {
+          case BANK, SQL_BANK -> new BankWorkload(setting);
+          case LIST_APPEND, SQL_LIST_APPEND -> new ListAppendWorkload(setting);
+          case REGISTER, SQL_REGISTER -> new RegisterWorkload(setting);
+          case LONG_FORK, SQL_LONG_FORK -> new LongForkWorkload(setting);
+          case WRITE_SKEW, SQL_WRITE_SKEW -> new WriteSkewWorkload(setting);
+          case MONOTONIC, SQL_MONOTONIC -> new MonotonicWorkload(setting);
+          case SETS, SQL_SETS -> new SetsWorkload(setting);
+          case CAUSAL_REVERSE, SQL_CAUSAL_REVERSE -> new CausalReverseWorkload(setting);
+          case FEED, SQL_FEED -> new FeedWorkload(setting);
+          case QUEUE -> new QueueWorkload(setting);
+          case SEQUENCE -> new SequenceWorkload(setting);
+          case CONSTRAINTS -> new ConstraintsWorkload(setting);
+        };
+    return overSql() ? new OverSql(workload) : workload;
   }
 
   /// Returns whether it records calls on single keys; the others record transactions.
@@ -100,12 +106,24 @@ public enum WorkloadKind {
           CAUSAL_REVERSE,
           FEED ->
           false;
-      case SQL_BANK, SQL_LIST_APPEND, SQL_REGISTER, QUEUE, SEQUENCE, CONSTRAINTS -> true;
+      case SQL_BANK,
+          SQL_LIST_APPEND,
+          SQL_REGISTER,
+          SQL_LONG_FORK,
+          SQL_WRITE_SKEW,
+          SQL_MONOTONIC,
+          SQL_SETS,
+          SQL_CAUSAL_REVERSE,
+          SQL_FEED,
+          QUEUE,
+          SEQUENCE,
+          CONSTRAINTS ->
+          true;
     };
   }
 
   /// Returns whether values have mixed sizes; increments need plain numbers.
   public boolean padsValues() {
-    return this != MONOTONIC;
+    return this != MONOTONIC && this != SQL_MONOTONIC;
   }
 }

@@ -160,7 +160,7 @@ class WorkloadsTest {
       value = WorkloadKind.class,
       mode = EnumSource.Mode.EXCLUDE,
       // This defect leaves their scans and transactions alone.
-      names = {"SETS", "FEED", "QUEUE", "SEQUENCE", "CONSTRAINTS"})
+      names = {"SETS", "FEED", "SQL_SETS", "SQL_FEED", "QUEUE", "SEQUENCE", "CONSTRAINTS"})
   void damagedValuesAreFoundOut(WorkloadKind kind) {
     assertThat(run(kind, Defect.DAMAGE, 1, true).damaged()).isPositive();
   }
