@@ -1,5 +1,6 @@
 package io.halcyon.rpc;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
@@ -9,6 +10,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class Channels {
   private static final int FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
   private static final int CONNECT_MILLIS_MAX = 5_000;
+  private static final Executor REDIAL =
+      CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
   private Channels() {}
 
@@ -30,7 +35,23 @@ public final class Channels {
   /// @param address `host:port`
   /// @throws IllegalArgumentException if it is not one
   public static ManagedChannel open(String address, ChannelConfig config, EventLoops loops) {
-    return open(address, config, loops.group(), loops.tls());
+    ManagedChannel channel = open(address, config, loops.group(), loops.tls());
+    keepDialling(channel);
+    return channel;
+  }
+
+  /// By itself gRPC waits longer after each failed attempt, up to two minutes, and fails all calls
+  /// meanwhile: a server that has been away for long would stay out of reach when it is back.
+  private static void keepDialling(ManagedChannel channel) {
+    ConnectivityState state = channel.getState(false);
+    if (state == ConnectivityState.TRANSIENT_FAILURE) {
+      REDIAL.execute(() -> {
+        channel.resetConnectBackoff();
+        keepDialling(channel);
+      });
+    } else if (state != ConnectivityState.SHUTDOWN) {
+      channel.notifyWhenStateChanged(state, () -> keepDialling(channel));
+    }
   }
 
   /// Opens a channel whose connections all live on one loop.
