@@ -20,7 +20,7 @@ class ServerImageTest {
   private static final int ROUTER_HTTP = 7480;
 
   @Test
-  void oneContainerServesClientsOfThisMachine() throws IOException {
+  void oneContainerServesClientsOfThisMachine() throws IOException, InterruptedException {
     Optional<String> obstacle = ThisBuild.imageObstacle();
     assumeTrue(obstacle.isEmpty(), () -> "the image is not tested: " + obstacle.orElse(""));
     try (GenericContainer<?> server =
@@ -42,6 +42,9 @@ class ServerImageTest {
         client.put("greeting", "hello");
         assertThat(client.get("greeting").map(Entry::text)).contains("hello");
       }
+      assertThat(server.execInContainer("ls", "-R", "/tmp").getStdout())
+          .as("what a crash would leave behind")
+          .doesNotContain("rocksdb");
     }
   }
 }

@@ -10,7 +10,6 @@ import org.rocksdb.HistogramType;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Priority;
 import org.rocksdb.RateLimiter;
-import org.rocksdb.RocksDB;
 import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 import org.rocksdb.WriteBufferManager;
@@ -47,7 +46,7 @@ public final class StorageEnvironment implements AutoCloseable {
 
   /// Allocates the shared parts; loads the native library on first use.
   public static StorageEnvironment open(StorageConfig config) {
-    RocksDB.loadLibrary();
+    NativeLibrary.load();
     return new StorageEnvironment(config);
   }
 
