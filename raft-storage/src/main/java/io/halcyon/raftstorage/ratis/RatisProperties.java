@@ -63,6 +63,7 @@ final class RatisProperties {
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, false);
     RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, time(max));
     RaftServerConfigKeys.setCloseThreshold(properties, time(config.pauseMax()));
+    RaftServerConfigKeys.setStagingTimeout(properties, time(max.multipliedBy(5)));
     RaftServerConfigKeys.setStagingCatchupGap(properties, STAGING_GAP_ENTRIES);
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.DEFAULT);
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);

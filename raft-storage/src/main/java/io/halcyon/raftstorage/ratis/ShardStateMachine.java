@@ -31,6 +31,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One replica's state machine: applies entries to the store, and turns Ratis's callbacks into the
 /// port's news.
@@ -39,18 +41,25 @@ import org.jspecify.annotations.Nullable;
 /// one that stands in the log with another term is skipped on every replica alike.
 ///
 /// Failures: whatever the store or the listener throws stops this replica only. It is `Unavailable`
-/// if the disk refused, so that the same files may serve again. Ratis closes a division whose apply
-/// thread throws; {@link #close} is therefore also how we learn that Ratis closed one by itself,
-/// for example after a long pause of the process.
+/// if the disk refused, so that the same files may serve again. Nothing is thrown at Ratis while
+/// entries are applied: if the division is being closed just then, its apply thread spins and the
+/// close never ends. {@link #close} is also how we learn that Ratis closed one by itself, for
+/// example after a long pause of the process.
 ///
 /// Threads: apply and reinitialize come on the division's apply thread, the rest on any.
 final class ShardStateMachine extends BaseStateMachine {
+  private static final Logger log = LoggerFactory.getLogger(ShardStateMachine.class);
+
   private final ShardId shard;
   private final StoreHome home;
   private final LogEvents events;
   private final ReplicaTasks tasks;
   private final AtomicBoolean failed = new AtomicBoolean();
   private volatile boolean closing;
+
+  /// Why the store has missed something. It gets nothing further.
+  private volatile @Nullable Failure broken;
+
   private volatile boolean member = true;
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable RaftStorage storage;
@@ -152,14 +161,20 @@ final class ShardStateMachine extends BaseStateMachine {
     LogEntryProto entry = transaction.getLogEntry();
     var proposal = transaction.getStateMachineContext() instanceof Proposal p ? p : null;
     try {
-      Outcome outcome = apply(entry);
-      if (proposal != null) {
-        proposal.complete(outcome);
+      if (broken == null) {
+        Outcome outcome = apply(entry);
+        if (proposal != null) {
+          proposal.complete(outcome);
+        }
+        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
       }
     } catch (RuntimeException | Error e) {
-      throw stop(e, "applying entry " + entry.getIndex());
+      failAndClose(breaks(e, "applying entry " + entry.getIndex()));
     }
-    updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+    Failure failure = broken;
+    if (failure != null && proposal != null) {
+      proposal.complete(new Outcome.Unknown(failure.message()));
+    }
     return CompletableFuture.completedFuture(Message.EMPTY);
   }
 
@@ -181,14 +196,16 @@ final class ShardStateMachine extends BaseStateMachine {
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     try {
-      home.store().skip(term, index);
+      if (broken == null) {
+        home.store().skip(term, index);
+        updateLastAppliedTermIndex(term, index);
+      }
     } catch (RuntimeException | Error e) {
-      throw stop(e, "applying entry " + index);
+      failAndClose(breaks(e, "applying entry " + index));
     }
-    updateLastAppliedTermIndex(term, index);
   }
 
-  private IllegalStateException stop(Throwable cause, String during) {
+  private Failure breaks(Throwable cause, String during) {
     Failure failure =
         switch (cause) {
           case HalcyonException e when e.failure() instanceof Failure.Corrupted c -> c;
@@ -199,8 +216,14 @@ final class ShardStateMachine extends BaseStateMachine {
               new Failure.Corrupted(shard, during + ": " + e.getMessage());
           default -> new Failure.Internal(during + " failed: " + cause);
         };
-    fail(failure);
-    return new IllegalStateException("replica of " + shard + " stopped: " + during, cause);
+    log.atWarn().addKeyValue("shard", shard).setCause(cause).log("{} failed", during);
+    broken = failure;
+    return failure;
+  }
+
+  private Failure whyClosed() {
+    Failure known = broken;
+    return known == null ? tasks.closedByItself(shard, storage, member) : known;
   }
 
   /// Stops this replica for good; only the first failure counts.
@@ -215,11 +238,11 @@ final class ShardStateMachine extends BaseStateMachine {
     failAndClose(new Failure.Unavailable("the log cannot be written: " + cause));
   }
 
-  /// Stops this replica from outside the apply thread.
+  /// Stops this replica, without waiting for that.
   private void failAndClose(Failure failure) {
     fail(failure);
     RaftServer.Division own = division();
-    if (own != null) {
+    if (own != null && !closing) {
       tasks.disk().execute(own::close);
     }
   }
@@ -232,7 +255,7 @@ final class ShardStateMachine extends BaseStateMachine {
       return;
     }
     if (own.getInfo().getLifeCycleState().isClosingOrClosed()) {
-      fail(tasks.closedByItself(shard, storage, member));
+      fail(whyClosed());
       return;
     }
     Failure damage = home.failure();
@@ -341,7 +364,8 @@ final class ShardStateMachine extends BaseStateMachine {
       adopt(home.store());
       getLifeCycle().compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING);
     } catch (IOException | RuntimeException | Error e) {
-      throw stop(e, "installing a checkpoint");
+      // Ratis closes the division; the failure is told then, so that nobody else begins to.
+      throw new HalcyonException(breaks(e, "installing a checkpoint"), e);
     }
   }
 
@@ -356,7 +380,7 @@ final class ShardStateMachine extends BaseStateMachine {
   @Override
   public void close() {
     if (!closing && !failed.get()) {
-      fail(tasks.closedByItself(shard, storage, member));
+      fail(whyClosed());
     }
     home.close();
   }

@@ -22,6 +22,7 @@ public final class RecordingListener implements LogListener {
   public volatile long ledTerm;
   public volatile @Nullable NodeId leader;
   public volatile @Nullable String poison;
+  public volatile Runnable beforePoison = () -> {};
 
   @Override
   public void restored(ShardStore store) {
@@ -33,6 +34,7 @@ public final class RecordingListener implements LogListener {
     entry.next();
     String key = new String(entry.key(), StandardCharsets.UTF_8);
     if (key.equals(poison)) {
+      beforePoison.run();
       throw new IllegalStateException("poisoned by " + key);
     }
     applied.add(new AppliedEntry(term, index, key));

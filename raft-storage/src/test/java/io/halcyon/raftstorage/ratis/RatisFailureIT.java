@@ -17,6 +17,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
@@ -253,5 +254,29 @@ class RatisFailureIT {
         access.write(0x55);
       }
     }
+  }
+
+  @Test
+  void aReplicaThatFailsWhileItIsBeingClosedOpensAgain() {
+    ReplicatedLog log = open(bad, badListener);
+    Thread closer = Thread.ofPlatform().daemon().unstarted(log::close);
+    badListener.poison = "poison";
+    badListener.beforePoison =
+        () -> {
+          closer.start();
+          RatisNodes.until("a wait for this entry", RatisFailureIT::closeWaitsForApply);
+        };
+
+    var _ = log.propose(TestEntries.put(badListener.ledTerm, "poison", "v"));
+
+    RatisNodes.until("the close", () -> closer.getState() == Thread.State.TERMINATED);
+    assertThat(write(open(bad, goodListener), goodListener, "after"))
+        .isInstanceOf(Outcome.Applied.class);
+  }
+
+  private static boolean closeWaitsForApply() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream)
+        .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin"));
   }
 }

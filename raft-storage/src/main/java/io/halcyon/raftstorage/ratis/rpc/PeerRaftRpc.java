@@ -62,6 +62,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
       Collections.synchronizedMap(new WeakHashMap<>());
   private final AtomicBoolean closed = new AtomicBoolean();
   private final RaftInbound inbound;
+  private final Succession succession;
   private final ConnectionWatcher watcher =
       new ConnectionWatcher() {
         @Override
@@ -70,6 +71,12 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
           if (loop != null) {
             loop.connected();
           }
+        }
+
+        @Override
+        public void disconnected(NodeId peer) {
+          // Not by the executor, which may be shutting down.
+          Thread.ofVirtual().name("raft-succession").start(() -> succession.lost(peer));
         }
       };
 
@@ -90,6 +97,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
                 .toLong(TimeUnit.MILLISECONDS));
     counters.arrivals.begin(transport.clock().monotonicNanos());
     this.inbound = new RaftInbound(server, blocking, counters, transport.clock());
+    this.succession = new Succession(server, this);
   }
 
   RaftRpcConfig config() {

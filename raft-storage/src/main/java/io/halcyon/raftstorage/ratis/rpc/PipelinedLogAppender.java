@@ -44,8 +44,7 @@ import org.slf4j.LoggerFactory;
 /// which wait.
 final class PipelinedLogAppender extends LogAppenderBase {
   private static final Logger log = LoggerFactory.getLogger(PipelinedLogAppender.class);
-  private static final int WAIT_TICKS_MAX = 8;
-  private static final int QUICK_RETRIES = 10;
+
   private static final long TICKS_PER_TIMEOUT = 8;
   private static final long TICK_MILLIS_MAX = 250;
   private static final long TICK_MILLIS_MIN = 5;
@@ -65,8 +64,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final AtomicLong callId = new AtomicLong();
-  private int errors;
-  private int waitTicks;
+  private final AppendPause pause = new AppendPause();
   private boolean inRound;
   private boolean appendedInRound;
 
@@ -162,16 +160,14 @@ final class PipelinedLogAppender extends LogAppenderBase {
       return;
     }
     getLeaderState().checkHealth(getFollower());
-    if (waitTicks > 0) {
-      waitTicks--;
-    }
+    Joiners.check(this);
+    pause.tick();
     // Heartbeats that would fall due before the next tick go now, together with the others'.
     advance(loop.tickMillis());
   }
 
   void onConnected() {
-    errors = 0;
-    waitTicks = 0;
+    pause.connected();
     schedule();
   }
 
@@ -181,7 +177,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     inRound = false;
     appendedInRound = false;
     paces.silent(follower, window.oldestNanos());
-    if (!isRunning() || !loop.isConnected() || waitTicks > 0) {
+    if (!isRunning() || !loop.isConnected() || pause.lasts()) {
       return;
     }
     try {
@@ -214,6 +210,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   ///
   /// @param slackMillis heartbeats that fall due so soon are sent already
   private void advance(long slackMillis) {
+    Joiners.admit(this);
     if (!isRunning() || !loop.isConnected()) {
       paces.lost(follower);
       return;
@@ -222,7 +219,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
       if (getHeartbeatWaitTimeMs() <= slackMillis) {
         sendHeartbeat();
       }
-      TermIndex firstAvailable = waitTicks > 0 ? null : shouldNotifyToInstallSnapshot();
+      TermIndex firstAvailable = pause.lasts() ? null : shouldNotifyToInstallSnapshot();
       if (firstAvailable != null) {
         snapshotNotice.send(firstAvailable);
         return;
@@ -247,14 +244,14 @@ final class PipelinedLogAppender extends LogAppenderBase {
       rpc.askClock(follower);
     }
     boolean more = part != FollowerPaces.Part.SPARE || !inRound;
-    while (more && waitTicks == 0 && window.isOpen() && hasAppendEntries()) {
+    while (more && !pause.lasts() && window.isOpen() && hasAppendEntries()) {
       more = sendEntries();
     }
   }
 
   private void failedStep(Exception e) {
     paces.lost(follower);
-    waitTicks = WAIT_TICKS_MAX;
+    pause.longest();
     if (isRunning()) {
       log.atWarn().addKeyValue("replica", this).setCause(e).log("log appender failed; it retries");
     }
@@ -281,11 +278,14 @@ final class PipelinedLogAppender extends LogAppenderBase {
     return count > 0;
   }
 
-  /// Ratis takes a learner that became a voter to be initializing until the next change of leader;
-  /// being told so it would neither vote nor stand for election.
-  private AppendEntriesRequestProto asVoter(AppendEntriesRequestProto request) {
-    boolean voter = request.getInitializing() && isVoter();
-    return voter ? request.toBuilder().setInitializing(false).build() : request;
+  /// A new replica neither votes nor stands for election while it is told that it is initializing.
+  /// A new leader of Ratis's does not say so to a learner, not even to one that has yet to get its
+  /// first entry: that would stand, find itself no member, and close.
+  private AppendEntriesRequestProto withRole(AppendEntriesRequestProto request) {
+    boolean learner = !isVoter();
+    return request.getInitializing() == learner
+        ? request
+        : request.toBuilder().setInitializing(learner).build();
   }
 
   private boolean isVoter() {
@@ -293,7 +293,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   }
 
   private void send(AppendEntriesRequestProto built) {
-    AppendEntriesRequestProto request = asVoter(built);
+    AppendEntriesRequestProto request = withRole(built);
     boolean heartbeat = request.getEntriesCount() == 0;
     resetHeartbeatTrigger();
     getFollower().updateLastRpcSendTime(heartbeat);
@@ -344,7 +344,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     }
     switch (reply.getResult()) {
       case SUCCESS -> {
-        errors = 0;
+        pause.succeeded();
         info.getErrorState().updateErrorCount(false);
         window.succeeded();
         getLeaderState().onFollowerCommitIndex(info, reply.getFollowerCommit());
@@ -382,12 +382,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     }
     rpc.counters().inconsistencies.increment();
     getFollower().getErrorState().updateErrorCount(true);
-    errors++;
-    // A pause is never prolonged: heartbeats go on during it, and are rejected until what it holds
-    // back has been sent.
-    if (errors > QUICK_RETRIES && waitTicks == 0) {
-      waitTicks = Math.min(errors - QUICK_RETRIES, WAIT_TICKS_MAX);
-    }
+    pause.rejected();
     window.reset();
     getFollower().setNextIndex(getNextIndexForInconsistency(sent.firstIndex(), replyNextIndex));
   }
@@ -395,8 +390,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   private void appendFailed(SentAppend sent, PeerFailure failure) {
     paces.lost(follower);
     getFollower().getErrorState().updateErrorCount(true);
-    errors++;
-    waitTicks = Math.min(errors, WAIT_TICKS_MAX);
+    pause.failed();
     log.atDebug().addKeyValue("replica", this).addKeyValue("failure", failure).log("append failed");
     if (window.contains(sent)) {
       long next = Math.max(getFollower().getMatchIndex() + 1, window.oldestIndex());
@@ -418,6 +412,6 @@ final class PipelinedLogAppender extends LogAppenderBase {
 
   /// Gives the follower time before the next try.
   void waitForTick() {
-    waitTicks = Math.max(waitTicks, 1);
+    pause.brief();
   }
 }

@@ -4,14 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.NodeId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -197,6 +206,49 @@ class HalcyonRpcIT {
       awaitEverywhere(cluster, group, List.of("last"));
       assertThat(cluster.disk(follower.toString(), group).installs.get()).isPositive();
       assertSameOrder(cluster, group);
+    }
+  }
+
+  @Test
+  void aBusyLeaderGivesUpAJoinerThatDoesNotAnswer() throws Exception {
+    try (var cluster = new RaftRpcCluster(directory, 3, 1, false)) {
+      RaftGroupId group = cluster.group(0);
+      NodeId leader = cluster.awaitLeader(group);
+      RaftServer server = cluster.member(leader).server;
+      var voters = List.copyOf(server.getDivision(group).getRaftConf().getCurrentPeers());
+      RaftPeer absent =
+          RaftPeer.newBuilder().setId("n9").setStartupRole(RaftPeerRole.LISTENER).build();
+      var change =
+          server.setConfigurationAsync(
+              new SetConfigurationRequest(
+                  ClientId.randomId(), server.getId(), group, 1, voters, List.of(absent)));
+      for (int i = 0; i < 10_000 && !change.isDone(); i++) {
+        cluster.write(group, "v" + i);
+      }
+      assertThat(change)
+          .failsWithin(Duration.ZERO)
+          .withThrowableThat()
+          .withMessageContaining("NOPROGRESS");
+    }
+  }
+
+  @Test
+  void aLeaderWhoseConnectionsCloseIsReplacedWithoutTheElectionTimer() throws Exception {
+    try (var cluster = new RaftRpcCluster(directory, 3, 1, false, HalcyonRpcIT::firstTimerOnly)) {
+      RaftGroupId group = cluster.group(0);
+      cluster.write(group, "first");
+      awaitEverywhere(cluster, group, List.of("first"));
+      cluster.stop(cluster.awaitLeader(group));
+      cluster.write(group, "second");
+      awaitEverywhere(cluster, group, List.of("first", "second"));
+    }
+  }
+
+  /// Node 1 stands at its start, until it leads; the others' timers take days.
+  private static void firstTimerOnly(NodeId node, RaftProperties properties) {
+    if (node.value() > 1) {
+      Rpc.setTimeoutMin(properties, TimeDuration.valueOf(3, TimeUnit.SECONDS));
+      Rpc.setTimeoutMax(properties, TimeDuration.valueOf(20, TimeUnit.DAYS));
     }
   }
 }

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -68,6 +69,7 @@ final class RaftRpcCluster implements AutoCloseable {
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final boolean purge;
+  private final BiConsumer<NodeId, RaftProperties> otherwise;
   private volatile LinkFilter filter = LinkFilter.ALL;
   private long incarnations;
   final Map<NodeId, Member> members = new ConcurrentHashMap<>();
@@ -94,6 +96,18 @@ final class RaftRpcCluster implements AutoCloseable {
 
   /// @param purge take snapshots and purge the log eagerly
   RaftRpcCluster(Path directory, int nodes, int groupCount, boolean purge) throws Exception {
+    this(directory, nodes, groupCount, purge, (_, _) -> {});
+  }
+
+  /// @param otherwise changes the servers' settings
+  RaftRpcCluster(
+      Path directory,
+      int nodes,
+      int groupCount,
+      boolean purge,
+      BiConsumer<NodeId, RaftProperties> otherwise)
+      throws Exception {
+    this.otherwise = otherwise;
     this.directory = directory;
     this.purge = purge;
     for (int i = 1; i <= nodes; i++) {
@@ -203,6 +217,7 @@ final class RaftRpcCluster implements AutoCloseable {
       RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
       RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
+    otherwise.accept(node, properties);
     return properties;
   }
 
