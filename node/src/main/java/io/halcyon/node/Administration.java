@@ -19,6 +19,7 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.rpc.release.Levels;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -128,8 +129,8 @@ final class Administration implements AdminService.Host {
   @Override
   public ChangeRingResponse changeRing(ChangeRingRequest request) {
     RingPlans plans = new RingPlans(request, node.nowMillis());
-    current().systemLeader().change(plans::apply);
-    return plans.answer();
+    ClusterState after = current().systemLeader().change(plans::apply);
+    return plans.answer().toBuilder().setStateVersion(after.getVersion()).build();
   }
 
   @Override
@@ -165,6 +166,12 @@ final class Administration implements AdminService.Host {
       throw new HalcyonException(new Failure.Invalid("name the node that is to lead"));
     }
     Replica replica = replicas.apply(shard);
+    List<NodeId> voters = replica.status().membership().members();
+    if (replica.leading() && !voters.contains(new NodeId(target))) {
+      throw new HalcyonException(
+          new Failure.Invalid(
+              "n%d has no replica of s%d; name one of %s".formatted(target, shard, voters)));
+    }
     try {
       replica.transferLeadership(new NodeId(target)).get(TRANSFER_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {

@@ -281,6 +281,16 @@ class RouterIT {
   }
 
   @Test
+  void anOrderWaitsForTheSystemShardsElection() {
+    await(() -> router.ready());
+    cluster.ordersBeforeElection.set(7);
+    AdminGrpc.AdminBlockingStub admin = AdminGrpc.newBlockingStub(channel);
+
+    assertThat(admin.drainNode(DrainNodeRequest.newBuilder().setNode(1).build()).getLeadersMoved())
+        .isEqualTo(2);
+  }
+
+  @Test
   void servesMetricsAndHealth() throws Exception {
     kv.put(put("a", "1"));
     assertThatThrownBy(() -> kv.put(put("", "1"))).isInstanceOf(StatusRuntimeException.class);

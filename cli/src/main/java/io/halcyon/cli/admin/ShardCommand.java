@@ -10,6 +10,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
@@ -144,8 +145,8 @@ final class ShardCommand implements Runnable {
       }
       try (var admin = options.connect();
           var progress = new Progress(terminal, "virtual nodes moved")) {
-        ChangeRingResponse begun = admin.changeRing(request.build());
-        boolean settled = !noWait && await(admin, progress);
+        ChangeRingResponse begun = admin.changeRing(request.setId(Randomness.identity()).build());
+        boolean settled = !noWait && await(admin, begun.getStateVersion(), progress);
         progress.clear();
         Row row =
             Row.of("vnodes", begun.getVnodes())
@@ -162,11 +163,11 @@ final class ShardCommand implements Runnable {
       }
     }
 
-    private boolean await(AdminConnection admin, Progress progress) {
+    private boolean await(AdminConnection admin, long version, Progress progress) {
       while (true) {
         ClusterState state = admin.cluster().getState();
         RingReport report = RingReport.of(state, SystemClock.INSTANCE.millis());
-        if (report.settled()) {
+        if (report.settled() && state.getVersion() >= version) {
           return true;
         }
         if (progress.elapsed().compareTo(patience) >= 0) {

@@ -12,6 +12,7 @@ import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.RingChange;
+import io.halcyon.proto.v1.RingOrder;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
@@ -40,6 +41,29 @@ public final class RingPlans {
   ///
   /// @throws HalcyonException with `Invalid` if it cannot be fulfilled
   public ClusterState apply(ClusterState state) {
+    RingOrder last = state.getLastRingOrder();
+    if (request.getId() == 0) {
+      return planned(state);
+    }
+    if (request.getId() == last.getId()) {
+      answer =
+          ChangeRingResponse.newBuilder()
+              .setShard(last.getShard())
+              .setVnodes(last.getVnodes())
+              .build();
+      return state;
+    }
+    ClusterState.Builder after = planned(state).toBuilder();
+    return after
+        .setLastRingOrder(
+            RingOrder.newBuilder()
+                .setId(request.getId())
+                .setShard(answer.getShard())
+                .setVnodes(answer.getVnodes()))
+        .build();
+  }
+
+  private ClusterState planned(ClusterState state) {
     if (request.hasUndo()) {
       return undone(state);
     }

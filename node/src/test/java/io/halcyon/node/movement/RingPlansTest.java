@@ -17,6 +17,7 @@ import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.TokenMove;
 import io.halcyon.proto.v1.UndoRingChange;
 import io.halcyon.txn.movement.MoveRecord;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -134,5 +135,17 @@ class RingPlansTest {
     assertThatThrownBy(() -> planned(planned, ADD))
         .isInstanceOf(HalcyonException.class)
         .hasMessageContaining("on the move already");
+  }
+
+  @Test
+  void anOrderThatComesAgainAddsNoSecondShard() {
+    ChangeRingRequest order = ADD.toBuilder().setId(7).build();
+    RingPlans first = new RingPlans(order, 1_000);
+    ClusterState begun = first.apply(state());
+    for (ClusterState later : List.of(begun, moved(begun))) {
+      RingPlans again = new RingPlans(order, 2_000);
+      assertThat(again.apply(later)).isEqualTo(later);
+      assertThat(again.answer()).isEqualTo(first.answer());
+    }
   }
 }

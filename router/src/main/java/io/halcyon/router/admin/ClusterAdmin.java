@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
@@ -37,6 +38,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Answers what an operator asks. Reports come from all nodes in parallel; orders go to the node
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. Blocks: for virtual threads.
 public final class ClusterAdmin {
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
+  private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
 
   private final ClusterView view;
   private final NodeAdmin.Directory nodes;
@@ -113,35 +116,33 @@ public final class ClusterAdmin {
   }
 
   public DrainNodeResponse drain(DrainNodeRequest request, Duration timeout) {
-    return atLeader(ShardId.SYSTEM.value(), timeout, (node, left) -> node.drain(request, left));
+    return atSystemLeader(timeout, (node, left) -> node.drain(request, left));
   }
 
   public UndrainNodeResponse undrain(UndrainNodeRequest request, Duration timeout) {
-    return atLeader(ShardId.SYSTEM.value(), timeout, (node, left) -> node.undrain(request, left));
+    return atSystemLeader(timeout, (node, left) -> node.undrain(request, left));
   }
 
   public DecommissionNodeResponse decommission(DecommissionNodeRequest request, Duration timeout) {
-    return atLeader(
-        ShardId.SYSTEM.value(), timeout, (node, left) -> node.decommission(request, left));
+    return atSystemLeader(timeout, (node, left) -> node.decommission(request, left));
   }
 
   public RecommissionNodeResponse recommission(RecommissionNodeRequest request, Duration timeout) {
-    return atLeader(
-        ShardId.SYSTEM.value(), timeout, (node, left) -> node.recommission(request, left));
+    return atSystemLeader(timeout, (node, left) -> node.recommission(request, left));
   }
 
   public SetRebalanceResponse rebalance(SetRebalanceRequest request, Duration timeout) {
-    return atLeader(ShardId.SYSTEM.value(), timeout, (node, left) -> node.rebalance(request, left));
+    return atSystemLeader(timeout, (node, left) -> node.rebalance(request, left));
   }
 
   public ChangeRingResponse changeRing(ChangeRingRequest request, Duration timeout) {
-    return atLeader(
-        ShardId.SYSTEM.value(), timeout, (node, left) -> node.changeRing(request, left));
+    ChangeRingRequest once =
+        request.getId() == 0 ? request.toBuilder().setId(Randomness.identity()).build() : request;
+    return atSystemLeader(timeout, (node, left) -> node.changeRing(once, left));
   }
 
   public FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request, Duration timeout) {
-    return atLeader(
-        ShardId.SYSTEM.value(), timeout, (node, left) -> node.finalizeUpgrade(request, left));
+    return atSystemLeader(timeout, (node, left) -> node.finalizeUpgrade(request, left));
   }
 
   public TransferLeaderResponse transfer(TransferLeaderRequest request, Duration timeout) {
@@ -150,6 +151,30 @@ public final class ClusterAdmin {
 
   private interface Order<R> {
     R give(NodeAdmin node, Duration timeout);
+  }
+
+  /// Waits out an election: every order to the system shard may be given twice. Ends in time for
+  /// the caller to learn why it failed.
+  private <R> R atSystemLeader(Duration timeout, Order<R> order) {
+    long deadline = clock.monotonicNanos() + timeout.toNanos();
+    HalcyonException uncertain = null;
+    while (true) {
+      try {
+        return atLeader(
+            ShardId.SYSTEM.value(), Duration.ofNanos(deadline - clock.monotonicNanos()), order);
+      } catch (HalcyonException e) {
+        if (e.failure() instanceof Failure.Ambiguous) {
+          uncertain = e;
+        } else if (!e.failure().safeToRetry()) {
+          throw e;
+        }
+        if (deadline - clock.monotonicNanos() < 2 * PAUSE_NANOS
+            || Thread.currentThread().isInterrupted()) {
+          throw uncertain == null ? e : uncertain;
+        }
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
+    }
   }
 
   /// Asks the believed leader, follows hints, then asks the other replicas; each node once.

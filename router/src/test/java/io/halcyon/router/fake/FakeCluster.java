@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ public final class FakeCluster {
 
     record Failed(Failure failure) implements Answer {}
   }
+
+  /// How many orders are refused because the system shard has no leader.
+  public final AtomicInteger ordersBeforeElection = new AtomicInteger();
 
   private final int nodes;
   private final Map<Integer, FakeShard> shards = new HashMap<>();

@@ -216,7 +216,9 @@ public final class FakeNode implements AutoCloseable {
     @Override
     public void drainNode(DrainNodeRequest request, StreamObserver<DrainNodeResponse> observer) {
       long leader = cluster.leader(0);
-      if (leader == id) {
+      if (cluster.ordersBeforeElection.getAndDecrement() > 0) {
+        observer.onError(Failures.exception(new Failure.NotLeader(ShardId.SYSTEM, null)));
+      } else if (leader == id) {
         observer.onNext(DrainNodeResponse.newBuilder().setLeadersMoved(2).build());
         observer.onCompleted();
       } else {
