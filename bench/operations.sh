@@ -5,6 +5,7 @@
 #   grow       YCSB-B at a fixed rate while a fourth node takes its share, beside a quiet time
 #   roll       the same load while each node and router is restarted
 #   move       a shard is added without a throttle
+#   replace    a node loses its disk, comes back empty, and the old one is named as gone
 #   backup     a backup, and its restore into a new cluster
 #
 # Without arguments all of them. Three nodes and two routers are started by `halcyon cluster start`.
@@ -69,6 +70,15 @@ roll() { under_load roll $((5 * duration)) restart_each; }
 
 move() { time "$halcyon" admin shard add; }
 
+replace() {
+  cluster kill n3
+  rm -rf "$work/cluster/n3"
+  TIMEFORMAT='took %R s, from the start of its process'
+  time { cluster restart n3 && "$halcyon" admin node decommission n3; }
+  TIMEFORMAT='took %R s'
+  echo "it has $(du -sm "$work/cluster/n3/stores" | cut -f1) MiB in its stores"
+}
+
 backup() {
   rm -rf "$work/backup"
   "$halcyon" backup create --to "$work/backup"
@@ -77,7 +87,7 @@ backup() {
 }
 
 TIMEFORMAT='took %R s'
-[ $# -gt 0 ] || set -- move backup roll grow overload
+[ $# -gt 0 ] || set -- move replace backup roll grow overload
 mkdir -p "$work"
 trap 'cluster stop >&2' EXIT
 fresh
@@ -85,7 +95,7 @@ load loaded --steps ycsb-b:32 --duration 1 >&2
 for part in "$@"; do
   echo "## $part"
   case $part in
-    overload | grow | roll | move | backup) "$part" ;;
+    overload | grow | roll | move | replace | backup) "$part" ;;
     *) echo "no such part: $part" >&2 && exit 2 ;;
   esac
 done

@@ -16,6 +16,7 @@ import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -200,7 +201,9 @@ final class Holdings {
     around.dropped(shard);
     raft.remove(shard, true);
     try {
-      StoreHome.deleteTree(resources.directory().stores().resolve(shard.toString()));
+      Path store = resources.directory().stores().resolve(shard.toString());
+      StoreHome.deleteCheckpoints(store);
+      StoreHome.deleteTree(store);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete what is left of " + shard, e);
     }

@@ -166,6 +166,7 @@ final class Repairs {
 
     /// Keeps the last damaged store of each shard as evidence.
     private void setStoreAside(ShardId shard, Path store, boolean again) throws IOException {
+      StoreHome.deleteCheckpoints(store);
       if (again) {
         StoreHome.deleteTree(store);
       } else if (Files.exists(store)) {

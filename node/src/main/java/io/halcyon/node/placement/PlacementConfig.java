@@ -25,7 +25,7 @@ public record PlacementConfig(
         long repairBytesPerSecond) {
   public static final PlacementConfig DEFAULT =
       new PlacementConfig(
-          Duration.ofMinutes(5), 2, true, Duration.ofMinutes(2), 16L << 20, 256L << 20);
+          Duration.ofMinutes(5), 4, true, Duration.ofMinutes(2), 16L << 20, 256L << 20);
 
   public PlacementConfig {
     if (lostAfter.isNegative()) {

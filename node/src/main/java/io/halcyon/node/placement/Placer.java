@@ -71,21 +71,28 @@ public final class Placer {
     this.background = background;
   }
 
-  /// Carries every move on, and begins another if one is needed and not too many are under way.
+  /// Begins the moves that are needed, as far as not too many are under way, and carries all on.
   public void round() {
     ClusterState state = records.current();
     noteDown(state);
-    List<ShardRecord> moving = state.getShardsList().stream().filter(ShardRecord::hasMove).toList();
-    for (ShardRecord shard : moving) {
+    Set<Long> lost = downFor(config.lostAfter().toNanos());
+    UnaryOperator<ClusterState> next = before -> Placement.next(before, lost, config.balance());
+    // A change that changes nothing would still cost an entry.
+    for (int room = config.movesMax() - moving(state).size();
+        room > 0 && !next.apply(state).equals(state);
+        room--) {
+      state = records.change(next);
+    }
+    for (ShardRecord shard : moving(state)) {
       boolean given = givenUp(state, shard.getMove().getTo());
       if (underWay.add(shard.getId())) {
         background.execute(() -> carryOn(shard, given));
       }
     }
-    if (moving.size() < config.movesMax()) {
-      Set<Long> lost = downFor(config.lostAfter().toNanos());
-      records.change(before -> Placement.next(before, lost, config.balance()));
-    }
+  }
+
+  private static List<ShardRecord> moving(ClusterState state) {
+    return state.getShardsList().stream().filter(ShardRecord::hasMove).toList();
   }
 
   private void noteDown(ClusterState state) {

@@ -1,13 +1,14 @@
 package io.halcyon.node.rpc;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.raftstorage.engine.Checkpoint;
 import io.halcyon.rpc.Failures;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import java.util.zip.CRC32C;
 /// On a thread of its own: gRPC tells that a stream is ready by the same executor that runs the
 /// call's method, so a method that waits for it would wait for itself.
 final class CheckpointSender {
-  private static final int CHUNK_BYTES = 256 * 1024;
+  private static final int CHUNK_BYTES = 1024 * 1024;
   private static final int STALL_SECONDS = 60;
 
   private final ServerCallStreamObserver<CheckpointChunk> stream;
@@ -83,23 +84,26 @@ final class CheckpointSender {
 
   private boolean sendFile(Path directory, Path file, Checkpoint checkpoint) throws IOException {
     CRC32C crc = new CRC32C();
-    byte[] buffer = new byte[CHUNK_BYTES];
-    try (InputStream in = Files.newInputStream(directory.resolve(file))) {
-      int read;
+
+    try (var in = new DataInputStream(Files.newInputStream(directory.resolve(file)))) {
+      long left = Files.size(directory.resolve(file));
       do {
-        read = in.readNBytes(buffer, 0, buffer.length);
-        crc.update(buffer, 0, read);
+        // The message keeps its bytes, so each has its own.
+        byte[] buffer = new byte[(int) Math.min(left, CHUNK_BYTES)];
+        in.readFully(buffer);
+        left -= buffer.length;
+        crc.update(buffer);
         CheckpointChunk.Builder chunk = first ? header(checkpoint) : CheckpointChunk.newBuilder();
         first = false;
-        chunk.setFile(file.toString()).setData(ShardsService.bytes(buffer, read));
-        if (read < buffer.length) {
+        chunk.setFile(file.toString()).setData(UnsafeByteOperations.unsafeWrap(buffer));
+        if (left == 0) {
           chunk.setCrc32C((int) crc.getValue());
         }
         if (!awaitReady()) {
           return false;
         }
         stream.onNext(chunk.build());
-      } while (read == buffer.length);
+      } while (left > 0);
     }
     return true;
   }

@@ -1,5 +1,6 @@
 package io.halcyon.node.rpc;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.id.NodeId;
@@ -79,13 +80,13 @@ public final class GrpcCheckpoints implements CheckpointSource {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       while (true) {
-        byte[] data = chunk.getData().toByteArray();
-        crc.update(data);
-        for (ByteBuffer rest = ByteBuffer.wrap(data); rest.hasRemaining(); ) {
+        ByteString data = chunk.getData();
+        crc.update(data.asReadOnlyByteBuffer());
+        for (ByteBuffer rest = data.asReadOnlyByteBuffer(); rest.hasRemaining(); ) {
           channel.write(rest);
         }
         // The stream's flow control passes the pause on to the sender.
-        LockSupport.parkNanos(bandwidth.pause(view.current(), shard, data.length).toNanos());
+        LockSupport.parkNanos(bandwidth.pause(view.current(), shard, data.size()).toNanos());
         if (chunk.hasCrc32C()) {
           break;
         }

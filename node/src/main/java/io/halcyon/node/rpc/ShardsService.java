@@ -177,8 +177,4 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
   public void moveTokens(MoveTokensRequest request, StreamObserver<MoveTokensResponse> responses) {
     Unary.answer(responses, () -> host.moveTokens(request));
   }
-
-  static ByteString bytes(byte[] buffer, int length) {
-    return ByteString.copyFrom(buffer, 0, length);
-  }
 }

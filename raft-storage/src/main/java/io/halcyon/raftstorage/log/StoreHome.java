@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// {@link #store} may be called by any thread; the other methods by one thread at a time, except
 /// that {@link #receive} may run beside reads.
 public final class StoreHome implements AutoCloseable {
+  private static final String FETCHING = ".fetching";
+  private static final String READY = ".ready";
+  private static final String RETIRED = ".retired";
+
   private final ShardId shard;
   private final Path directory;
   private final Path fetching;
@@ -39,15 +43,16 @@ public final class StoreHome implements AutoCloseable {
   private final Path retired;
   private final StorageEnvironment environment;
   private volatile @Nullable ShardStore store;
+  private volatile long readyIndex;
   private volatile AppliedPosition durable = new AppliedPosition(0, 0);
 
   private StoreHome(ShardId shard, Path directory, StorageEnvironment environment) {
     this.shard = shard;
     this.directory = directory.toAbsolutePath();
     this.environment = environment;
-    this.fetching = sibling(".fetching");
-    this.ready = sibling(".ready");
-    this.retired = sibling(".retired");
+    this.fetching = sibling(FETCHING);
+    this.ready = sibling(READY);
+    this.retired = sibling(RETIRED);
   }
 
   /// Opens the store in `directory`, after finishing an install that a crash interrupted.
@@ -108,6 +113,7 @@ public final class StoreHome implements AutoCloseable {
           "checkpoint of " + shard + " ends at " + position.index() + ", wanted " + minIndex);
     }
     synchronizeFiles(fetching);
+    readyIndex = position.index();
     DurableFiles.move(fetching, ready);
     return position;
   }
@@ -129,7 +135,7 @@ public final class StoreHome implements AutoCloseable {
       return false;
     }
     ShardStore old = store();
-    if (ShardStore.verify(shard, ready, environment).index() <= old.appliedIndex()) {
+    if (readyIndex <= old.appliedIndex()) {
       deleteTree(ready);
       return false;
     }
@@ -161,8 +167,14 @@ public final class StoreHome implements AutoCloseable {
 
   /// Deletes the store and all that belongs to it; only after {@link #close}.
   public void delete() throws IOException {
-    for (Path path : List.of(fetching, ready, retired, directory)) {
-      deleteTree(path);
+    deleteCheckpoints(directory);
+    deleteTree(directory);
+  }
+
+  /// Deletes what lies beside a store that is not open: the next one there would install it.
+  public static void deleteCheckpoints(Path store) throws IOException {
+    for (String suffix : List.of(FETCHING, READY, RETIRED)) {
+      deleteTree(store.resolveSibling(store.getFileName() + suffix));
     }
   }
 
