@@ -6,11 +6,14 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.node.floor.ClockRelay;
 import io.halcyon.node.floor.FloorKeeper;
+import io.halcyon.node.floor.HeadStart;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.liveness.LeaseKeeper;
 import io.halcyon.node.liveness.Pace;
 import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.membership.Farewell;
 import io.halcyon.node.membership.Joining;
 import io.halcyon.node.membership.Members;
 import io.halcyon.node.membership.SystemLeaderCalls;
@@ -21,7 +24,6 @@ import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.node.replica.Serving;
 import io.halcyon.node.system.SystemLeader;
 import io.halcyon.node.system.SystemShard;
-import io.halcyon.proto.internal.v1.LeaveRequest;
 import io.halcyon.proto.internal.v1.RegisterRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.entry.EntryReader;
@@ -53,13 +55,12 @@ final class ActiveNode implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ActiveNode.class);
 
   private static final long INVITE_PAUSE_MILLIS = 300;
-  private static final int FAREWELL_TRIES = 15;
-  private static final long FAREWELL_PAUSE_MILLIS = 50;
 
   private volatile NodeIdentity identity;
   private final NodeResources resources;
   private final HlcClock clock;
   private final FloorKeeper floor;
+  private final HeadStart headStart;
   private final Members members;
   private final PeerTransport peers;
   private final RatisHost raft;
@@ -67,6 +68,7 @@ final class ActiveNode implements AutoCloseable {
   private final SystemLeaderCalls systemLeaderCalls;
   private final LeaseKeeper lease;
   private final Pace pace;
+  private final ClockRelay relay;
   private final Duties duties;
   private final ViewFeed feed;
   private final Runnable unsubscribe;
@@ -86,10 +88,12 @@ final class ActiveNode implements AutoCloseable {
     Incarnation self = identity.self();
     Floor floorSet = new Floor(self);
     this.floor = new FloorKeeper(floorSet, clock, new News());
+    this.headStart = new HeadStart(clock, () -> replicas.all().stream().anyMatch(Replica::leading));
     ClusterView view = resources.view();
     this.systemLeaderCalls =
         new SystemLeaderCalls(resources.peers(), view, resources.config().membership().join());
-    this.lease = new LeaseKeeper(clock, systemLeaderCalls, this::reading, this::declaredDown);
+    this.lease =
+        new LeaseKeeper(clock, headStart, systemLeaderCalls, this::reading, this::declaredDown);
     this.members = new Members(self, clock, floor, new MemberTable(self, floorSet), lease::lost);
     this.peers =
         PeerTransport.start(
@@ -101,6 +105,7 @@ final class ActiveNode implements AutoCloseable {
             new News(),
             clock.physical());
     this.pace = new Pace(peers, resources.metrics()::logSyncs, clock.physical());
+    this.relay = new ClockRelay(peers, clock, floor);
     this.raft =
         RatisHost.start(
             resources.config().raft(),
@@ -139,6 +144,10 @@ final class ActiveNode implements AutoCloseable {
 
   private void learn(ClusterState state) {
     members.learn(state);
+    headStart.slow(
+        state.getNodesList().stream()
+            .anyMatch(
+                node -> node.getId() == identity.node().value() && !node.getSlow().isEmpty()));
     resources.directory().saveState(state);
     resources.background().execute(() -> adapt(state));
     state.getNodesList().stream()
@@ -151,6 +160,7 @@ final class ActiveNode implements AutoCloseable {
     if (!closed) {
       holdings.openNew(state);
       holdings.dropUnwanted();
+      duties.stateChanged();
     }
   }
 
@@ -253,6 +263,10 @@ final class ActiveNode implements AutoCloseable {
     return floor;
   }
 
+  HeadStart headStart() {
+    return headStart;
+  }
+
   Members members() {
     return members;
   }
@@ -316,30 +330,15 @@ final class ActiveNode implements AutoCloseable {
   void leave() throws InterruptedException {
     closed = true;
     lease.close();
-    // Whoever has taken the system shard over from this node may not be in office yet.
-    for (int tries = 1; !farewell(); tries++) {
-      if (tries == FAREWELL_TRIES) {
-        log.atInfo().log("left without a farewell: the lease runs out by itself");
-        return;
-      }
-      new CountDownLatch(1).await(FAREWELL_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-    }
+    Farewell.say(identity.self(), systemLeaderCalls, clock);
   }
 
-  private boolean farewell() {
-    Incarnation self = identity.self();
-    try {
-      var _ =
-          systemLeaderCalls.leave(
-              LeaveRequest.newBuilder()
-                  .setNodeId(self.node().value())
-                  .setIncarnation(self.number())
-                  .setHlc(clock.tick())
-                  .build());
-      return true;
-    } catch (HalcyonException e) {
-      log.atDebug().addKeyValue("failure", e.failure().message()).log("farewell not heard");
-      return false;
+  /// Asks for the clocks that answers wait for, and tells of its own if that has a head start.
+  void exchangeClocks() {
+    floor.remind();
+    relay.askAround();
+    if (headStart.renew()) {
+      peers.peers().forEach(peer -> peers.askClock(peer, Long.MAX_VALUE));
     }
   }
 
@@ -374,6 +373,16 @@ final class ActiveNode implements AutoCloseable {
     @Override
     public boolean heard(Incarnation from, long hlc) {
       return floor.heard(from.node(), hlc);
+    }
+
+    @Override
+    public boolean hasHeadStart() {
+      return headStart.taken();
+    }
+
+    @Override
+    public void heardAhead(Incarnation from, long hlc) {
+      floor.heardAhead(from.node(), hlc);
     }
   }
 

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 final class Duties implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Duties.class);
 
-  /// Only a question that was lost with its connection needs a reminder.
+  /// For a question that was lost with its connection, and for a head start, which is longer.
   private static final Duration REMIND = Duration.ofMillis(100);
 
   private static final Duration EXPIRE = Duration.ofSeconds(1);
@@ -71,7 +71,8 @@ final class Duties implements AutoCloseable {
 
   private final Map<ShardId, Long> lastTransfer = new ConcurrentHashMap<>();
   private final Map<ShardId, Lead> leads = new ConcurrentHashMap<>();
-  private final Placer placer;
+  private final Runnable balancing = alone(() -> true, this::balance);
+  private final Runnable placing;
   private final TokenMover tokenMover;
   private final LoadBalancer loadBalancer;
   private @Nullable ScheduledFuture<?> renewal;
@@ -80,13 +81,14 @@ final class Duties implements AutoCloseable {
   Duties(ActiveNode node, NodeResources resources) {
     this.node = node;
     this.resources = resources;
-    this.placer =
+    Placer placer =
         new Placer(
             new SystemRecords(),
             new ReplicaSteps(resources.view(), resources.peers()),
             resources.config().placement(),
             resources.clock().physical(),
             resources.background());
+    this.placing = alone(this::leadsSystem, placer::round);
     this.tokenMover =
         new TokenMover(new SystemRecords(), resources.peers(), resources.clock().physical());
     this.loadBalancer =
@@ -116,11 +118,11 @@ final class Duties implements AutoCloseable {
   /// Begins the duties; each sees for itself whether there is something to do.
   synchronized void start() {
     renewWithTheOthers();
-    each(REMIND, node.floor()::remind);
+    each(REMIND, node::exchangeClocks);
     alone(EXPIRE, this::expire);
     alone(COLLECT, this::collect);
-    alone(BALANCE, this::balance);
-    alone(PLACE, this::leadsSystem, placer::round);
+    each(BALANCE, balancing);
+    each(PLACE, placing);
     alone(PLACE, this::leadsSystem, tokenMover::round);
     Duration loadAfter = resources.config().placement().loadAfter();
     if (loadAfter.isPositive()) {
@@ -156,29 +158,29 @@ final class Duties implements AutoCloseable {
 
   /// @param needed asked by the timer, so that nothing is started in vain; must be cheap
   private void alone(Duration period, BooleanSupplier needed, Runnable task) {
+    each(period, alone(needed, task));
+  }
+
+  private Runnable alone(BooleanSupplier needed, Runnable task) {
     AtomicBoolean running = new AtomicBoolean();
-    each(
-        period,
-        () -> {
-          if (needed.getAsBoolean() && running.compareAndSet(false, true)) {
-            resources
-                .background()
-                .execute(() -> {
-                  try {
-                    task.run();
-                  } catch (HalcyonException e) {
-                    log.atDebug()
-                        .addKeyValue("failure", e.failure().message())
-                        .log("duty postponed");
-                  } catch (RuntimeException e) {
-                    // The outermost loop of a duty: a bug must not end it for good.
-                    log.atError().setCause(e).log("duty failed");
-                  } finally {
-                    running.set(false);
-                  }
-                });
-          }
-        });
+    return () -> {
+      if (needed.getAsBoolean() && running.compareAndSet(false, true)) {
+        resources.background().execute(() -> run(task, running));
+      }
+    };
+  }
+
+  private static void run(Runnable task, AtomicBoolean running) {
+    try {
+      task.run();
+    } catch (HalcyonException e) {
+      log.atDebug().addKeyValue("failure", e.failure().message()).log("duty postponed");
+    } catch (RuntimeException e) {
+      // The outermost loop of a duty: a bug must not end it for good.
+      log.atError().setCause(e).log("duty failed");
+    } finally {
+      running.set(false);
+    }
   }
 
   private boolean leadsSystem() {
@@ -259,6 +261,19 @@ final class Duties implements AutoCloseable {
         && beforeMillis - mark > FORGET_STEP_MILLIS) {
       // The next round sees whether it was committed.
       var _ = replica.own().forget(beforeMillis);
+    }
+  }
+
+  /// The cluster's state has changed: a move goes on, and a slow node hands its shards over,
+  /// without waiting for their next turn.
+  void stateChanged() {
+    placing.run();
+    if (resources
+        .view()
+        .node(node.identity().node())
+        .filter(n -> !n.getSlow().isEmpty())
+        .isPresent()) {
+      balancing.run();
     }
   }
 

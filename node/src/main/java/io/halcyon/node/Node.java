@@ -24,6 +24,7 @@ import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.tls.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -96,6 +97,9 @@ public final class Node implements AutoCloseable {
 
   private Node(NodeConfig config, PhysicalClock physical) throws IOException {
     this.config = config;
+    // Ratis wants it in the middle of its first replica's start, and refuses appends until it has
+    // it.
+    pools.background().execute(ManagementFactory::getPlatformMBeanServer);
     this.directory = NodeDirectory.open(config.data());
     this.hlcBound = directory.hlcBound(physical);
     this.clock = new HlcClock(physical, config.clock(), hlcBound);
@@ -122,7 +126,8 @@ public final class Node implements AutoCloseable {
                 services.shards(),
                 services.membership(),
                 services.admin(),
-                metrics.operations(physical)),
+                metrics.operations(physical),
+                this::readingToFollow),
             () -> {
               ActiveNode node = current;
               return node == null ? null : node.replicas();
@@ -163,6 +168,11 @@ public final class Node implements AutoCloseable {
         node.pools.timer().scheduleAtFixedRate(node.watches::hurry, 20, 20, TimeUnit.MILLISECONDS);
     node.pools.background().execute(node::takePart);
     return node;
+  }
+
+  private long readingToFollow() {
+    ActiveNode node = current;
+    return node == null ? clock.tick() : node.headStart().readingToFollow();
   }
 
   private void extendBound() {

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Holds answers back until the floor has passed what they show (rule C2), and sees to it that it
 /// does.
@@ -40,6 +41,7 @@ public final class FloorKeeper {
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::timestamp));
   private volatile long earliest = Long.MAX_VALUE;
+  private final AtomicLong earliestBefore = new AtomicLong();
 
   public FloorKeeper(Floor floor, HlcClock clock, News news) {
     this.floor = floor;
@@ -102,9 +104,14 @@ public final class FloorKeeper {
     if (!clock.merge(hlc)) {
       return false;
     }
+    heardAhead(node, hlc);
+    return true;
+  }
+
+  /// Takes in the HLC of a node without following it: it has, or may have, a {@link HeadStart}.
+  public void heardAhead(NodeId node, long hlc) {
     floor.heardOf(node, hlc);
     wake();
-    return true;
   }
 
   /// Lets go what the floor no longer holds back; called when a member has left its set.
@@ -123,6 +130,13 @@ public final class FloorKeeper {
     if (waiting != Long.MAX_VALUE && !passed(waiting)) {
       ask(floor.lagging(waiting), clock.peek());
     }
+  }
+
+  /// Returns the members that an answer has been waiting for since the last call, at least.
+  public Set<Incarnation> silent() {
+    long waiting = earliest;
+    boolean stuck = earliestBefore.getAndSet(waiting) == waiting && waiting != Long.MAX_VALUE;
+    return stuck ? floor.lagging(waiting) : Set.of();
   }
 
   /// Returns how many answers are held back.

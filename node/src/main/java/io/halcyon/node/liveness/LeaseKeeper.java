@@ -3,6 +3,7 @@ package io.halcyon.node.liveness;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
+import io.halcyon.node.floor.HeadStart;
 import io.halcyon.node.membership.SystemLeaderCalls;
 import io.halcyon.node.replica.Serving;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
@@ -23,6 +24,7 @@ public final class LeaseKeeper implements Serving.Lease {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
   private final HlcClock clock;
+  private final HeadStart headStart;
   private final SystemLeaderCalls systemLeader;
   private final Supplier<Pace.Reading> pace;
   private final Consumer<Incarnation> declaredDown;
@@ -38,10 +40,12 @@ public final class LeaseKeeper implements Serving.Lease {
   ///   node must join again
   public LeaseKeeper(
       HlcClock clock,
+      HeadStart headStart,
       SystemLeaderCalls systemLeader,
       Supplier<Pace.Reading> pace,
       Consumer<Incarnation> declaredDown) {
     this.clock = clock;
+    this.headStart = headStart;
     this.systemLeader = systemLeader;
     this.pace = pace;
     this.declaredDown = declaredDown;
@@ -73,7 +77,7 @@ public final class LeaseKeeper implements Serving.Lease {
               RenewLeaseRequest.newBuilder()
                   .setNodeId(self.node().value())
                   .setIncarnation(self.number())
-                  .setHlc(clock.tick())
+                  .setHlc(headStart.readingToFollow())
                   .setWallMillis(clock.physical().millis())
                   .setLogSyncMicros(reading.syncMicros())
                   .setPeerMicros(reading.peerMicros())

@@ -12,6 +12,7 @@ import io.halcyon.rpc.RpcServerConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,9 @@ public final class NodeServer implements AutoCloseable {
                 frames.bind(
                     new ShardsService(services.shards(), streams).bindService(),
                     FrameHop.SHARDS,
-                    () -> new ShardFrames(replicas, clock, scans, services.metrics())))
+                    () ->
+                        new ShardFrames(
+                            replicas, clock, services.reading(), scans, services.metrics())))
             .blocking(new MembershipService(services.membership(), streams).bindService())
             .blocking(new AdminService(services.admin()).bindService())
             .frames(frames)
@@ -55,11 +58,14 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /// What the services are served from.
+  ///
+  /// @param reading of the clock, as routers are told it
   public record Services(
       ShardsService.Host shards,
       MembershipPort membership,
       AdminService.Host admin,
-      OperationMetrics metrics) {}
+      OperationMetrics metrics,
+      LongSupplier reading) {}
 
   public int port() {
     return server.port();

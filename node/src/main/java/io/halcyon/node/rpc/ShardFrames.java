@@ -12,6 +12,7 @@ import io.halcyon.rpc.Responder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ final class ShardFrames implements FrameHandler {
 
   private final Supplier<@Nullable ReplicaSet> replicas;
   private final HlcClock clock;
+  private final LongSupplier reading;
   private final Executor scans;
   private final OperationMetrics metrics;
   private final List<Replica> touched = new ArrayList<>();
@@ -34,10 +36,12 @@ final class ShardFrames implements FrameHandler {
   ShardFrames(
       Supplier<@Nullable ReplicaSet> replicas,
       HlcClock clock,
+      LongSupplier reading,
       Executor scans,
       OperationMetrics metrics) {
     this.replicas = replicas;
     this.clock = clock;
+    this.reading = reading;
     this.scans = scans;
     this.metrics = metrics;
   }
@@ -92,7 +96,7 @@ final class ShardFrames implements FrameHandler {
 
   @Override
   public long hlc() {
-    return clock.tick();
+    return reading.getAsLong();
   }
 
   @Override

@@ -1,12 +1,14 @@
 package io.halcyon.raftstorage.transport;
 
 import io.halcyon.core.id.Incarnation;
+import io.halcyon.core.id.NodeId;
 import io.netty.channel.Channel;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,13 +28,20 @@ final class AcceptedConnection implements FrameSink {
   private final Channel channel;
   private final SingleThreadIoEventLoop loop;
   private final Outbox outbox;
+  private final Consumer<NodeId> welcomed;
   private final AtomicLong inProgressBytes = new AtomicLong();
   private @Nullable Incarnation from;
   private long greetingHlc;
   private boolean clockAnswerScheduled;
   private long lastReceivedNanos;
 
-  AcceptedConnection(PeerContext context, Channel channel, SingleThreadIoEventLoop loop) {
+  /// @param welcomed told who has dialled, once its greeting is accepted
+  AcceptedConnection(
+      PeerContext context,
+      Channel channel,
+      SingleThreadIoEventLoop loop,
+      Consumer<NodeId> welcomed) {
+    this.welcomed = welcomed;
     this.context = context;
     this.channel = channel;
     this.loop = loop;
@@ -57,7 +66,7 @@ final class AcceptedConnection implements FrameSink {
       return false;
     }
     lastReceivedNanos = context.clock.monotonicNanos();
-    return context.heard(channel, peer, hlc);
+    return context.heard(channel, peer, hlc, flags);
   }
 
   @Override
@@ -136,6 +145,7 @@ final class AcceptedConnection implements FrameSink {
         new Greeting(Greeting.VERSION, self, peer.node(), context.identity.clusterId()).encode();
     Outbox.writeAlone(context, channel, MessageKind.WELCOME, welcome);
     outbox.attach(channel, peer.node());
+    welcomed.accept(peer.node());
     return true;
   }
 

@@ -24,6 +24,10 @@ final class Frames {
   /// The receiver shall send its clock reading back.
   static final byte FLAG_ANSWER_CLOCK = 1;
 
+  /// The sender's clock is ahead on purpose: the receiver notes the reading, and keeps its own
+  /// time.
+  static final byte FLAG_HEAD_START = 2;
+
   private static final int CRC_OFFSET = LENGTH_BYTES;
   private static final int FLAGS_OFFSET = CRC_OFFSET + 4;
 

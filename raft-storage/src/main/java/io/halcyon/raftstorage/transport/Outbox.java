@@ -173,7 +173,8 @@ final class Outbox {
     Frames.begin(frame);
     fill(frame);
     long hlc = context.hlc.getAsLong();
-    Frames.finish(frame, asks ? Frames.FLAG_ANSWER_CLOCK : 0, hlc);
+    int headStart = context.listener.hasHeadStart() ? Frames.FLAG_HEAD_START : 0;
+    Frames.finish(frame, (byte) (headStart | (asks ? Frames.FLAG_ANSWER_CLOCK : 0)), hlc);
     clockSent = hlc;
     if (asks) {
       clockAsked = hlc;

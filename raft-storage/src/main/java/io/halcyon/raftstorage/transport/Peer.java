@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// | state | event | next |
 /// |---|---|---|
-/// | waiting | backoff over | dialling |
+/// | waiting | backoff over, or the peer has called in | dialling |
 /// | dialling | WELCOME | connected |
 /// | dialling | failure, refusal, timeout | waiting |
 /// | connected | connection lost, silence, clock refused | waiting |
@@ -50,6 +51,7 @@ final class Peer {
   private volatile @Nullable Incarnation connected;
   private volatile boolean closed;
   private @Nullable Channel channel;
+  private @Nullable Future<?> backoff;
   private int attempts;
   private long dialledNanos;
   private long lastReceivedNanos;
@@ -215,7 +217,22 @@ final class Peer {
     long wait = Math.min(most, least << Math.min(attempts, 16));
     attempts++;
     long jittered = wait / 2 + random.nextLong(wait / 2 + 1);
-    loop.schedule(this::dial, jittered, TimeUnit.MILLISECONDS);
+    backoff = loop.schedule(this::dial, jittered, TimeUnit.MILLISECONDS);
+  }
+
+  /// The peer has dialled this node, so it is there: no need to wait any longer. Any thread.
+  void calledIn() {
+    if (!loop.isShuttingDown()) {
+      loop.execute(this::endBackoff);
+    }
+  }
+
+  private void endBackoff() {
+    Future<?> waiting = backoff;
+    backoff = null;
+    if (waiting != null && waiting.cancel(false)) {
+      dial();
+    }
   }
 
   private void closed(Channel was) {
@@ -330,7 +347,7 @@ final class Peer {
         return true;
       }
       lastReceivedNanos = context.clock.monotonicNanos();
-      return context.heard(from, peer, reading);
+      return context.heard(from, peer, reading, flags);
     }
 
     @Override

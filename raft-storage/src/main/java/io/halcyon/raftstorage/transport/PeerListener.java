@@ -14,4 +14,13 @@ public interface PeerListener extends ConnectionWatcher {
   /// @return false if the reading is refused: the frame is then not processed and its connection is
   ///   closed
   boolean heard(Incarnation from, long hlc);
+
+  /// Returns whether this node's clock has a head start that its peers are not to follow; asked for
+  /// each frame.
+  default boolean hasHeadStart() {
+    return false;
+  }
+
+  /// Takes the reading of a clock with a head start, in place of {@link #heard}.
+  default void heardAhead(Incarnation from, long hlc) {}
 }

@@ -266,10 +266,17 @@ public final class PeerTransport implements AutoCloseable {
       return;
     }
     var loop = (SingleThreadIoEventLoop) channel.eventLoop();
-    var connection = new AcceptedConnection(context, channel, loop);
+    var connection = new AcceptedConnection(context, channel, loop, this::calledIn);
     accepted.put(channel, connection);
     channel.closeFuture().addListener(_ -> accepted.remove(channel));
     context.read(channel, false, connection);
+  }
+
+  private void calledIn(NodeId node) {
+    Peer known = peers.get(node);
+    if (known != null) {
+      known.calledIn();
+    }
   }
 
   private void sweep(EventExecutor loop) {

@@ -111,6 +111,18 @@ class PeerTransportTest {
   }
 
   @Test
+  void aClockWithAHeadStartIsHeardAndNotFollowed() throws Exception {
+    PeerTransport a = peers.start(1, 1, one);
+    serveEcho(peers.start(2, 1, two));
+    a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
+    two.headStart = true;
+    two.clock.set(5_000);
+    a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
+    assertThat(one.heardFrom(2)).isEqualTo(5_000);
+    assertThat(one.clock).hasValue(1);
+  }
+
+  @Test
   void askedReceiverSendsItsClockBeforeItsReply() throws Exception {
     PeerTransport a = peers.start(1, 1, one);
     PeerTransport b = peers.start(2, 1, two);

@@ -78,6 +78,17 @@ final class TestPeers implements AutoCloseable {
     final Map<Incarnation, Long> heard = new ConcurrentHashMap<>();
     final AtomicLong limit = new AtomicLong(Long.MAX_VALUE);
     volatile @Nullable Incarnation lastConnected;
+    volatile boolean headStart;
+
+    @Override
+    public boolean hasHeadStart() {
+      return headStart;
+    }
+
+    @Override
+    public void heardAhead(Incarnation from, long hlc) {
+      heard.merge(from, hlc, Math::max);
+    }
 
     @Override
     public boolean heard(Incarnation from, long hlc) {

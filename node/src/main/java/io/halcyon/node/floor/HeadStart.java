@@ -1,0 +1,49 @@
+package io.halcyon.node.floor;
+
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.hlc.HlcTimestamp;
+import java.util.function.BooleanSupplier;
+
+/// Keeps a slow node from slowing every answer of the cluster (ADR-0039).
+///
+/// An answer waits until each member's clock is known to have passed its timestamp (C2): a round
+/// trip to the slowest. A node that assigns no timestamps can spare the others that wait: it moves
+/// its clock ahead and says so before anybody asks. The clock really is there, and never goes back,
+/// so C2 holds as it stands; the others must only not follow, or the head start would be gone.
+///
+/// Thread-safe.
+public final class HeadStart {
+  private final HlcClock clock;
+  private final BooleanSupplier leads;
+  private volatile boolean slow;
+
+  /// @param leads whether this node leads any shard; the others have to follow its clock then
+  public HeadStart(HlcClock clock, BooleanSupplier leads) {
+    this.clock = clock;
+    this.leads = leads;
+  }
+
+  /// Says whether the cluster takes this node to be slow.
+  public void slow(boolean marked) {
+    slow = marked;
+  }
+
+  /// Returns whether the clock is ahead on purpose.
+  public boolean taken() {
+    return slow && !leads.getAsBoolean();
+  }
+
+  /// Moves the clock ahead, if it is to be: by half of what clocks may differ, so that nobody
+  /// refuses it who hears it by another way. To be called several times within that time.
+  ///
+  /// @return whether there is something to tell the members
+  public boolean renew() {
+    long ahead = clock.physical().millis() + clock.config().maxOffset().toMillis() / 2;
+    return taken() && clock.merge(HlcTimestamp.packMillis(ahead));
+  }
+
+  /// Returns a reading of the clock for somebody who will follow it.
+  public long readingToFollow() {
+    return taken() ? HlcTimestamp.packMillis(clock.physical().millis()) : clock.tick();
+  }
+}

@@ -1,0 +1,49 @@
+package io.halcyon.node.membership;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.id.Incarnation;
+import io.halcyon.proto.internal.v1.LeaveRequest;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tells the cluster that an incarnation has given up its lease, so that nobody waits for that to
+/// run out.
+public final class Farewell {
+  private static final Logger log = LoggerFactory.getLogger(Farewell.class);
+  private static final int TRIES = 15;
+  private static final long PAUSE_MILLIS = 50;
+
+  private Farewell() {}
+
+  /// Blocks until it has been heard, or has been tried often enough.
+  public static void say(Incarnation self, SystemLeaderCalls leader, HlcClock clock)
+      throws InterruptedException {
+    // Whoever has taken the system shard over from this node may not be in office yet.
+    for (int tries = 1; !heard(self, leader, clock); tries++) {
+      if (tries == TRIES) {
+        log.atInfo().log("left without a farewell: the lease runs out by itself");
+        return;
+      }
+      new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private static boolean heard(Incarnation self, SystemLeaderCalls leader, HlcClock clock) {
+    try {
+      var _ =
+          leader.leave(
+              LeaveRequest.newBuilder()
+                  .setNodeId(self.node().value())
+                  .setIncarnation(self.number())
+                  .setHlc(clock.tick())
+                  .build());
+      return true;
+    } catch (HalcyonException e) {
+      log.atDebug().addKeyValue("failure", e.failure().message()).log("farewell not heard");
+      return false;
+    }
+  }
+}
