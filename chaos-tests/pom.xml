@@ -65,5 +65,12 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- ./halcyon test -Pchaos: ten minutes of every fault and workload, on each backend. -->
+    <profile>
+      <id>chaos</id>
+      <properties><halcyon.chaos.seconds>600</halcyon.chaos.seconds></properties>
+    </profile>
+  </profiles>
 
 </project>

@@ -15,7 +15,8 @@ COPY LICENSE /opt/halcyon/LICENSE
 RUN groupadd --system --gid 7400 halcyon \
  && useradd --system --uid 7400 --gid halcyon --home-dir /data --no-create-home halcyon \
  && mkdir -p /data && chown halcyon:halcyon /data && chmod 700 /data \
- && ln -s /opt/halcyon/bin/halcyon /usr/local/bin/halcyon
+ && ln -s /opt/halcyon/bin/halcyon /usr/local/bin/halcyon \
+ && halcyon archive-classes && rm -rf /tmp/*
 
 ENV HALCYON_NODE_DATA=/data
 USER 7400:7400

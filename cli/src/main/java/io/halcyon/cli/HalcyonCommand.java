@@ -7,6 +7,7 @@ import io.halcyon.cli.backup.BackupCommand;
 import io.halcyon.cli.backup.RestoreCommand;
 import io.halcyon.cli.certificate.CertificateCommand;
 import io.halcyon.cli.chaos.ChaosCommand;
+import io.halcyon.cli.chaos.OwnCommands;
 import io.halcyon.cli.cluster.ClusterCommand;
 import io.halcyon.cli.dataset.DataSetCommand;
 import io.halcyon.cli.demo.DemoCommand;
@@ -29,6 +30,10 @@ import io.halcyon.core.config.DurationText;
 import io.halcyon.core.failure.HalcyonException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -58,34 +63,47 @@ public final class HalcyonCommand implements Runnable {
 
   private HalcyonCommand() {}
 
-  /// Returns the whole command tree.
-  public static CommandLine line(Terminal terminal) {
+  /// Returns what understands a command line: the command that it begins with, else the whole tree.
+  /// Reading the options of all would take longer than most commands do.
+  public static CommandLine line(Terminal terminal, String... arguments) {
+    Map<String, Supplier<Object>> commands = commands(terminal);
+    if (arguments.length > 0 && commands.containsKey(arguments[0])) {
+      commands.keySet().retainAll(Set.of(arguments[0]));
+    }
     CommandLine root = new CommandLine(new HalcyonCommand());
-    KvContext kv = new KvContext(terminal, Clients.connecting());
-    CommandLine kvLine = new CommandLine(new KvCommand());
-    KvCommand.commands(kv).forEach(kvLine::addSubcommand);
-    kvLine.addSubcommand(new ShellCommand(terminal));
-    root.addSubcommand(new DemoCommand(terminal));
-    root.addSubcommand(ClusterCommand.line(terminal));
-    root.addSubcommand("kv", kvLine);
-    root.addSubcommand(new SqlCommand(terminal));
-    root.addSubcommand(new FeedCommand(terminal));
-    root.addSubcommand("txn", TxnGroupCommand.line(kv));
-    root.addSubcommand("admin", AdminCommand.line(terminal));
-    root.addSubcommand(new DoctorCommand(terminal));
-    root.addSubcommand("backup", BackupCommand.line(terminal));
-    root.addSubcommand(new RestoreCommand(terminal));
-    root.addSubcommand("recover", RecoverCommand.line(terminal));
-    root.addSubcommand("cert", CertificateCommand.line(terminal));
-    root.addSubcommand("verify", VerifyCommand.line(terminal));
-    root.addSubcommand(new ChaosCommand(terminal));
-    root.addSubcommand(new NodeCommand(terminal));
-    root.addSubcommand(new RouterCommand(terminal));
-    root.addSubcommand(new ConfigCommand(terminal));
-    root.addSubcommand(new DataSetCommand(terminal));
-    root.addSubcommand(new BenchCommand());
-    root.addSubcommand(new VersionCommand(terminal));
+    commands.forEach((name, command) -> root.addSubcommand(name, command.get()));
     return settings(root, terminal);
+  }
+
+  private static Map<String, Supplier<Object>> commands(Terminal terminal) {
+    Map<String, Supplier<Object>> all = new LinkedHashMap<>();
+    all.put("demo", () -> new DemoCommand(terminal));
+    all.put("cluster", () -> ClusterCommand.line(terminal));
+    all.put("kv", () -> kv(terminal));
+    all.put("sql", () -> new SqlCommand(terminal));
+    all.put("feed", () -> new FeedCommand(terminal));
+    all.put("txn", () -> TxnGroupCommand.line(new KvContext(terminal, Clients.connecting())));
+    all.put("admin", () -> AdminCommand.line(terminal));
+    all.put("doctor", () -> new DoctorCommand(terminal));
+    all.put("backup", () -> BackupCommand.line(terminal));
+    all.put("restore", () -> new RestoreCommand(terminal));
+    all.put("recover", () -> RecoverCommand.line(terminal));
+    all.put("cert", () -> CertificateCommand.line(terminal));
+    all.put("verify", () -> VerifyCommand.line(terminal));
+    all.put("chaos", () -> new ChaosCommand(terminal, new OwnCommands(HalcyonCommand::line)));
+    all.put("node", () -> new NodeCommand(terminal));
+    all.put("router", () -> new RouterCommand(terminal));
+    all.put("config", () -> new ConfigCommand(terminal));
+    all.put("dataset", () -> new DataSetCommand(terminal));
+    all.put("bench", () -> new BenchCommand());
+    all.put("version", () -> new VersionCommand(terminal));
+    return all;
+  }
+
+  private static CommandLine kv(Terminal terminal) {
+    CommandLine kv = new CommandLine(new KvCommand());
+    KvCommand.commands(new KvContext(terminal, Clients.connecting())).forEach(kv::addSubcommand);
+    return kv.addSubcommand(new ShellCommand(terminal));
   }
 
   /// Applies what all commands have in common: how types are read, where output goes, what failures

@@ -12,7 +12,7 @@ public final class Main {
     Logs.forCommands();
     int code;
     try (Terminal terminal = Terminal.system()) {
-      code = HalcyonCommand.line(terminal).execute(args);
+      code = HalcyonCommand.line(terminal, args).execute(args);
     }
     System.exit(code);
   }

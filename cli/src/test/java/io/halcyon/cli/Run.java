@@ -14,7 +14,8 @@ public record Run(int code, String out, String err) {
     var err = new ByteArrayOutputStream();
     int code;
     try (Terminal terminal = Terminal.of(InputStream.nullInputStream(), out, err, false)) {
-      code = HalcyonCommand.line(terminal).execute(words.toArray(String[]::new));
+      String[] arguments = words.toArray(String[]::new);
+      code = HalcyonCommand.line(terminal, arguments).execute(arguments);
     }
     return new Run(
         code,

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 /// Design section 13: real processes, killed, frozen and cut off from each other under load; T2 to
 /// T5.
 ///
-/// One fault of each basic kind by default; `-Dhalcyon.chaos.seconds=600` goes on with every kind,
-/// and `-Dhalcyon.seed=N` repeats the faults of a run (not how they meet the operations). What is
-/// found, and the servers' data and logs, are in `target/chaos`.
+/// One fault of each basic kind by default; the profile `chaos` goes on with every kind and
+/// workload, and `-Dhalcyon.seed=N` repeats the faults of a run (not how they meet the operations).
+/// What is found, and the servers' data and logs, are in `target/chaos`.
 @Tag("chaos")
 class ClusterChaosTest {
   private static final int NODES = 3;
@@ -100,17 +100,19 @@ class ClusterChaosTest {
     ChaosSpec spec =
         ChaosSpec.of(
             traffic,
-            WORKLOADS,
+            seconds == 0 ? WORKLOADS : List.of(WorkloadKind.values()),
             seconds == 0 ? brief : full,
             seconds == 0 ? 1 : 0,
-            Duration.ofMinutes(3));
+            Duration.ofMinutes(3),
+            Duration.ofSeconds(1));
     String image = backend == Backend.CONTAINERS ? ThisBuild.image() : LocalSpec.IMAGE;
     LocalSpec cluster =
         new LocalSpec(
             backend, NODES, ROUTERS, SHARDS, directory, ThisBuild.launch(), image, ownDisks);
 
     ChaosReport report =
-        new ChaosRun(spec, new LocalCluster(cluster), Watcher.NOBODY).run(new Judge(256L << 20));
+        new ChaosRun(spec, new LocalCluster(cluster, cluster.launch()), Watcher.NOBODY)
+            .run(new Judge(256L << 20));
 
     RunFiles.write(report.verification(), Map.of(), report::addTo, directory);
     System.out.println(describe(report));

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 /// then, because what the server no longer needs becomes free only when it is collected.
 final class HeapFiller implements Runnable {
   private static final int PIECE_BYTES = 1 << 20;
-  private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Controls controls;
   private final Runtime runtime = Runtime.getRuntime();
@@ -29,14 +29,22 @@ final class HeapFiller implements Runnable {
 
   /// Holds so much that the server has what it may have, or nothing if it may have all.
   void turn() {
-    long left = controls.heapLeftBytes();
-    if (left == 0) {
+    if (controls.heapLeftBytes() == 0) {
       held.clear();
-    }
-    while (left > 0 && freeBytes() > left + PIECE_BYTES) {
-      held.add(new byte[PIECE_BYTES]);
+    } else {
+      // Said first: filling takes long, and the server may end of it after the fault's time is
+      // over.
+      controls.heapHeld((held.size() + 1L) * PIECE_BYTES);
+      while (tooMuchIsFree()) {
+        held.add(new byte[PIECE_BYTES]);
+      }
     }
     controls.heapHeld((long) held.size() * PIECE_BYTES);
+  }
+
+  private boolean tooMuchIsFree() {
+    long left = controls.heapLeftBytes();
+    return left > 0 && freeBytes() > left + PIECE_BYTES;
   }
 
   private long freeBytes() {

@@ -14,10 +14,13 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.security.ProtectionDomain;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +56,67 @@ final class Patches implements ClassFileTransformer {
 
   private static final int USELESS = 70;
 
-  private final Set<Defect> defects;
+  /// What is changed in a class.
+  private record Patch(Set<String> methods, CodeTransform change) {}
+
+  /// By the classes' internal names.
+  private final Map<String, Patch> patches = new LinkedHashMap<>();
 
   Patches(Set<Defect> defects) {
-    this.defects = Set.copyOf(defects);
+    add("io/halcyon/core/hlc/SystemClock", Patches::showClock, "millis");
+    add(
+        "org/apache/ratis/server/raftlog/segmented/BufferedWriteChannel",
+        Patches::redirectFile,
+        "open",
+        "flush",
+        "fileChannelForce");
+    add("io/netty/channel/AbstractChannel", Patches::delayArrivals, "newChannelPipeline");
+    add("io/halcyon/raftstorage/ratis/RatisLog", Patches::holdEntries, "propose");
+    defects.forEach(this::plant);
+  }
+
+  private void plant(Defect defect) {
+    switch (defect) {
+      case FLOOR ->
+          add(
+              "io/halcyon/node/floor/FloorKeeper",
+              new Replacement(code -> code.iconst_1().ireturn()),
+              "passed");
+      case PACE ->
+          add(
+              "io/halcyon/node/system/SlowNodes",
+              new Replacement(code -> code.aload(1).areturn()),
+              "judged");
+      case REFRESH ->
+          add(
+              "io/halcyon/txn/coordinator/ReadSet",
+              new Replacement(Patches::returnEmptyMap),
+              "checks");
+      case TERM -> {
+        add(
+            "io/halcyon/raftstorage/ratis/ShardStateMachine",
+            Patches::findTermsEqual,
+            "preAppendTransaction",
+            "apply");
+        add("io/halcyon/raftstorage/engine/StoreWriter", Patches::takeTermOfLog, "apply");
+      }
+      case FSYNC -> {} // Hooks.force leaves it out.
+    }
+  }
+
+  private void add(String name, CodeTransform change, String... methods) {
+    patches.put(name, new Patch(Set.of(methods), change));
+  }
+
+  /// Loads the classes, changed, and withdraws: while a transformer is there, the JVM reads each
+  /// class from its jar although it has it in its archive, and a server starts much later than it
+  /// would.
+  void apply(Instrumentation instrumentation) throws ClassNotFoundException {
+    instrumentation.addTransformer(this);
+    for (String name : patches.keySet()) {
+      Class.forName(name.replace('/', '.'), false, Patches.class.getClassLoader());
+    }
+    instrumentation.removeTransformer(this);
   }
 
   @Override
@@ -66,46 +126,13 @@ final class Patches implements ClassFileTransformer {
       @Nullable Class<?> redefined,
       ProtectionDomain domain,
       byte[] bytes) {
-    return switch (name) {
-      case "io/halcyon/core/hlc/SystemClock" ->
-          patched(bytes, name, Set.of("millis"), Patches::showClock);
-      case "org/apache/ratis/server/raftlog/segmented/BufferedWriteChannel" ->
-          patched(bytes, name, Set.of("open", "flush", "fileChannelForce"), Patches::redirectFile);
-      case "io/netty/channel/AbstractChannel" ->
-          patched(bytes, name, Set.of("newChannelPipeline"), Patches::delayArrivals);
-      case "io/halcyon/raftstorage/ratis/RatisLog" ->
-          patched(bytes, name, Set.of("propose"), Patches::holdEntries);
-      case "io/halcyon/node/floor/FloorKeeper" ->
-          without(Defect.FLOOR, bytes, name, Set.of("passed"), code -> code.iconst_1().ireturn());
-      case "io/halcyon/node/system/SlowNodes" ->
-          without(Defect.PACE, bytes, name, Set.of("judged"), code -> code.aload(1).areturn());
-      case "io/halcyon/txn/coordinator/ReadSet" ->
-          without(
-              Defect.REFRESH,
-              bytes,
-              name,
-              Set.of("checks"),
-              code ->
-                  code.invokestatic(
-                          ConstantDescs.CD_Map, "of", MethodTypeDesc.of(ConstantDescs.CD_Map), true)
-                      .areturn());
-      case "io/halcyon/raftstorage/ratis/ShardStateMachine" ->
-          defects.contains(Defect.TERM)
-              ? patched(
-                  bytes, name, Set.of("preAppendTransaction", "apply"), Patches::findTermsEqual)
-              : null;
-      case "io/halcyon/raftstorage/engine/StoreWriter" ->
-          defects.contains(Defect.TERM)
-              ? patched(bytes, name, Set.of("apply"), Patches::takeTermOfLog)
-              : null;
-      default -> null;
-    };
+    Patch patch = patches.get(name);
+    return patch == null ? null : patched(bytes, name, patch.methods(), patch.change());
   }
 
-  /// Puts something else in place of a method.
-  private byte @Nullable [] without(
-      Defect defect, byte[] bytes, String name, Set<String> methods, Consumer<CodeBuilder> body) {
-    return defects.contains(defect) ? patched(bytes, name, methods, new Replacement(body)) : null;
+  private static void returnEmptyMap(CodeBuilder code) {
+    code.invokestatic(ConstantDescs.CD_Map, "of", MethodTypeDesc.of(ConstantDescs.CD_Map), true)
+        .areturn();
   }
 
   private static byte[] patched(

@@ -10,16 +10,17 @@ public final class ServerAgent {
   private ServerAgent() {}
 
   /// @param arguments the defects with `+` between them, a comma, and the machine's directory
-  public static void premain(String arguments, Instrumentation instrumentation) {
+  public static void premain(String arguments, Instrumentation instrumentation)
+      throws ClassNotFoundException {
     int comma = arguments.indexOf(',');
     Set<Defect> defects = EnumSet.noneOf(Defect.class);
     for (String name : arguments.substring(0, comma).split("\\+", -1)) {
       Defect.named(name).ifPresent(defects::add);
     }
+    new Patches(defects).apply(instrumentation);
     Path directory = Path.of(arguments.substring(comma + 1));
     Controls controls = Controls.open(directory.resolve("controls"));
     Hooks.begin(directory, controls, !defects.contains(Defect.FSYNC));
     Thread.ofPlatform().daemon().name("chaos-heap").start(new HeapFiller(controls));
-    instrumentation.addTransformer(new Patches(defects));
   }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /// How a JVM with the `halcyon` command is started.
 ///
 /// @param classPath of the command
-public record Launch(Path java, List<String> jvmFlags, String classPath) {
+public record Launch(Path java, List<String> jvmFlags, String classPath) implements Commands {
   private static final String MAIN = "io.halcyon.cli.Main";
 
   /// Lean on a small machine that also runs the tests; the compiler of the first tier only, because
@@ -79,6 +79,15 @@ public record Launch(Path java, List<String> jvmFlags, String classPath) {
     List<String> flags = new ArrayList<>(jvmFlags);
     flags.addAll(moreFlags);
     return new Launch(java, flags, classPath);
+  }
+
+  @Override
+  public String run(String routers, String... arguments) {
+    ProcessBuilder builder = new ProcessBuilder(command(List.of(arguments)));
+    // Commands that need no router would refuse an option for it.
+    builder.environment().keySet().removeIf(name -> name.startsWith("HALCYON_"));
+    builder.environment().put("HALCYON_ROUTER", routers);
+    return Shell.run(builder, "", "halcyon " + String.join(" ", arguments));
   }
 
   List<String> command(List<String> arguments) {

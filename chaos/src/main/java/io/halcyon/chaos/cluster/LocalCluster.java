@@ -42,12 +42,14 @@ public final class LocalCluster implements ClusterDriver {
   private final Optional<MemoryDisks> disks;
   private final Hosts hosts;
   private final LocalSpec spec;
+  private final Commands commands;
   private final Thread endAtExit = Thread.ofPlatform().unstarted(this::end);
 
   /// Prepares a cluster; nothing runs yet.
   ///
   /// @throws IllegalStateException if the backend is not to be had here
-  public LocalCluster(LocalSpec spec) {
+  public LocalCluster(LocalSpec spec, Commands commands) {
+    this.commands = commands;
     this.spec = spec;
     try {
       Files.createDirectories(spec.directory());
@@ -237,11 +239,7 @@ public final class LocalCluster implements ClusterDriver {
 
   @Override
   public String operate(String... command) {
-    ProcessBuilder builder = new ProcessBuilder(spec.launch().command(List.of(command)));
-    // Commands that need no router would refuse an option for it.
-    builder.environment().keySet().removeIf(name -> name.startsWith("HALCYON_"));
-    builder.environment().put("HALCYON_ROUTER", String.join(",", routerAddresses));
-    return Shell.run(builder, "", "halcyon " + String.join(" ", command));
+    return commands.run(String.join(",", routerAddresses), command);
   }
 
   @Override

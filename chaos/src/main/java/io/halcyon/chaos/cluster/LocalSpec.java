@@ -10,7 +10,7 @@ import java.util.Set;
 /// @param backend how they are kept apart
 /// @param shards data shards
 /// @param directory where data and logs go; created if it is not there
-/// @param launch runs the servers if they are processes, and operators' commands
+/// @param launch runs the servers if they are processes
 /// @param image runs the servers if they are containers
 /// @param nodeFlags more settings for each node, as `--node.KEY=VALUE`
 /// @param routerFlags more settings for each router

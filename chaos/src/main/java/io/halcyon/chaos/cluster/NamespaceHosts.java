@@ -123,6 +123,10 @@ final class NamespaceHosts implements Hosts {
   public List<String> prepare(
       ServerId server, Launch launch, List<String> arguments, List<Path> directories) {
     List<String> command = new ArrayList<>(entry(server));
+    // Linux shares processors out by session: a server that starts, with one busy thread, gets as
+    // much as
+    // one with twenty, as if each had a machine or a container.
+    command.add("setsid");
     command.addAll(launch.command(arguments));
     return command;
   }

@@ -14,6 +14,18 @@ public sealed interface Fault {
   /// Kills one process (SIGKILL), and starts it again after a while.
   record Kill(ServerId server, Duration down) implements Fault {}
 
+  /// Kills the node that leads some shard, and starts it again after a while.
+  ///
+  /// @param choice which shard: a number of any size
+  record KillLeader(int choice, Duration down) implements Fault {}
+
+  /// Kills several nodes at once, and starts them again after a while.
+  record KillSome(List<ServerId> servers, Duration down) implements Fault {
+    public KillSome {
+      servers = List.copyOf(servers);
+    }
+  }
+
   /// Kills all processes at once, routers too, and starts them again after a while.
   record KillAll(Duration down) implements Fault {}
 
@@ -136,6 +148,8 @@ public sealed interface Fault {
   default String describe() {
     return switch (this) {
       case Kill f -> "kill -9 " + f.server() + ", down " + seconds(f.down());
+      case KillLeader f -> "kill -9 of a leader, down " + seconds(f.down());
+      case KillSome f -> "kill -9 " + f.servers() + ", down " + seconds(f.down());
       case KillAll f -> "kill -9 of all, down " + seconds(f.down());
       case Wipe f -> "kill -9 " + f.server() + " and delete its data, down " + seconds(f.down());
       case PowerCut f -> "power cut of " + f.servers() + " for " + seconds(f.down());

@@ -14,14 +14,19 @@ import java.util.random.RandomGenerator;
 /// An endless sequence of faults, the same for the same seed: rounds in which each kind happens
 /// once, in an order of its own, to servers chosen at random.
 ///
-/// No fault by itself stops a majority of the nodes, except the death of all. Shards live on three
-/// nodes, so of five a split may stop a shard while it lasts.
+/// Shards live on three nodes, so of five a split may stop a shard while it lasts.
 public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   /// Longer than the liveness lease: who was frozen must not answer as if nothing had been.
   private static final int PAUSE_MILLIS_MIN = 2_000;
 
   private static final int PAUSE_MILLIS_MAX = 4_000;
   private static final int DOWN_MILLIS_MAX = 2_500;
+
+  /// Longer than a failover may take: the others must manage alone.
+  private static final Duration LEADER_DOWN = Duration.ofSeconds(5);
+
+  /// Long enough for the rest to lose their leases and their office.
+  private static final Duration MAJORITY_DOWN = Duration.ofSeconds(3);
 
   /// From before a lease ends to after it has.
   private static final int CUT_MILLIS_MIN = 1_500;
@@ -122,6 +127,9 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
     return switch (kind) {
       case KILL_NODE -> new Fault.Kill(any(nodes), down());
       case KILL_ROUTER -> new Fault.Kill(any(routers), down());
+      case KILL_LEADER -> new Fault.KillLeader(random.nextInt(Integer.MAX_VALUE), LEADER_DOWN);
+      case KILL_MAJORITY ->
+          new Fault.KillSome(shuffled(nodes).subList(0, nodes.size() / 2 + 1), MAJORITY_DOWN);
       case KILL_ALL -> new Fault.KillAll(down());
       case WIPE -> new Fault.Wipe(any(nodes), down());
       case PAUSE_NODE -> new Fault.Pause(any(nodes), pause());
@@ -163,6 +171,8 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case RESHARD -> new Fault.Reshard(any(nodes), cut(), down());
       case ISOLATE -> new Fault.Cut(isolated(any(nodes)), cut());
       case MAJORITY -> new Fault.Cut(majority(), cut());
+      case SHATTER ->
+          new Fault.Cut(Partition.between("cut all nodes from each other", nodes, nodes), cut());
       case BRIDGE -> new Fault.Cut(Partition.bridge(shuffled(nodes)), cut());
       case RING -> new Fault.Cut(Partition.ring(shuffled(nodes)), cut());
       case ONE_WAY -> new Fault.Cut(oneWay(), cut());
@@ -176,6 +186,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
               Duration.ofMillis(random.nextInt(FLAP_MILLIS_MIN, FLAP_MILLIS_MAX)));
       case LOSS -> loss();
       case DELAY -> delay();
+      case LAG -> new Fault.Delay(List.of(any(nodes)), LIMP_EACH, Duration.ZERO, LIMP_LENGTH);
     };
   }
 

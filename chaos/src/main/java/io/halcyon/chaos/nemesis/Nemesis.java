@@ -50,10 +50,16 @@ public final class Nemesis {
   /// @throws IllegalStateException if nobody has the role
   public Fault aim(Fault fault) {
     return switch (fault) {
+      case Fault.KillLeader kill -> aim(kill);
       case Fault.CutLeader cut -> aim(cut);
       case Fault.CutAhead cut -> aim(cut);
       default -> fault;
     };
+  }
+
+  private Fault aim(Fault.KillLeader kill) {
+    List<ServerId> leaders = List.copyOf(leaders().values());
+    return new Fault.Kill(leaders.get(kill.choice() % leaders.size()), kill.down());
   }
 
   private Fault aim(Fault.CutAhead cut) {
@@ -106,6 +112,7 @@ public final class Nemesis {
   public void inflict(Fault fault) throws InterruptedException {
     switch (aim(fault)) {
       case Fault.Kill kill -> kill(List.of(kill.server()), kill.down());
+      case Fault.KillSome some -> kill(some.servers(), some.down());
       case Fault.KillAll all -> kill(cluster.servers(), all.down());
       case Fault.Wipe wipe -> {
         cluster.kill(wipe.server());
@@ -195,8 +202,8 @@ public final class Nemesis {
         disorder(Network.Disorder.cutting(both.partition().cut()), both.length());
         cluster.machine(both.fast()).clock(Duration.ZERO, 0);
       }
-      case Fault.CutAhead aimed -> throw new IllegalStateException("not aimed: " + aimed);
-      case Fault.CutLeader aimed -> throw new IllegalStateException("not aimed: " + aimed);
+      case Fault.KillLeader _, Fault.CutAhead _, Fault.CutLeader _ ->
+          throw new IllegalStateException("not aimed: " + fault);
       case Fault.Flap flap -> {
         Duration half = flap.period().dividedBy(2);
         for (int i = 0; i < flap.times(); i++) {
@@ -228,13 +235,13 @@ public final class Nemesis {
     }
     int shard = shards.get(late.choice() % shards.size());
     ServerId leader = leaders.getOrDefault(shard, ServerId.node(1));
-    ServerId other =
+    List<String> others =
         cluster.servers().stream()
             .filter(server -> server.isNode() && !server.equals(leader))
-            .findFirst()
-            .orElseThrow();
+            .map(operator::node)
+            .toList();
     String first = operator.node(leader);
-    String second = operator.node(other);
+
     Machine machine = cluster.machine(leader);
     machine.holdEntriesOf(shard);
     try {
@@ -245,9 +252,10 @@ public final class Nemesis {
       // Whoever waits for the entry is gone, and does not ask for the same at the other leader.
       kill(cluster.servers().stream().filter(server -> !server.isNode()).toList(), Duration.ZERO);
       cluster.awaitReady(patience);
-      operator.transferLeader(shard, second);
-      elapse(late.away());
-      operator.transferLeader(shard, first);
+      if (others.stream().anyMatch(other -> operator.transferLeader(shard, other))) {
+        elapse(late.away());
+        operator.transferLeader(shard, first);
+      }
     } finally {
       machine.letEntriesGo();
     }

@@ -11,6 +11,8 @@ import java.util.Set;
 public enum NemesisKind {
   KILL_NODE("kill-node", "kill", 1, "kill -9 of a node, started again after up to 2.5 s"),
   KILL_ROUTER("kill-router", "kill", 1, "kill -9 of a router, started again after up to 2.5 s"),
+  KILL_LEADER("kill-leader", "kill", 3, "kill -9 of a shard's leader, which stays down for 5 s"),
+  KILL_MAJORITY("kill-majority", "kill", 3, "kill -9 of a majority of the nodes, for 3 s"),
   KILL_ALL("kill-all", "kill", 1, "kill -9 of every process at once"),
   WIPE("wipe", "wipe", 3, "kill -9 of a node, its data is deleted, and it is replaced"),
   PAUSE_NODE("pause-node", "pause", 1, "SIGSTOP of a node for 2 to 4 s, then SIGCONT"),
@@ -42,6 +44,7 @@ public enum NemesisKind {
   ISOLATE("isolate", "partition", 2, "one node is cut off from all other servers, routers too"),
   MAJORITY(
       "majority", "partition", 3, "nodes and routers are split into a majority and a minority"),
+  SHATTER("shatter", "partition", 3, "no node sees another, so that no shard has a majority"),
   BRIDGE("bridge", "partition", 3, "two halves that see each other only through one node"),
   RING("ring", "partition", 4, "each node sees only the next nodes of a ring"),
   ONE_WAY("one-way", "partition", 2, "one node hears nobody, or nobody hears it"),
@@ -56,6 +59,7 @@ public enum NemesisKind {
   FLAP("flap", "partition", 2, "one node is cut off and joined again, several times a few seconds"),
   LOSS("loss", "loss", 1, "servers lose 5 to 30 % of the packets from other servers"),
   DELAY("delay", "delay", 2, "what one node receives, or all, arrives 5 to 100 ms later"),
+  LAG("lag", "delay", 3, "what one node receives arrives 50 ms later, for half a minute"),
   MEMORY("memory", "memory", 3, "a node's heap is full but for a few megabytes");
 
   private final String title;

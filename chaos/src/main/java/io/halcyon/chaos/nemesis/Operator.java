@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ final class Operator {
   private static final Pattern NODE = Pattern.compile("\\{\"node\":\"n(\\d+)\"[^{}]*}");
 
   private static final Pattern SHARD = Pattern.compile("\\{\"shard\":\"(s[1-9]\\d*)\"");
+
+  private static final int TRANSFER_TRIES = 5;
+  private static final Duration TRANSFER_PAUSE = Duration.ofSeconds(1);
 
   private final ClusterDriver cluster;
   private final String wait;
@@ -56,10 +60,7 @@ final class Operator {
   void transferLeaders(ServerId to) {
     String state = cluster();
     String node = "n" + newest(nodes(state, to));
-    SHARD
-        .matcher(state)
-        .results()
-        .forEach(shard -> cluster.operate("admin", "transfer-leader", shard.group(1), node));
+    SHARD.matcher(state).results().forEach(shard -> transfer(shard.group(1), node));
   }
 
   /// Returns the name that a server has in the cluster now.
@@ -68,8 +69,27 @@ final class Operator {
   }
 
   /// @param node its name in the cluster
-  void transferLeader(int shard, String node) {
-    cluster.operate("admin", "transfer-leader", "s" + shard, node);
+  /// @return false if it has no replica of the shard
+  boolean transferLeader(int shard, String node) {
+    return transfer("s" + shard, node);
+  }
+
+  /// The command does not wait for an election, or for a transfer of the cluster's own, to end.
+  private boolean transfer(String shard, String node) {
+    for (int tries = 1; ; tries++) {
+      try {
+        cluster.operate("admin", "transfer-leader", shard, node);
+        return true;
+      } catch (IllegalStateException e) {
+        if (String.valueOf(e.getMessage()).contains("has no replica of")) {
+          return false;
+        }
+        if (tries == TRANSFER_TRIES) {
+          throw e;
+        }
+        LockSupport.parkNanos(TRANSFER_PAUSE.toNanos());
+      }
+    }
   }
 
   /// Adds a data shard, or ends the one added last; waits until the data has moved.

@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 public final class Probe implements AutoCloseable {
   private static final int KEYS = 12;
   private static final String PREFIX = "chaos/probe/";
-  private static final long INTERVAL_MILLIS = 250;
+  private static final long BEAT_NANOS = Duration.ofMillis(250).toNanos();
 
   /// How exactly a recovery is known: a call that hangs is given up after this time.
   private static final Duration TIMEOUT = Duration.ofMillis(1_500);
@@ -86,10 +86,15 @@ public final class Probe implements AutoCloseable {
           detail = e.failure().message();
         }
         note(new Sample(lane, write, from, runNanos.getAsLong(), failure), detail);
-      } while (!stopped.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
+      } while (!stopped.await(untilNextBeat(), TimeUnit.NANOSECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// All lanes call together, so that they share log entries and weigh little beside the workloads.
+  private long untilNextBeat() {
+    return BEAT_NANOS - Math.floorMod(runNanos.getAsLong(), BEAT_NANOS);
   }
 
   private synchronized void note(Sample sample, String detail) {

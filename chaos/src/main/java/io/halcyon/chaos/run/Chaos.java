@@ -23,11 +23,12 @@ import java.util.random.RandomGenerator;
 /// Owned by the thread that runs it; the results are for when the run is over.
 final class Chaos implements Disturbance {
   /// The end of a run is left calm, so that it is seen that the cluster recovers.
-  private static final double USED_SHARE = 0.9;
+  private static final long CALM_END_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   private final ChaosSpec spec;
   private final ClusterDriver cluster;
   private final FaultPlan plan;
+  private final Nemesis nemesis;
 
   /// Decides whether the next fault waits until every server is ready, or comes while some are
   /// still recovering from the fault before.
@@ -40,6 +41,7 @@ final class Chaos implements Disturbance {
   Chaos(ChaosSpec spec, ClusterDriver cluster) {
     this.spec = spec;
     this.cluster = cluster;
+    this.nemesis = new Nemesis(cluster, spec.recoveryPatience());
     this.plan = new FaultPlan(spec.traffic().seed(), cluster.servers(), spec.kinds());
     this.timing = Randomness.seeded(~spec.traffic().seed());
   }
@@ -61,7 +63,8 @@ final class Chaos implements Disturbance {
   }
 
   private void disturb(Probe probe, Stop stop, FaultLog faults) throws InterruptedException {
-    long end = (long) (spec.traffic().length().toNanos() * USED_SHARE);
+    long length = spec.traffic().length().toNanos();
+    long end = length - Math.min(length / 10, CALM_END_NANOS_MAX);
     int most = spec.rounds() == 0 ? Integer.MAX_VALUE : spec.rounds() * plan.roundLength();
     boolean available = available(probe, faults.nowNanos(), "at the start", faults);
     for (int i = 0; available && i < most; i++) {
@@ -75,7 +78,7 @@ final class Chaos implements Disturbance {
 
   private boolean one(Probe probe, FaultLog faults) throws InterruptedException {
     FaultPlan.Planned planned = plan.next();
-    Nemesis nemesis = new Nemesis(cluster, spec.recoveryPatience());
+
     Fault fault = nemesis.aim(planned.fault());
     long number = faults.begins(fault.describe());
     try {

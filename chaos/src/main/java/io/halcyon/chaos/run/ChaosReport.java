@@ -1,5 +1,6 @@
 package io.halcyon.chaos.run;
 
+import io.halcyon.chaos.nemesis.NemesisKind;
 import io.halcyon.chaos.probe.Outage;
 import io.halcyon.chaos.probe.Sample;
 import io.halcyon.checker.report.HtmlReport;
@@ -109,6 +110,14 @@ public record ChaosReport(
     return byKind.entrySet().stream()
         .map(
             each -> OfKind.of(each.getKey(), each.getValue(), percent(throughput, each.getValue())))
+        .toList();
+  }
+
+  /// Returns the names of those kinds of fault that did not have their turn before the run ended.
+  public List<String> missed(List<NemesisKind> wanted) {
+    return wanted.stream()
+        .map(NemesisKind::title)
+        .filter(kind -> outages.stream().noneMatch(outage -> outage.kind().equals(kind)))
         .toList();
   }
 

@@ -32,14 +32,14 @@ public record ChaosSpec(
   }
 
   /// Patience is for machines that do other things at the same time; the times are reported.
-  ///
-  /// @param recoveryPatience as above
+
   public static ChaosSpec of(
       RunSpec traffic,
       List<WorkloadKind> workloads,
       List<NemesisKind> kinds,
       int rounds,
-      Duration recoveryPatience) {
+      Duration recoveryPatience,
+      Duration calm) {
     return new ChaosSpec(
         traffic,
         workloads,
@@ -48,6 +48,6 @@ public record ChaosSpec(
         Duration.ofSeconds(8),
         Duration.ofSeconds(300),
         recoveryPatience,
-        Duration.ofSeconds(1));
+        calm);
   }
 }

@@ -24,7 +24,8 @@ final class ServerLogs {
   private static final Map<NemesisKind, Pattern> RIGHTLY =
       Map.of(
           NemesisKind.DAMAGE,
-          Pattern.compile("its files are kept.*(mismatch|log file .* is damaged)"),
+          Pattern.compile(
+              "(its files are kept|replica stopped).*(mismatch|log file .* is damaged)"),
           NemesisKind.FULL_DISK,
           Pattern.compile(
               "No space left on device|Log already failed|Failed to write log entry"

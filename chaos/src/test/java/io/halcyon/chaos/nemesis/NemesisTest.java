@@ -94,6 +94,11 @@ class NemesisTest {
             new Network.Link(ServerId.node(2), ServerId.node(1)));
   }
 
+  @Test
+  void aLeaderIsFoundBeforeItIsKilled() throws InterruptedException {
+    assertThat(deeds(new Fault.KillLeader(5, BLINK))).containsExactly("kill n2", "start n2");
+  }
+
   private List<String> deeds(Fault fault) throws InterruptedException {
     Recording cluster = new Recording(directory);
     new Nemesis(cluster, Duration.ofMinutes(2)).inflict(fault);

@@ -2,6 +2,7 @@ package io.halcyon.cli.chaos;
 
 import io.halcyon.chaos.agent.Defect;
 import io.halcyon.chaos.cluster.Backend;
+import io.halcyon.chaos.cluster.Commands;
 import io.halcyon.chaos.cluster.Disks;
 import io.halcyon.chaos.cluster.Launch;
 import io.halcyon.chaos.cluster.LocalCluster;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -100,6 +102,7 @@ public final class ChaosCommand implements Callable<Integer> {
   private static final int OPERATIONS_MAX = 200_000;
 
   private final Terminal terminal;
+  private final Commands commands;
 
   @Spec
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -146,6 +149,13 @@ public final class ChaosCommand implements Callable<Integer> {
       description =
           "How long the cluster may take to be available after a fault (${DEFAULT-VALUE}).")
   private Duration patience = Duration.ZERO;
+
+  @Option(
+      names = "--calm",
+      paramLabel = "TIME",
+      defaultValue = "1s",
+      description = "Time without a fault before each one (${DEFAULT-VALUE}).")
+  private Duration calm = Duration.ZERO;
 
   @Option(
       names = "--without",
@@ -217,7 +227,8 @@ public final class ChaosCommand implements Callable<Integer> {
       description = "table or json (${DEFAULT-VALUE}).")
   private OutputFormat format = OutputFormat.TABLE;
 
-  public ChaosCommand(Terminal terminal) {
+  public ChaosCommand(Terminal terminal, Commands commands) {
+    this.commands = commands;
     this.terminal = terminal;
   }
 
@@ -244,22 +255,26 @@ public final class ChaosCommand implements Callable<Integer> {
     LocalCluster cluster = cluster(chosen, directory, kinds);
     ChaosReport result =
         new ChaosRun(
-                ChaosSpec.of(traffic, works, kinds, 0, patience),
+                ChaosSpec.of(traffic, works, kinds, 0, patience, calm),
                 cluster,
                 new LiveView(terminal, traffic.length()))
             .run(new Judge(Runtime.getRuntime().maxMemory() / 2));
     Path page = RunFiles.write(result.verification(), facts(chosen), result::addTo, directory);
-    print(result, page, again(number, kinds, works, chosen));
+    print(result, page, again(number, chosen), kinds);
     return Summary.exitCode(result.decision());
   }
 
-  private void print(ChaosReport result, Path page, String again) {
+  private void print(ChaosReport result, Path page, String again, List<NemesisKind> kinds) {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("ambiguous", String.format(Locale.ROOT, "%.2f %%", result.ambiguousPercent()));
     String found = result.verification().decision().word();
     facts.put("result", result.problems().isEmpty() ? found : found + ", with problems");
     if (!result.problems().isEmpty()) {
       facts.put("problems", String.join("; ", result.problems()));
+    }
+    List<String> missed = result.missed(kinds);
+    if (!missed.isEmpty()) {
+      facts.put("not reached", String.join(", ", missed));
     }
     facts.put("report", page.toString());
     facts.put("again", again);
@@ -290,20 +305,16 @@ public final class ChaosCommand implements Callable<Integer> {
   }
 
   /// Returns the command line that does the same faults again.
-  private String again(
-      long number, List<NemesisKind> kinds, List<WorkloadKind> works, Backend chosen) {
-    String without = defects.isEmpty() ? "" : " --without " + String.join(",", defects);
-    return "halcyon chaos --time %s --seed %d --backend %s --nodes %d --routers %d --shards %d --nemesis %s --workload %s%s"
-        .formatted(
-            time,
-            number,
-            chosen.title(),
-            nodes,
-            routers,
-            shards,
-            String.join(",", kinds.stream().map(NemesisKind::title).toList()),
-            String.join(",", works.stream().map(WorkloadKind::title).toList()),
-            without);
+  private String again(long number, Backend chosen) {
+    StringBuilder line =
+        new StringBuilder("halcyon chaos --seed " + number + " --backend " + chosen.title());
+    for (OptionSpec given : spec.commandLine().getParseResult().matchedOptionsSet()) {
+      if (!Set.of("--seed", "--backend", "--report").contains(given.longestName())) {
+        line.append(' ').append(given.longestName());
+        line.append(' ').append(String.join(",", given.originalStringValues()));
+      }
+    }
+    return line.toString();
   }
 
   private LocalCluster cluster(Backend chosen, Path directory, List<NemesisKind> kinds) {
@@ -320,7 +331,8 @@ public final class ChaosCommand implements Callable<Integer> {
               List.of(),
               List.of(),
               kinds.stream().anyMatch(NemesisKind::needsDisks),
-              defects()));
+              defects()),
+          commands);
     } catch (IllegalArgumentException e) {
       throw wrong(String.valueOf(e.getMessage()));
     }
