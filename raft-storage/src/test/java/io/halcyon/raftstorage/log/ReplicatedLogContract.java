@@ -193,6 +193,9 @@ public abstract class ReplicatedLogContract {
   @Test
   void aStoppedLeaderIsReplacedAndNothingAcknowledgedIsLost() {
     NodeId leader = cluster.leader();
+    write(leader, "first", "v");
+    // The vote of a replica without any entry counts for nobody.
+    followers(leader).forEach(follower -> awaitValue(follower, "first", "v"));
     write(leader, "k", "v");
     cluster.stop(leader);
     NodeId next = cluster.leader();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.raftstorage.log.ReplicatedLogContract;
 import io.halcyon.raftstorage.log.TestCluster;
+import io.halcyon.raftstorage.log.TestEntries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,8 @@ class RatisLogOverPeersIT extends ReplicatedLogContract {
     var cluster = new RatisCluster(nodes);
     List<NodeId> two = List.of(new NodeId(1), new NodeId(2));
     two.forEach(node -> cluster.start(node, two));
+    NodeId leader = cluster.leader();
+    cluster.log(leader).propose(TestEntries.put(cluster.listener(leader).ledTerm, "k", "v")).join();
     NodeId lost = new NodeId(3);
     List<NodeId> three = List.of(two.getFirst(), two.getLast(), lost);
     cluster.start(lost, List.of());
