@@ -186,7 +186,12 @@ public final class RatisHost implements AutoCloseable {
   private static StoreHome openStore(
       ShardId shard, Path directory, Path storeDirectory, StorageEnvironment environment) {
     try {
-      LogSegments.settle(directory.resolve("current"));
+      Path current = directory.resolve("current");
+      if (TermFile.damaged(current)) {
+        throw new HalcyonException(
+            new Failure.Corrupted(shard, "the file of term and vote is damaged"));
+      }
+      LogSegments.settle(current);
       return StoreHome.open(shard, storeDirectory, environment);
     } catch (IOException e) {
       throw new HalcyonException(

@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
@@ -10,11 +11,14 @@ import io.halcyon.raftstorage.log.CheckpointSource;
 import io.halcyon.raftstorage.log.StoreHome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -65,7 +69,7 @@ final class ReplicaTasks {
           || applied - store.durableIndex() >= retention.flushEntries()) {
         store.flush();
       }
-      if (last != LogRetention.NOTHING) {
+      if (last != LogRetention.NOTHING && membersAreSaved(division, files, applied)) {
         // Ratis reports a failure itself.
         var _ = division.getRaftLog().purge(Math.min(last, store.durableIndex()));
       }
@@ -78,6 +82,23 @@ final class ReplicaTasks {
     } finally {
       flushing.set(false);
     }
+  }
+
+  /// Ratis saves the last entry that names the members when it applies that, and goes on if the
+  /// disk refuses. The log must not be purged of the only copy.
+  private static boolean membersAreSaved(RaftServer.Division division, Path files, long applied)
+      throws IOException {
+    long index = division.getRaftConf().getLogEntryIndex();
+    if (index > applied) {
+      return false;
+    }
+    LogEntryProto entry = index < 0 ? null : division.getRaftLog().get(index);
+    Path file = files.resolve("raft-meta.conf");
+    if (entry != null
+        && !(Files.exists(file) && Arrays.equals(Files.readAllBytes(file), entry.toByteArray()))) {
+      DurableFiles.write(file, entry.toByteArray());
+    }
+    return true;
   }
 
   /// Fetches a checkpoint that covers the log up to `minIndex`. The result is its position, or null

@@ -89,6 +89,10 @@ final class ShardStateMachine extends BaseStateMachine {
       throws IOException {
     super.initialize(server, groupId, storage);
     this.storage = storage;
+    TermFile.takeOver(
+        storage,
+        this::lastEntryTerm,
+        e -> failAndClose(new Failure.Unavailable("term and vote cannot be written: " + e)));
     getLifeCycle().transition(LifeCycle.State.STARTING);
     getLifeCycle().transition(LifeCycle.State.RUNNING);
   }
@@ -121,6 +125,12 @@ final class ShardStateMachine extends BaseStateMachine {
         && own.getInfo().getLifeCycleState().isRunning()
         && own.getInfo().isLeader()
         && own.getInfo().getCurrentTerm() == term;
+  }
+
+  private long lastEntryTerm() {
+    RaftServer.Division own = division();
+    TermIndex last = own == null ? null : own.getRaftLog().getLastEntryTermIndex();
+    return Math.max(home.durable().term(), last == null ? 0 : last.getTerm());
   }
 
   private long currentTerm() {

@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -278,5 +280,69 @@ class RatisFailureIT {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
         .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin"));
+  }
+
+  @Test
+  void aFullDiskCostsNeitherTermNorVote() throws IOException {
+    Path full = Path.of("/dev/full");
+    assumeTrue(Files.exists(full));
+    ReplicatedLog log = open(bad, badListener);
+    Path file = openSegment(bad).resolveSibling("raft-meta");
+    String before = Files.readString(file);
+    List<Path> drafts =
+        List.of(file.resolveSibling("raft-meta.tmp"), file.resolveSibling("raft-meta.new"));
+    for (Path draft : drafts) {
+      Files.createSymbolicLink(draft, full);
+    }
+    var division = Objects.requireNonNull(nodes.host(NODE).division(bad));
+    var vote = RaftStorageMetadata.valueOf(9, division.getId());
+
+    assertThatThrownBy(() -> division.getRaftLog().persistMetadata(vote))
+        .isInstanceOf(IOException.class);
+
+    RatisNodes.until("the failure", () -> !badListener.failures.isEmpty());
+    assertThat(file).hasContent(before);
+    log.close();
+    for (Path draft : drafts) {
+      Files.deleteIfExists(draft);
+    }
+    assertThat(write(open(bad, goodListener), goodListener, "after"))
+        .isInstanceOf(Outcome.Applied.class);
+  }
+
+  @Test
+  void theTermIsNeverBelowTheLogsAndALostOneIsDamage() throws IOException {
+    ReplicatedLog log = open(bad, badListener);
+    long term = badListener.ledTerm;
+    Path file = openSegment(bad).resolveSibling("raft-meta");
+    log.close();
+
+    Files.writeString(file, "term=0\nvotedFor=\n");
+    log = open(bad, goodListener);
+    assertThat(goodListener.ledTerm).isGreaterThan(term);
+    log.close();
+
+    Files.writeString(file, "");
+    assertThatThrownBy(() -> nodes.open(NODE, bad, ALONE, badListener))
+        .isInstanceOfSatisfying(
+            HalcyonException.class,
+            e -> assertThat(e.failure()).isInstanceOf(Failure.Corrupted.class));
+  }
+
+  @Test
+  void theLogIsNotPurgedOfTheOnlyCopyOfItsMembers() throws IOException {
+    ReplicatedLog log = open(bad, badListener);
+    Path file = openSegment(bad).resolveSibling("raft-meta.conf");
+    byte[] members = Files.readAllBytes(file);
+    Files.writeString(file, "");
+    var entries = Objects.requireNonNull(nodes.host(NODE).division(bad)).getRaftLog();
+
+    RatisNodes.until(
+        "a purge",
+        () ->
+            write(log, badListener, "k".repeat(1_000)) instanceof Outcome.Applied
+                && entries.getStartIndex() > 0);
+
+    assertThat(file).hasBinaryContent(members);
   }
 }

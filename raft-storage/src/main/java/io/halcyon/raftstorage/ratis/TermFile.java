@@ -1,0 +1,99 @@
+package io.halcyon.raftstorage.ratis;
+
+import io.halcyon.core.file.DurableFiles;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+
+/// Keeps a replica's term and vote, in Ratis's file and format, in place of Ratis's own class
+/// (ADR-0040).
+///
+/// When the disk is full, that one renames an empty file over the good one, and the replica goes on
+/// in a term which it will not remember. This one keeps the old file and has the replica stopped.
+/// Entries of the new term may get into the log until then, so the term is never taken to be below
+/// the log's.
+///
+/// Thread-safe.
+final class TermFile implements RaftStorageMetadataFile {
+  private static final String NAME = "raft-meta";
+  private static final String TERM = "term";
+  private static final String VOTE = "votedFor";
+
+  private final Path file;
+  private final LongSupplier lastEntryTerm;
+  private final Consumer<IOException> failed;
+  private RaftStorageMetadata written;
+
+  private TermFile(RaftStorage storage, LongSupplier lastEntryTerm, Consumer<IOException> failed)
+      throws IOException {
+    this.file = storage.getStorageDir().getCurrentDir().toPath().resolve(NAME);
+    this.lastEntryTerm = lastEntryTerm;
+    this.failed = failed;
+    this.written = storage.getMetadataFile().getMetadata();
+  }
+
+  /// Takes over the file of a storage that has just been opened. There is no public way to.
+  ///
+  /// @param failed told when the file cannot be written; must not block
+  @SuppressWarnings("unchecked")
+  static void takeOver(
+      RaftStorage storage, LongSupplier lastEntryTerm, Consumer<IOException> failed)
+      throws IOException {
+    var own = new TermFile(storage, lastEntryTerm, failed);
+    ((AtomicReference<Object>) field(field(storage, "metaFile"), "ref")).set(own);
+  }
+
+  private static Object field(Object owner, String name) {
+    try {
+      Field field = owner.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      return field.get(owner);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this is not the Ratis that Halcyon was built for", e);
+    }
+  }
+
+  /// Returns whether the file in a log's directory is there and tells no term and vote.
+  static boolean damaged(Path current) throws IOException {
+    Path file = current.resolve(NAME);
+    if (!Files.exists(file)) {
+      return false;
+    }
+    List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+    return lines.stream().noneMatch(line -> line.matches(TERM + "=[0-9]+"))
+        || lines.stream().noneMatch(line -> line.startsWith(VOTE + "="));
+  }
+
+  /// A vote that could not be written was not sent either.
+  @Override
+  public synchronized RaftStorageMetadata getMetadata() {
+    long logged = lastEntryTerm.getAsLong();
+    return logged > written.getTerm()
+        ? RaftStorageMetadata.valueOf(logged, RaftStorageMetadata.getDefault().getVotedFor())
+        : written;
+  }
+
+  @Override
+  public synchronized void persist(RaftStorageMetadata next) throws IOException {
+    if (next.equals(written)) {
+      return;
+    }
+    String text = TERM + "=" + next.getTerm() + "\n" + VOTE + "=" + next.getVotedFor() + "\n";
+    try {
+      DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      failed.accept(e);
+      throw e;
+    }
+    written = next;
+  }
+}
