@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// One server on this machine: its command line, its log file and, while it runs, its process. Not
 /// thread-safe.
 final class LocalServer {
-  private static final int HTTP_MILLIS_MAX = 1_000;
+  private static final int HTTP_MILLIS_MAX = 5_000;
   private static final int REASON_BYTES_MAX = 500;
   private static final Pattern LEADS =
       Pattern.compile("halcyon_replica_leader\\{.*shard=\"s?(\\d+)\".*} 1(\\.0)?");

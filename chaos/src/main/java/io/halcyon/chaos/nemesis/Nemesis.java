@@ -26,8 +26,8 @@ public final class Nemesis {
   /// How long a graceful end may take.
   private static final Duration GRACE = Duration.ofSeconds(15);
 
-  /// How long some node may take to say that it leads a shard.
-  private static final Duration LEADER_PATIENCE = Duration.ofSeconds(10);
+  /// How long somebody is given to write to a shard whose entries are held up.
+  private static final Duration WRITE_PATIENCE = Duration.ofSeconds(10);
 
   /// A node without space may delete something.
   private static final Duration REFILL = Duration.ofMillis(200);
@@ -94,7 +94,7 @@ public final class Nemesis {
 
   /// Returns the leaders that there are, by shard in order; at least one.
   private Map<Integer, ServerId> leaders() {
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + LEADER_PATIENCE.toNanos();
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
     Map<Integer, ServerId> leaders = cluster.leaders();
     while (leaders.isEmpty()) {
       if (SystemClock.INSTANCE.monotonicNanos() >= deadline) {
@@ -245,7 +245,7 @@ public final class Nemesis {
     Machine machine = cluster.machine(leader);
     machine.holdEntriesOf(shard);
     try {
-      long deadline = SystemClock.INSTANCE.monotonicNanos() + LEADER_PATIENCE.toNanos();
+      long deadline = SystemClock.INSTANCE.monotonicNanos() + WRITE_PATIENCE.toNanos();
       while (!machine.holdsEntries() && SystemClock.INSTANCE.monotonicNanos() - deadline < 0) {
         LockSupport.parkNanos(POLL_NANOS);
       }

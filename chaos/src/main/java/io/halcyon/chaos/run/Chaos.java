@@ -79,9 +79,11 @@ final class Chaos implements Disturbance {
   private boolean one(Probe probe, FaultLog faults) throws InterruptedException {
     FaultPlan.Planned planned = plan.next();
 
-    Fault fault = nemesis.aim(planned.fault());
-    long number = faults.begins(fault.describe());
+    Fault fault = planned.fault();
+    long number;
     try {
+      fault = nemesis.aim(fault);
+      number = faults.begins(fault.describe());
       nemesis.inflict(fault);
     } catch (IllegalStateException e) {
       problems.add(fault.describe() + " did not come to its end: " + e.getMessage());
