@@ -20,9 +20,17 @@ final class ServerLogs {
   /// What Ratis calls an error although it is none: a request that comes while a replica starts.
   private static final String HARMLESS = "Failed appendEntries";
 
+  private static final Pattern CLOCK_BEHIND = Pattern.compile("physical clock is too far behind");
+
   /// What servers rightly complain about while a kind of fault happens.
   private static final Map<NemesisKind, Pattern> RIGHTLY =
       Map.of(
+          NemesisKind.CLOCK_JUMP,
+          CLOCK_BEHIND,
+          NemesisKind.CLOCK_STROBE,
+          CLOCK_BEHIND,
+          NemesisKind.CLOCK_DRIFT,
+          CLOCK_BEHIND,
           NemesisKind.DAMAGE,
           Pattern.compile(
               "(its files are kept|replica stopped).*(mismatch|log file .* is damaged)"),
