@@ -5,6 +5,7 @@
 #   grow       YCSB-B at a fixed rate while a fourth node takes its share, beside a quiet time
 #   roll       the same load while each node and router is restarted
 #   move       a shard is added without a throttle
+#   majority   two nodes are killed, and one is started again while a put waits (Linux)
 #   replace    a node loses its disk, comes back empty, and the old one is named as gone
 #   backup     a backup, and its restore into a new cluster
 #
@@ -70,12 +71,24 @@ roll() { under_load roll $((5 * duration)) restart_each; }
 
 move() { time "$halcyon" admin shard add; }
 
+majority() {
+  cluster kill n1
+  cluster kill n2
+  { "$halcyon" kv put waiting value --timeout 2m >&2 && cat /proc/uptime >"$work/written"; } &
+  sleep 6 # the length of the outage: leases and leadership end
+  local pid
+  pid=$(cluster restart n1 | awk '$3 == "pid" { print $4 }')
+  wait $!
+  awk -v hz="$(getconf CLK_TCK)" 'NR == 1 { written = $1 } NR == 2 { print "written " written - $22 / hz " s after the process began" }' \
+    "$work/written" "/proc/$pid/stat"
+  cluster restart n2
+}
+
 replace() {
   cluster kill n3
   rm -rf "$work/cluster/n3"
-  TIMEFORMAT='took %R s, from the start of its process'
-  time { cluster restart n3 && "$halcyon" admin node decommission n3; }
-  TIMEFORMAT='took %R s'
+  cluster restart n3
+  time "$halcyon" admin node decommission n3
   echo "it has $(du -sm "$work/cluster/n3/stores" | cut -f1) MiB in its stores"
 }
 
@@ -87,7 +100,7 @@ backup() {
 }
 
 TIMEFORMAT='took %R s'
-[ $# -gt 0 ] || set -- move replace backup roll grow overload
+[ $# -gt 0 ] || set -- move majority replace backup roll grow overload
 mkdir -p "$work"
 trap 'cluster stop >&2' EXIT
 fresh
@@ -95,7 +108,7 @@ load loaded --steps ycsb-b:32 --duration 1 >&2
 for part in "$@"; do
   echo "## $part"
   case $part in
-    overload | grow | roll | move | replace | backup) "$part" ;;
+    overload | grow | roll | move | majority | replace | backup) "$part" ;;
     *) echo "no such part: $part" >&2 && exit 2 ;;
   esac
 done
