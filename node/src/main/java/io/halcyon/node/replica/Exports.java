@@ -80,7 +80,9 @@ final class Exports {
     }
     long since = request.getSinceTimestamp();
     replica.history().read(since == 0 ? readAt : since, serving.nowNanos());
-    List<ByteString> blocking = blocking(replica, start, end, readAt);
+    // Of the whole shard: an intent outside the range holds the resolved timestamp back, too.
+    List<ByteString> blocking =
+        blocking(replica, new byte[] {StoredKey.KV}, new byte[] {StoredKey.SQL + 1}, readAt);
     if (resolved < readAt || !blocking.isEmpty()) {
       return ShardExportResponse.newBuilder().addAllBlocking(blocking).build();
     }

@@ -126,6 +126,11 @@ public final class Dispatcher {
     return clock.monotonicNanos();
   }
 
+  /// Returns physical time, in milliseconds since 1970.
+  public long nowMillis() {
+    return clock.millis();
+  }
+
   public ClusterView view() {
     return view;
   }

@@ -34,7 +34,7 @@ public final class Watch {
 
   private static final class Lane {
     final int index;
-    final ShardRoute route;
+    ShardRoute route;
     @Nullable ShardStream stream;
     int attempt;
     int pauses;
@@ -42,7 +42,13 @@ public final class Watch {
     long asked;
     long heardNanos;
 
-    Lane(int index, ShardRoute route) {
+    /// When its resolved timestamp last moved, or was last helped to.
+    long movedNanos;
+
+    long resolved;
+
+    Lane(int index, ShardRoute route, long nowNanos) {
+      this.movedNanos = nowNanos;
       this.index = index;
       this.route = route;
     }
@@ -142,7 +148,7 @@ public final class Watch {
         restart();
         return;
       }
-      lanes.add(new Lane(lanes.size(), route));
+      lanes.add(new Lane(lanes.size(), route, dispatcher.nowNanos()));
     }
     List.copyOf(lanes).forEach(this::openLane);
   }
@@ -156,6 +162,9 @@ public final class Watch {
       restart();
       return;
     }
+    // Replicas move while the ring stays.
+    ShardRoute current = dispatcher.view().current().route(lane.route.shard());
+    lane.route = current == null ? lane.route : current;
     int attempt = ++lane.attempt;
     lane.heardNanos = dispatcher.nowNanos();
     lane.withheld = 0;
@@ -206,6 +215,10 @@ public final class Watch {
       return;
     }
     lane.heardNanos = dispatcher.nowNanos();
+    if (message.getResolvedTimestamp() > lane.resolved) {
+      lane.resolved = message.getResolvedTimestamp();
+      lane.movedNanos = lane.heardNanos;
+    }
     lane.pauses = 0;
     lane.withheld++;
     rounds = 1;
@@ -315,6 +328,10 @@ public final class Watch {
       restart();
     }
     for (Lane lane : List.copyOf(lanes)) {
+      if (now - lane.movedNanos > StalledShards.AGE.toNanos() && lane.withheld == 0) {
+        lane.movedNanos = now;
+        owner.stalled().clear(lane.route.shard(), epoch);
+      }
       boolean silent = now - lane.heardNanos > STALLED.toNanos() + progressMillis * 1_000_000L;
       if (silent && lane.stream != null && lane.withheld == 0) {
         laneEnded(lane, lane.attempt, new Failure.Unavailable("shard is silent"));

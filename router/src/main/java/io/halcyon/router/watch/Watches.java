@@ -17,6 +17,7 @@ public final class Watches implements AutoCloseable {
   private final ShardStreams streams;
   private final Supplier<ScheduledExecutorService> loops;
   private final Backoff backoff;
+  private final StalledShards stalled;
   private final WatchConfig config;
   private final Set<Watch> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
@@ -33,6 +34,7 @@ public final class Watches implements AutoCloseable {
     this.loops = loops;
     this.backoff = new Backoff(retry);
     this.config = config;
+    this.stalled = new StalledShards(dispatcher);
   }
 
   /// Makes a watch; {@link Watch#start} begins it.
@@ -78,6 +80,10 @@ public final class Watches implements AutoCloseable {
 
   ScheduledExecutorService loop() {
     return loops.get();
+  }
+
+  StalledShards stalled() {
+    return stalled;
   }
 
   Backoff backoff() {

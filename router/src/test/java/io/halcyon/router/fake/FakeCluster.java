@@ -30,7 +30,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,9 @@ public final class FakeCluster {
 
   /// How many orders are refused because the system shard has no leader.
   public final AtomicInteger ordersBeforeElection = new AtomicInteger();
+
+  /// Keys with intents of routers that have died; they go when they are read.
+  public final Set<ByteString> abandoned = ConcurrentHashMap.newKeySet();
 
   private final int nodes;
   private final Map<Integer, FakeShard> shards = new HashMap<>();
@@ -271,6 +276,7 @@ public final class FakeCluster {
 
   private byte[] call(FakeShard shard, OpRequest request) throws InvalidProtocolBufferException {
     Call call = Call.parseFrom(request.body());
+    call.getShardMultiGet().getKeysList().forEach(abandoned::remove);
     return switch (call.getKindCase()) {
       case INCREMENT ->
           once(
@@ -287,11 +293,14 @@ public final class FakeCluster {
               () -> bytes(shard.conditional(call.getConditional())));
       case SHARD_SCAN -> bytes(shard.scan(call.getShardScan()));
       case SHARD_MULTI_GET -> bytes(shard.multiGet(call.getShardMultiGet()));
-      // Of exports only whether a shard answers is of interest.
+      // Of exports only whether a shard answers, and what is in the way, is of interest.
       case SHARD_EXPORT ->
           bytes(
               CallResult.newBuilder()
-                  .setShardExport(ShardExportResponse.newBuilder().setResolved(true))
+                  .setShardExport(
+                      ShardExportResponse.newBuilder()
+                          .setResolved(abandoned.isEmpty())
+                          .addAllBlocking(abandoned))
                   .build());
       case SHARD_LOAD -> load(request.shard(), call.getShardLoad().getPairs().toByteArray());
       case MULTI_GET, SCAN, SHARD_DROP, SHARD_FRAGMENT, KIND_NOT_SET ->

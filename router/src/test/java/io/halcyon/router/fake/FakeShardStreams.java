@@ -111,7 +111,7 @@ public final class FakeShardStreams implements ShardStreams {
       long resolved = cluster.tick();
       List<WatchEvent> events = cluster.changes(request.getShard(), request, position);
       WatchResponse.Builder message = WatchResponse.newBuilder().addAllEvents(events);
-      if (resolving) {
+      if (resolving && cluster.abandoned.isEmpty()) {
         message.setResolvedTimestamp(resolved);
       }
       if (!events.isEmpty()) {

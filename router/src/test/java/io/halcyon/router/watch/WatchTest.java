@@ -21,6 +21,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class WatchTest {
   private static final int WAIT_SECONDS = 30;
@@ -261,5 +262,22 @@ class WatchTest {
     watches.close();
 
     assertThat(sink.awaitEnd()).isInstanceOf(Failure.Unavailable.class);
+  }
+
+  @Test
+  @Timeout(WAIT_SECONDS)
+  void anIntentThatNobodyElseWantsDoesNotStopItForGood() throws Exception {
+    Sink sink = new Sink();
+    long start = harness.cluster.now();
+    harness.cluster.abandoned.add(ByteString.copyFrom(Harness.key("cold")));
+    open(watches(WatchConfig.DEFAULT), everything(start), sink);
+    harness.put("a", "1").body();
+
+    Follower follower = new Follower();
+    while (follower.events.isEmpty()) {
+      follower.take(sink.take());
+    }
+
+    assertThat(harness.cluster.abandoned).isEmpty();
   }
 }

@@ -84,13 +84,20 @@ final class FeedFollower implements Follower {
   @Override
   public List<Change> changes() {
     HlcTimestamp now = client.put(marker, "here");
+    int idle = 0;
     while (resolved.compareTo(now) < 0) {
+      HlcTimestamp before = resolved;
       FeedBatch batch =
           feed.poll(PATIENCE)
               .orElseThrow(
                   () -> new HalcyonException(new Failure.DeadlineExceeded("the feed is silent")));
       batch.events().forEach(this::take);
       batch.resolved().ifPresent(this::resolve);
+      idle = batch.events().isEmpty() && resolved.equals(before) ? idle + 1 : 0;
+      if (idle > PATIENCE.dividedBy(PROGRESS)) {
+        throw new HalcyonException(
+            new Failure.DeadlineExceeded("the feed stands still at " + resolved));
+      }
     }
     List<Change> changes = List.copyOf(told);
     told.clear();

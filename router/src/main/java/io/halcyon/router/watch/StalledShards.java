@@ -1,0 +1,81 @@
+package io.halcyon.router.watch;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.wire.OpKind;
+import io.halcyon.proto.internal.v1.Call;
+import io.halcyon.proto.internal.v1.ShardExportRequest;
+import io.halcyon.router.dispatch.Dispatcher;
+import io.halcyon.router.dispatch.ShardCalls;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gets the resolved timestamp of a shard going again. It stays below the shard's oldest intent,
+/// and one whose router has died stays until somebody wants its key, which may be never. So a watch
+/// that hears nothing wants those keys, as a backup does.
+///
+/// Thread-safe; never blocks.
+final class StalledShards {
+  private static final Logger log = LoggerFactory.getLogger(StalledShards.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /// Younger intents are left to their transactions.
+  static final Duration AGE = Duration.ofSeconds(2);
+
+  private final Dispatcher dispatcher;
+  private final ShardCalls calls;
+  private final Set<Integer> underWay = ConcurrentHashMap.newKeySet();
+
+  StalledShards(Dispatcher dispatcher) {
+    this.dispatcher = dispatcher;
+    this.calls = new ShardCalls(dispatcher, TIMEOUT);
+  }
+
+  /// Has the transactions of a shard's old intents decided, unless that is being done. To be called
+  /// again while the shard stalls.
+  void clear(int shard, long epoch) {
+    if (underWay.add(shard)) {
+      Thread.ofVirtual().name("halcyon-stalled-shard").start(() -> decideAll(shard, epoch));
+    }
+  }
+
+  private void decideAll(int shard, long epoch) {
+    long at = HlcTimestamp.packMillis(dispatcher.nowMillis() - AGE.toMillis());
+    try {
+      List<ByteString> keys = blocking(shard, epoch, at);
+      List<ByteString> before = List.of();
+      while (!keys.isEmpty() && !keys.equals(before)) {
+        calls.decide(keys, at, shard, epoch);
+        before = keys;
+        keys = blocking(shard, epoch, at);
+      }
+    } catch (HalcyonException e) {
+      log.atDebug()
+          .addKeyValue("shard", shard)
+          .addKeyValue("failure", e.failure().message())
+          .log("old intents are left for the next time");
+    } finally {
+      underWay.remove(shard);
+    }
+  }
+
+  /// The least export that there is names them.
+  private List<ByteString> blocking(int shard, long epoch, long at) {
+    var export =
+        ShardExportRequest.newBuilder()
+            .setStart(ByteString.copyFrom(new byte[] {StoredKey.KV}))
+            .setEnd(ByteString.copyFrom(new byte[] {StoredKey.SQL + 1}))
+            .setReadTimestamp(at)
+            .setLimitBytes(1);
+    Call call = Call.newBuilder().setShardExport(export).build();
+    return ShardCalls.await(calls.ask(OpKind.READ_CALL, call, shard, epoch))
+        .getShardExport()
+        .getBlockingList();
+  }
+}
