@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.node.testing.Answer;
+import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.Transactions;
 import io.halcyon.node.testing.TxnAnswer;
+import io.halcyon.proto.internal.v1.Call;
+import io.halcyon.proto.internal.v1.ShardExportRequest;
 import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
@@ -144,5 +147,28 @@ class TransactionWatchTest extends WatchFixture {
           }
         });
     return keys;
+  }
+
+  @Test
+  void anExportNamesTheIntentsThatHoldItUpAlsoOutsideItsRange() throws IOException {
+    try (TestShard shard = start(3)) {
+      shard.elapse(1_500);
+      long at =
+          shard
+              .transact(1, Transactions.prepare(Transactions.txn("elsewhere"), set("z", "1")))
+              .as(Response.Prepared.class)
+              .at();
+      var export =
+          ShardExportRequest.newBuilder()
+              .setStart(Requests.stored("a"))
+              .setEnd(Requests.stored("b"))
+              .setReadTimestamp(at);
+
+      Answer page =
+          shard.read(1, Requests.readCall(Call.newBuilder().setShardExport(export).build()));
+
+      assertThat(page.result().getShardExport().getBlockingList())
+          .containsExactly(Requests.stored("z"));
+    }
   }
 }
