@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,9 +39,8 @@ class DiskFailureIT {
         inTheWay.addAll(refuse(node));
       }
       fillLogs(cluster.client());
-      for (int node = 1; node <= 3; node++) {
-        awaitFailed(cluster, node, 1);
-      }
+      // The third may never be sent the entry that needs a new file: its leader stops first.
+      awaitFailed(cluster, replicas -> replicas >= 2);
       for (Path each : inTheWay) {
         Files.delete(each);
       }
@@ -48,9 +48,7 @@ class DiskFailureIT {
       client.put("after", "safe, too");
 
       assertThat(client.get("before").map(Entry::text)).contains("safe");
-      for (int node = 1; node <= 3; node++) {
-        awaitFailed(cluster, node, 0);
-      }
+      awaitFailed(cluster, replicas -> replicas == 0);
       cluster.awaitReady(PATIENCE);
     }
   }
@@ -87,14 +85,23 @@ class DiskFailureIT {
         .isInstanceOf(HalcyonException.class);
   }
 
-  private static void awaitFailed(EmbeddedCluster cluster, int node, int wanted) throws Exception {
+  private static void awaitFailed(EmbeddedCluster cluster, IntPredicate wanted) throws Exception {
     CountDownLatch never = new CountDownLatch(1);
     long tries = PATIENCE.toMillis() / 50;
-    while (PrometheusText.of(cluster.node(node).config().httpListen())
-            .value("halcyon_replica_failed{shard=\"1\"}")
-        != wanted) {
-      assertThat(tries--).as("replica on node %s", node).isPositive();
+    while (!wanted.test(failed(cluster))) {
+      assertThat(tries--).as("tries left").isPositive();
       assertThat(never.await(50, TimeUnit.MILLISECONDS)).isFalse();
     }
+  }
+
+  private static int failed(EmbeddedCluster cluster) throws Exception {
+    int failed = 0;
+    for (int node = 1; node <= 3; node++) {
+      failed +=
+          (int)
+              PrometheusText.of(cluster.node(node).config().httpListen())
+                  .value("halcyon_replica_failed{shard=\"1\"}");
+    }
+    return failed;
   }
 }
