@@ -30,7 +30,6 @@ final class TokenRecords {
   /// A page ends after passing over this many records, too: nobody waits long for one.
   private static final int STEPS_MAX = 200_000;
 
-  private static final int TOUCHED_AT_ONCE = 256;
   private static final byte[] NONE = {};
 
   private final Database database;
@@ -94,11 +93,11 @@ final class TokenRecords {
   RecordPage touched(TouchedRecords touched, int limitBytes) {
     EntryWriter effects = new EntryWriter().begin(0);
     while (effects.bytes() < limitBytes) {
-      List<byte[]> names = touched.take(TOUCHED_AT_ONCE);
-      if (names.isEmpty()) {
+      byte[] name = touched.take();
+      if (name == null) {
         break;
       }
-      names.forEach(name -> add(effects, name));
+      add(effects, name);
     }
     if (touched.incomplete()) {
       throw new HalcyonException(

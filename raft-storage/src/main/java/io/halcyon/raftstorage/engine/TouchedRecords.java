@@ -3,11 +3,9 @@ package io.halcyon.raftstorage.engine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.ring.TokenSet;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
 
 /// Which records of some tokens have been written since it began, each named once however often it
 /// was: what has to be copied again. Bounded; if more is written than it holds it says so.
@@ -21,7 +19,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
 
   /// `family (1) | key` of each record.
   @GuardedBy("this")
-  private final Set<ByteBuffer> records = new LinkedHashSet<>();
+  private final SequencedSet<ByteBuffer> records = new LinkedHashSet<>();
 
   @GuardedBy("this")
   private long bytes;
@@ -65,16 +63,14 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
     records.clear();
   }
 
-  /// Removes and returns the records that were touched first.
-  synchronized List<byte[]> take(int limit) {
-    List<byte[]> taken = new ArrayList<>();
-    for (Iterator<ByteBuffer> all = records.iterator(); all.hasNext() && taken.size() < limit; ) {
-      byte[] name = all.next().array();
-      bytes -= name.length + RECORD_OVERHEAD;
-      taken.add(name);
-      all.remove();
+  /// Removes and returns the record that was touched first; null if there is none.
+  synchronized byte @Nullable [] take() {
+    if (records.isEmpty()) {
+      return null;
     }
-    return taken;
+    byte[] name = records.removeFirst().array();
+    bytes -= name.length + RECORD_OVERHEAD;
+    return name;
   }
 
   /// Returns how many records wait to be copied again.

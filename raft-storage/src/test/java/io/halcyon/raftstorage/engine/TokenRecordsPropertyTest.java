@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TokenRecordsPropertyTest {
@@ -52,6 +53,21 @@ class TokenRecordsPropertyTest {
       remove(source);
       assertThat(records(source, HALF)).isEmpty();
       assertThat(records(source, ALL)).isNotEmpty();
+    }
+  }
+
+  /// A page becomes one entry of the target's log.
+  @Test
+  void aPageOfLargeValuesThatWereWrittenMeanwhileEndsAtItsLimit(@TempDir Path directory) {
+    try (StoreFixture source = new StoreFixture(directory)) {
+      TouchedRecords touched = source.store.follow(ALL);
+      byte[] value = new byte[100_000];
+      for (int i = 0; i < KEYS; i++) {
+        byte[] key = bytes("\1k" + i);
+        source.apply(entry -> entry.put(key, ++clock, 0, value, 0, value.length));
+      }
+      assertThat(source.store.records(touched, 150_000).count()).isEqualTo(2);
+      assertThat(touched.size()).isEqualTo(KEYS - 2);
     }
   }
 
