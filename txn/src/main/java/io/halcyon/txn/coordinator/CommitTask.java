@@ -62,6 +62,11 @@ final class CommitTask {
     Attempt attempt = desk.attempt();
     Key first = attempt.writes().first();
     TxnRef txn = first == null ? attempt.ref() : attempt.anchoredAt(first);
+    if (txn != null && attempt.superseded()) {
+      // Only to be told the answer.
+      onePhase(turn, txn, List.of(), attempt.readAt(), List.of());
+      return;
+    }
     if (txn == null || (attempt.writes().isEmpty() && !commit.remember())) {
       // A read-only transaction is as of its snapshot; nobody else needs to know.
       desk.release(turn);
@@ -347,7 +352,7 @@ final class CommitTask {
           }
 
           @Override
-          public void deadlock(Turn next, Conflict conflict) {
+          public void lost(Turn next, Conflict conflict) {
             abandon(next, conflict);
           }
         });

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Exactly once: the request id is the client's. Whatever attempts are made with it, by this
 /// coordinator or by another router's, at most one commits; the others learn its answer. Attempts
-/// must agree on the anchor, so a request that may be repeated elsewhere names it beforehand.
+/// must agree on the anchor, so a request that may be repeated elsewhere names it beforehand. One
+/// that hears of the other's commit before its own restarts once more and takes no locks from then
+/// on: everybody would take them away, and it would never get to ask.
 ///
 /// Owned by one thread; not thread-safe.
 public final class Coordinator {
@@ -213,6 +215,10 @@ public final class Coordinator {
         newSnapshot();
         new ReadTask(desk, pusher).ranges(turn, ranges);
       }
+      case Statement.Lock lock when attempt.superseded() -> {
+        newSnapshot();
+        new ReadTask(desk, pusher).insteadOf(turn, lock);
+      }
       case Statement.Lock lock ->
           new LockTask(
                   desk,
@@ -248,6 +254,10 @@ public final class Coordinator {
       }
       case Statement.Restart _ -> {
         committing = null;
+        if (attempt.superseded()) {
+          desk.release(turn);
+          attempt.lockShards().clear();
+        }
         attempt.restart();
         desk.tell(turn, new Answer.Done());
       }
@@ -281,7 +291,9 @@ public final class Coordinator {
             .filter(key -> attempt.reads().lockedAt(key) == null)
             .distinct()
             .toList();
-    if (fought.isEmpty() || attempt.isolation() == Isolation.READ_COMMITTED) {
+    if (fought.isEmpty()
+        || attempt.superseded()
+        || attempt.isolation() == Isolation.READ_COMMITTED) {
       new ReadTask(desk, pusher).get(turn, get, Map.of());
       return;
     }

@@ -158,7 +158,7 @@ final class LockTask {
           }
 
           @Override
-          public void deadlock(Turn next, Conflict conflict) {
+          public void lost(Turn next, Conflict conflict) {
             desk.lose(next, conflict);
           }
         });

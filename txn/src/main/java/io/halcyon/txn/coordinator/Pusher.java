@@ -23,7 +23,8 @@ import java.util.Set;
 /// own): each coordinator that waits tells its own anchor for whom, with a heartbeat; and it
 /// follows these edges from anchor to anchor. If it comes back to itself and is the youngest on the
 /// way, it is the victim. Every member of a cycle looks for it again and again, so the youngest
-/// finds it.
+/// finds it. The anchor tells no edges of an attempt that others have ended, so that one stops
+/// waiting.
 final class Pusher {
   private static final int CHASE_MAX = 64;
 
@@ -102,7 +103,8 @@ final class Pusher {
     /// Ask for the lock again.
     void again(Turn turn);
 
-    void deadlock(Turn turn, Conflict conflict);
+    /// Wait no more: the attempt is the victim of a deadlock, or has been ended.
+    void lost(Turn turn, Conflict conflict);
   }
 
   /// One look along the edges.
@@ -150,7 +152,7 @@ final class Pusher {
           look(turn, edge, youngest, first);
         } else if (youngest.equals(self.id()) && !done) {
           done = true;
-          then.deadlock(
+          then.lost(
               turn,
               new Conflict(
                   Conflict.Kind.DEADLOCK, first, waiting.key(), 0, waiting.waitedMillis()));
@@ -161,7 +163,12 @@ final class Pusher {
     void finish(Turn turn) {
       if (open == 0 && !done) {
         done = true;
-        then.again(turn);
+        Conflict doom = desk.attempt().doomed();
+        if (doom == null) {
+          then.again(turn);
+        } else {
+          then.lost(turn, doom);
+        }
       }
     }
   }
@@ -216,7 +223,10 @@ final class Pusher {
           public void answered(Turn next, Response response) {
             if (response instanceof Response.Ended ended
                 && ended.txn().id().equals(desk.attempt().id())
-                && ended.outcome() instanceof TxnOutcome.Aborted) {
+                && ended.outcome() instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
+              if (cause == TxnOutcome.Cause.SUPERSEDED) {
+                desk.attempt().supersede();
+              }
               desk.attempt().doom(Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
             }
           }

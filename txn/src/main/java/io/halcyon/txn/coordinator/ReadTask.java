@@ -38,6 +38,7 @@ final class ReadTask {
   private int open;
   private long version;
   private Then begin = _ -> {};
+  private boolean asLocked;
 
   /// What one shard is asked.
   private record Piece(ShardId shard, List<Span> spans, int limit, int limitEach, boolean reverse) {
@@ -74,6 +75,12 @@ final class ReadTask {
     sendNext(turn, next -> answerGet(next, get));
   }
 
+  /// Answers a lock by reading alone, for an attempt that cannot commit.
+  void insteadOf(Turn turn, Statement.Lock lock) {
+    asLocked = true;
+    get(turn, new Statement.Get(lock.keys().stream().distinct().toList()), Map.of());
+  }
+
   private void begins(Then from) {
     begin = from;
     version = desk.routing().version();
@@ -98,7 +105,7 @@ final class ReadTask {
         read(Span.point(key), get.validated());
       }
     }
-    desk.tell(turn, new Answer.Rows(at, rows));
+    desk.tell(turn, asLocked ? new Answer.Locked(at, rows, List.of()) : new Answer.Rows(at, rows));
   }
 
   private void read(Span span, boolean validated) {
