@@ -66,6 +66,7 @@
     <liquibase.version>4.33.0</liquibase.version>
     <awssdk.version>2.59.7</awssdk.version>
     <tink.version>1.24.0</tink.version>
+    <kafka.version>4.4.0</kafka.version>
     <zstd.version>1.6.0-1</zstd.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -168,6 +169,8 @@
           <exclusion><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <!-- An S3 server for tests. What it needs for other stores than a directory must not choose versions for us. -->
       <dependency>

@@ -33,14 +33,15 @@ import picocli.CommandLine.Spec;
     header = "Tells every committed change of tables or keys, once and in order.",
     description = {
       "Goes on until it is interrupted, over failovers of routers and leaders and while shards are"
-          + " added. With --to, files are written, and the same command goes on where it ended."
+          + " added. With --to, the same command goes on where it ended."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon feed orders customers",
       "  halcyon feed orders --initial-scan --before -o json",
       "  halcyon feed --prefix session/ -o json",
-      "  halcyon feed orders --initial-scan --to /var/feeds/orders"
+      "  halcyon feed orders --initial-scan --to /var/feeds/orders",
+      "  halcyon feed orders --initial-scan --to kafka://broker:9092/orders"
     })
 public final class FeedCommand implements Callable<Integer> {
   private final Terminal terminal;
@@ -88,14 +89,23 @@ public final class FeedCommand implements Callable<Integer> {
       description = "How often to tell up to when all is told (${DEFAULT-VALUE}).")
   private Duration progress = Duration.ZERO;
 
-  @Option(names = "--to", paramLabel = "DIR", description = "Write files of JSON lines there.")
-  private @Nullable Path directory;
+  @Option(
+      names = "--to",
+      paramLabel = "SINK",
+      description = "A directory for files of JSON lines, or kafka://HOST:PORT/TOPIC.")
+  private @Nullable String sink;
+
+  @Option(
+      names = "--kafka-config",
+      paramLabel = "FILE",
+      description = "Properties for Kafka's client: TLS, SASL, compression.")
+  private @Nullable Path kafkaConfig;
 
   @Option(
       names = "--file-time",
       paramLabel = "TIME",
       defaultValue = "10s",
-      description = "With --to: how long to write to one file (${DEFAULT-VALUE}).")
+      description = "With --to DIR: how long to write to one file (${DEFAULT-VALUE}).")
   private Duration fileTime = Duration.ZERO;
 
   public FeedCommand(Terminal terminal) {
@@ -108,10 +118,14 @@ public final class FeedCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "name tables, or keys with --prefix (--prefix '' for all)");
     }
+    if (kafkaConfig != null && !toKafka()) {
+      throw new ParameterException(
+          spec.commandLine(), "--kafka-config needs --to kafka://HOST:PORT/TOPIC");
+    }
     try (HalcyonClient client = HalcyonClient.builder().routers(connection.routers()).build()) {
       FeedSpec feed = feed();
       HlcTimestamp end = end(client, feed);
-      Path to = directory;
+      String to = sink;
       if (to == null) {
         print(client, feed, end);
       } else {
@@ -196,14 +210,28 @@ public final class FeedCommand implements Callable<Integer> {
     return batch.ended() || batch.resolved().filter(at -> at.compareTo(end) >= 0).isPresent();
   }
 
-  private void keep(HalcyonClient client, FeedSpec spec, HlcTimestamp end, Path to)
+  private void keep(HalcyonClient client, FeedSpec spec, HlcTimestamp end, String to)
       throws IOException {
-    try (FeedDirectory files = FeedDirectory.open(to, follows(spec))) {
-      FeedSpec resumed = files.position().isEmpty() ? spec : spec.from(files.position());
-      try (Feed feed = client.feed(resumed)) {
-        new FeedFiles(files, fileTime).run(feed, batch -> isOver(batch, end));
-      }
+    try (FeedSink kept = open(to, follows(spec));
+        Feed feed = client.feed(kept.position().isEmpty() ? spec : spec.from(kept.position()))) {
+      new FeedPortions(kept, toKafka() ? progress : fileTime)
+          .run(feed, batch -> isOver(batch, end));
     }
+  }
+
+  private boolean toKafka() {
+    return sink != null && sink.startsWith(KafkaAddress.SCHEME);
+  }
+
+  private FeedSink open(String to, String follows) throws IOException {
+    if (!to.contains("://")) {
+      return FeedDirectory.open(Path.of(to), follows);
+    }
+    return KafkaAddress.parse(to)
+        .orElseThrow(() ->
+            new ParameterException(
+                spec.commandLine(), "--to takes a directory, or kafka://HOST:PORT/TOPIC"))
+        .open(follows, kafkaConfig);
   }
 
   private static String follows(FeedSpec spec) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// even if somebody takes files away as soon as they appear.
 ///
 /// Owned by one thread; a lock keeps other processes out.
-final class FeedDirectory implements AutoCloseable {
+final class FeedDirectory implements FeedSink {
   private static final String POSITION = "position.json";
   private static final String PART = ".part";
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -90,17 +90,18 @@ final class FeedDirectory implements AutoCloseable {
     }
   }
 
-  /// Returns where the feed goes on; empty at the beginning.
-  String position() {
+  @Override
+  public String position() {
     return position;
   }
 
-  /// Returns how large the file is that is being written.
-  long bytes() {
+  @Override
+  public long bytes() {
     return bytes;
   }
 
-  void write(Row line) throws IOException {
+  @Override
+  public void write(Row line) throws IOException {
     FileChannel file = open;
     if (file == null) {
       file =
@@ -120,7 +121,8 @@ final class FeedDirectory implements AutoCloseable {
   }
 
   /// Closes the file, if there is one, and moves the position behind it.
-  void advance(String behind) throws IOException {
+  @Override
+  public void advance(String behind) throws IOException {
     FileChannel file = open;
     if (file != null) {
       file.force(true);

@@ -13,9 +13,9 @@ final class FeedLines {
   private FeedLines() {}
 
   static Row json(FeedEvent event) {
-    Row line = Row.of("op", operation(event));
+    Row line = subject(Row.of("op", operation(event)), event);
     if (event.table().isEmpty()) {
-      Bytes.TEXT.add(line, "key", event.key());
+
       byte[] after = event.after();
       if (after != null) {
         Bytes.TEXT.add(line, "after", after);
@@ -25,15 +25,22 @@ final class FeedLines {
         Bytes.TEXT.add(line, "before", before);
       }
     } else {
-      line.with("table", event.table());
-      if (event.key().length > 0) {
-        line.with("key", new RawJson(event.keyText()));
-      }
+
       String after = event.operation() == FeedEvent.Operation.ALTER ? "columns" : "after";
       event.afterText().ifPresent(row -> line.with(after, new RawJson(row)));
       event.beforeText().ifPresent(row -> line.with("before", new RawJson(row)));
     }
     return line.with("timestamp", event.timestamp());
+  }
+
+  /// Adds what has changed: the table, if any, and the key.
+  static Row subject(Row line, FeedEvent event) {
+    if (event.table().isEmpty()) {
+      Bytes.TEXT.add(line, "key", event.key());
+      return line;
+    }
+    line.with("table", event.table());
+    return event.key().length == 0 ? line : line.with("key", new RawJson(event.keyText()));
   }
 
   /// Returns the line that stands behind all changes up to a timestamp.

@@ -22,6 +22,7 @@ final class ConfigOptions {
           "HALCYON_CONFIG",
           "HALCYON_ROUTER",
           "HALCYON_JAVA_OPTS",
+          "HALCYON_CLASSPATH",
           "HALCYON_LOG_LEVEL",
           "HALCYON_PASSWORD",
           "HALCYON_QUIET",

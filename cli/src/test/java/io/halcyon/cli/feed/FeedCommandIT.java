@@ -30,6 +30,11 @@ class FeedCommandIT {
   }
 
   private List<String> feed(String... words) {
+    return feed(cluster, words);
+  }
+
+  /// Runs the command, which must succeed, and returns its lines.
+  static List<String> feed(EmbeddedCluster cluster, String... words) {
     List<String> line = new ArrayList<>(List.of("feed", "--router=" + cluster.routerAddress()));
     line.addAll(List.of(words));
     var out = new ByteArrayOutputStream();

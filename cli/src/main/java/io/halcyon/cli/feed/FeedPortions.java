@@ -9,19 +9,20 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Divides a feed into files: each ends with a resolved timestamp, so that no transaction is in
-/// two; only the initial scan, which may be of any size, is cut anywhere. Owned by one thread.
-final class FeedFiles {
-  private static final long FILE_BYTES = 64L << 20;
+/// Divides a feed into files, or transactions of Kafka: each ends with a resolved timestamp, so
+/// that no transaction is in two; only the initial scan, which may be of any size, is cut anywhere.
+/// Owned by one thread.
+final class FeedPortions {
+  private static final long PORTION_BYTES = 64L << 20;
 
-  private final FeedDirectory files;
-  private final long fileNanos;
+  private final FeedSink sink;
+  private final long portionNanos;
   private long begun = SystemClock.INSTANCE.monotonicNanos();
 
-  /// @param fileTime how long to write to one file
-  FeedFiles(FeedDirectory files, Duration fileTime) {
-    this.files = files;
-    this.fileNanos = fileTime.toNanos();
+  /// @param time how long to write to one portion
+  FeedPortions(FeedSink sink, Duration time) {
+    this.sink = sink;
+    this.portionNanos = time.toNanos();
   }
 
   /// Writes until the feed ends or has gone far enough.
@@ -30,10 +31,10 @@ final class FeedFiles {
     while (next.isPresent()) {
       FeedBatch batch = next.get();
       for (FeedEvent event : batch.events()) {
-        files.write(FeedLines.json(event));
+        sink.write(event);
       }
       boolean over = isOver.test(batch);
-      if (files.position().isEmpty() || over || isFull(batch)) {
+      if (sink.position().isEmpty() || over || isFull(batch)) {
         end(batch);
       }
       if (over) {
@@ -44,8 +45,8 @@ final class FeedFiles {
   }
 
   private boolean isFull(FeedBatch batch) {
-    boolean old = SystemClock.INSTANCE.monotonicNanos() - begun >= fileNanos;
-    boolean large = files.bytes() >= FILE_BYTES;
+    boolean old = SystemClock.INSTANCE.monotonicNanos() - begun >= portionNanos;
+    boolean large = sink.bytes() >= PORTION_BYTES;
     return (old || large) && (batch.resolved().isPresent() || isScan(batch));
   }
 
@@ -55,10 +56,10 @@ final class FeedFiles {
   }
 
   private void end(FeedBatch batch) throws IOException {
-    if (files.bytes() > 0 && batch.resolved().isPresent()) {
-      files.write(FeedLines.json(batch.resolved().get(), batch));
+    if (sink.bytes() > 0 && batch.resolved().isPresent()) {
+      sink.write(FeedLines.json(batch.resolved().get(), batch));
     }
-    files.advance(batch.position());
+    sink.advance(batch.position());
     begun = SystemClock.INSTANCE.monotonicNanos();
   }
 }

@@ -1,0 +1,45 @@
+package io.halcyon.cli.feed;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// `kafka://HOST:PORT[,HOST:PORT]/TOPIC`. Needs nothing of Kafka's client, which may be missing.
+record KafkaAddress(String brokers, String topic) {
+  static final String SCHEME = "kafka://";
+  private static final Pattern FORM =
+      Pattern.compile(SCHEME + "([^/@]+:[0-9]+)/([A-Za-z0-9._-]{1,240})");
+
+  static Optional<KafkaAddress> parse(String typed) {
+    Matcher parts = FORM.matcher(typed);
+    return parts.matches()
+        ? Optional.of(new KafkaAddress(parts.group(1), parts.group(2)))
+        : Optional.empty();
+  }
+
+  /// Opens the topic for a feed.
+  ///
+  /// @param follows what the feed is of, as JSON
+  /// @param config file of properties for Kafka's clients; null for none
+  /// @throws IOException if there is no client, or as {@link KafkaSink#open}
+  FeedSink open(String follows, @Nullable Path config) throws IOException {
+    if (KafkaAddress.class.getResource("/org/apache/kafka/clients/producer/KafkaProducer.class")
+        == null) {
+      throw new IOException(
+          "Kafka's client is not a part of Halcyon: set HALCYON_CLASSPATH to a kafka-clients jar; each Kafka has one in libs/");
+    }
+    Properties settings = new Properties();
+    if (config != null) {
+      try (var text = Files.newBufferedReader(config)) {
+        settings.load(text);
+      }
+    }
+    settings.setProperty("bootstrap.servers", brokers);
+    return KafkaSink.open(topic, follows, settings);
+  }
+}

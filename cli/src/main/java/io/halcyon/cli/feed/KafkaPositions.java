@@ -1,0 +1,135 @@
+package io.halcyon.cli.feed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.halcyon.cli.output.Printer;
+import io.halcyon.cli.output.RawJson;
+import io.halcyon.cli.output.Row;
+import io.halcyon.core.hlc.SystemClock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+/// Where a feed into Kafka stands: the last committed record of the compacted topic
+/// `TOPIC.position`.
+///
+/// Methods throw `KafkaException`. Owned by one thread.
+final class KafkaPositions {
+  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /// Only closed segments are compacted, and each start reads what is not.
+  private static final Map<String, String> COMPACTED =
+      Map.of("cleanup.policy", "compact", "segment.ms", "3600000");
+
+  private final String topic;
+  private final TopicPartition own;
+  private final String follows;
+
+  /// @param follows what the feed is of, as JSON: a topic keeps one feed
+  KafkaPositions(String topic, String follows) {
+    this.topic = topic;
+    this.own = new TopicPartition(topic + ".position", 0);
+    this.follows = follows;
+  }
+
+  /// Makes the two topics where they are missing, and returns the position; empty at the beginning.
+  /// Earlier writers must have been fenced.
+  ///
+  /// @throws IOException if the topic keeps another feed
+  String recover(Properties settings) throws IOException {
+    long end;
+    try (Admin admin = Admin.create(settings)) {
+      Set<String> there = await(admin.listTopics().names());
+      create(admin, there, new NewTopic(topic, Optional.empty(), Optional.empty()));
+      if (create(
+          admin,
+          there,
+          new NewTopic(own.topic(), Optional.of(1), Optional.empty()).configs(COMPACTED))) {
+        return "";
+      }
+      // A consumer's own end stops short of a transaction whose commit has not arrived here yet.
+      end =
+          await(admin.listOffsets(Map.of(own, OffsetSpec.latest())).partitionResult(own)).offset();
+    }
+    JsonNode last = JSON.readTree(lastBefore(end, settings));
+    if (!last.isMissingNode() && !last.path("follows").equals(JSON.readTree(follows))) {
+      throw new IOException(
+          "%s keeps a feed of %s: give this one another topic"
+              .formatted(topic, last.path("follows")));
+    }
+    return last.path("position").asText();
+  }
+
+  /// Returns whether the topic is new.
+  private static boolean create(Admin admin, Set<String> there, NewTopic wanted) {
+    if (there.contains(wanted.name())) {
+      return false;
+    }
+    try {
+      await(admin.createTopics(List.of(wanted)).all());
+      return true;
+    } catch (TopicExistsException _) {
+      return false;
+    }
+  }
+
+  private static <T> T await(KafkaFuture<T> answer) {
+    try {
+      return answer.toCompletionStage().toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof KafkaException cause ? cause : e;
+    }
+  }
+
+  private String lastBefore(long end, Properties settings) throws IOException {
+    Properties committed = new Properties();
+    committed.putAll(settings);
+    committed.setProperty("isolation.level", "read_committed");
+    committed.setProperty("enable.auto.commit", "false");
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
+    String last = "";
+    try (var reader =
+        new KafkaConsumer<>(committed, new StringDeserializer(), new StringDeserializer())) {
+      reader.assign(List.of(own));
+      reader.seekToBeginning(List.of(own));
+      boolean expired = reader.position(own) > 0;
+      while (reader.position(own) < end) {
+        if (SystemClock.INSTANCE.monotonicNanos() - deadline > 0) {
+          throw new IOException(own.topic() + " cannot be read to its end: is Kafka well?");
+        }
+        for (var record : reader.poll(POLL)) {
+          last = record.value();
+        }
+      }
+      if (last.isEmpty() && expired) {
+        throw new IOException(
+            own.topic()
+                + " has lost the feed's position; it needs cleanup.policy=compact. Delete it to begin anew");
+      }
+    }
+    return last;
+  }
+
+  /// Returns the record that moves the position.
+  ProducerRecord<String, String> at(String position) {
+    Row state = Row.of("follows", new RawJson(follows)).with("position", position);
+    return new ProducerRecord<>(own.topic(), own.partition(), topic, Printer.json(state));
+  }
+}
