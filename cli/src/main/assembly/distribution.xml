@@ -11,6 +11,7 @@
     <file><source>${project.build.directory}/${project.build.finalName}.jar</source><outputDirectory>lib</outputDirectory></file>
   </files>
   <fileSets>
+    <fileSet><directory>${project.basedir}/../chaos/target/jars</directory><outputDirectory>lib/chaos</outputDirectory></fileSet>
     <fileSet><directory>${project.build.directory}/jars</directory><outputDirectory>lib</outputDirectory></fileSet>
     <fileSet><directory>${project.basedir}/../deploy/config</directory><outputDirectory>config</outputDirectory></fileSet>
   </fileSets>

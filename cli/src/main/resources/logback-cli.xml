@@ -7,5 +7,6 @@
   <!-- The command itself says what went wrong. -->
   <logger name="io.grpc" level="OFF"/>
   <logger name="io.netty" level="ERROR"/>
+  <logger name="org.testcontainers" level="ERROR"/>
   <root level="${HALCYON_LOG_LEVEL:-WARN}"><appender-ref ref="err"/></root>
 </configuration>

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// Bounds the calls that are on the wire; the others wait here, in order.
 ///
 /// Sent all at once, a burst would wait in buffers instead, where its attempts time out, are made
-/// again, and are carried out for nobody: a cluster at full speed that answers nothing in time. A
-/// call that waits here costs the cluster nothing, and is known not to have been applied.
+/// again, and are carried out for nobody: a cluster at full speed that answers nothing in time. An
+/// attempt that waits here costs the cluster nothing.
 ///
 /// Thread-safe.
 final class CallWindow {

@@ -72,14 +72,14 @@ final class ContainerEngine {
   /// @return what it printed
   /// @throws IllegalStateException with what it printed, if it failed
   String run(String... arguments) {
-    return Shell.run(command(arguments).toArray(String[]::new)).strip();
-  }
-
-  /// Returns the command line of {@link #run}.
-  List<String> command(String... arguments) {
     List<String> command = new ArrayList<>(List.of(docker));
     command.addAll(Arrays.asList(arguments));
-    return command;
+    return Shell.run(command.toArray(String[]::new)).strip();
+  }
+
+  /// Returns what marks a container as this run's.
+  Map<String, String> labels() {
+    return Map.of(LABEL, run);
   }
 
   /// Returns the option that marks what a command makes as this run's.

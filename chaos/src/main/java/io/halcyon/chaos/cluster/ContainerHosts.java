@@ -1,28 +1,23 @@
 package io.halcyon.chaos.cluster;
 
-import io.halcyon.core.hlc.SystemClock;
+import com.github.dockerjava.api.model.Bind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Each server in a container of the project's image, joined by a network of their own; the machine
 /// itself is its gateway.
 ///
-/// A container is started again after each end, at the same address; while it is down, the address
-/// is nobody's. Its directories are volumes over those of the run, so that a test finds and spoils
-/// everything where the server has it.
+/// Each start of a server is a new container of Testcontainers, as a pod's would be, at the same
+/// address; while it is down, the address is nobody's. Its directories are volumes over those of
+/// the run, so that a test finds and spoils everything where the server has it.
 final class ContainerHosts implements Hosts {
-  private static final Duration START_PATIENCE = Duration.ofSeconds(30);
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final String name = "halcyon-chaos-" + ProcessHandle.current().pid();
   private final ContainerEngine engine;
@@ -31,6 +26,7 @@ final class ContainerHosts implements Hosts {
   private final Subnet subnet;
   private final Firewalls firewalls;
   private final Map<ServerId, ProcessHandle> processes = new HashMap<>();
+  private final Map<ServerId, ServerContainer> containers = new ConcurrentHashMap<>();
 
   /// @throws IllegalStateException if the machine has no engine ({@link ContainerEngine#obstacle}),
   ///   or no such image
@@ -71,23 +67,26 @@ final class ContainerHosts implements Hosts {
   }
 
   @Override
-  public List<String> prepare(
+  public Life.Starter prepare(
       ServerId server, Launch launch, List<String> arguments, List<Path> directories) {
-    List<String> create = new ArrayList<>(List.of("create", engine.label(), "--log-driver=none"));
-    create.addAll(List.of("--name", container(server)));
-    create.addAll(List.of("--network", name, "--ip", host(server)));
-    for (Path directory : directories) {
-      create.addAll(List.of("--volume", volume(directory) + ":" + directory));
-    }
-    create.addAll(List.of("--env", "JDK_JAVA_OPTIONS=" + launch.flagsElsewhere()));
-    create.add(image);
-    create.addAll(arguments);
-    engine.run(create.toArray(String[]::new));
-    return engine.command("start", "--attach", container(server));
-  }
-
-  private String container(ServerId server) {
-    return name + "-" + server;
+    List<Bind> volumes =
+        directories.stream().map(each -> Bind.parse(volume(each) + ":" + each)).toList();
+    return log -> {
+      ServerContainer container =
+          new ServerContainer(image)
+              .withLabels(engine.labels())
+              .withNetworkMode(name)
+              .withCreateContainerCmdModifier(
+                  create -> create.withName(name + "-" + server).withIpv4Address(host(server)))
+              .withEnv("JDK_JAVA_OPTIONS", launch.flagsElsewhere())
+              .withCommand(arguments.toArray(String[]::new));
+      container.getBinds().addAll(volumes);
+      Optional.ofNullable(containers.put(server, container)).ifPresent(ServerContainer::stop);
+      Life life = container.live(log);
+      life.process().ifPresent(process -> processes.put(server, process));
+      firewalls.renewed(server);
+      return life;
+    };
   }
 
   /// Makes a directory a volume, which the image's user may write.
@@ -106,26 +105,6 @@ final class ContainerHosts implements Hosts {
   }
 
   @Override
-  public ProcessHandle started(ServerId server, Process begun) {
-    long deadline = SystemClock.INSTANCE.monotonicNanos() + START_PATIENCE.toNanos();
-    while (begun.isAlive()) {
-      String pid = engine.run("inspect", "--format", "{{.State.Pid}}", container(server));
-      Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(pid));
-      if (process.isPresent()) {
-        processes.put(server, process.get());
-        firewalls.renewed(server);
-        return process.get();
-      }
-      if (SystemClock.INSTANCE.monotonicNanos() - deadline >= 0) {
-        throw new IllegalStateException(
-            "the container of " + server + " does not run after " + START_PATIENCE);
-      }
-      LockSupport.parkNanos(POLL_NANOS);
-    }
-    return begun.toHandle();
-  }
-
-  @Override
   public Optional<Network> network() {
     return Optional.of(firewalls);
   }
@@ -139,6 +118,7 @@ final class ContainerHosts implements Hosts {
 
   @Override
   public void close() {
+    containers.values().forEach(ServerContainer::stop);
     engine.removeOwn();
   }
 }

@@ -25,14 +25,8 @@ interface Hosts extends AutoCloseable {
   ///
   /// @param arguments of the `halcyon` command
   /// @param directories that are there for the server as they are here, at the same paths
-  /// @return the command line that runs the server until it ends, each time it is started
-  List<String> prepare(
+  Life.Starter prepare(
       ServerId server, Launch launch, List<String> arguments, List<Path> directories);
-
-  /// Waits until the server runs that a command line of {@link #prepare} has begun.
-  ///
-  /// @return the process that gets the signals; one that is no more if the server has ended
-  ProcessHandle started(ServerId server, Process begun);
 
   /// Returns the network between the hosts; empty if it cannot be disturbed.
   Optional<Network> network();

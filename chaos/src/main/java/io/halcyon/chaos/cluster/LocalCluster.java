@@ -119,13 +119,13 @@ public final class LocalCluster implements ClusterDriver {
     if (id.isNode()) {
       disks.ifPresent(all -> all.add(id, data(id)));
     }
-    List<String> command =
+    Life.Starter starter =
         hosts.prepare(
             id,
             spec.launch().with(machine.jvmFlags()),
             arguments,
             id.isNode() ? List.of(own, data(id)) : List.of(own));
-    servers.put(id, new LocalServer(id, command, hosts, spec.directory().resolve(id + ".log")));
+    servers.put(id, new LocalServer(id, starter, hosts, spec.directory().resolve(id + ".log")));
   }
 
   @Override

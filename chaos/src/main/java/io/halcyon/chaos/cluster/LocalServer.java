@@ -1,6 +1,5 @@
 package io.halcyon.chaos.cluster;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -10,12 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One server on this machine: its command line, its log file and, while it runs, its process. Not
+/// One server on this machine: how it is started, its log file and, while it runs, its process. Not
 /// thread-safe.
 final class LocalServer {
   private static final int HTTP_MILLIS_MAX = 5_000;
@@ -23,24 +21,19 @@ final class LocalServer {
   private static final Pattern LEADS =
       Pattern.compile("halcyon_replica_leader\\{.*shard=\"s?(\\d+)\".*} 1(\\.0)?");
 
-  /// @param begun by the command line; ends when the server does, and as it does
-  /// @param server gets the signals
-  private record Running(Process begun, ProcessHandle server) {}
-
   private final ServerId id;
-  private final List<String> command;
+  private final Life.Starter starter;
   private final Hosts hosts;
   private final Path log;
 
   /// Null before the first start and after each end that was asked for.
-  private @Nullable Running running;
+  private @Nullable Life running;
 
   private boolean paused;
 
-  /// @param command runs the server on its host
-  LocalServer(ServerId id, List<String> command, Hosts hosts, Path log) {
+  LocalServer(ServerId id, Life.Starter starter, Hosts hosts, Path log) {
     this.id = id;
-    this.command = List.copyOf(command);
+    this.starter = starter;
     this.hosts = hosts;
     this.log = log;
   }
@@ -54,8 +47,8 @@ final class LocalServer {
   }
 
   ClusterDriver.State state() {
-    Running current = running;
-    if (current == null || !current.begun().isAlive()) {
+    Life current = running;
+    if (current == null || current.isOver()) {
       return ClusterDriver.State.DOWN;
     }
     return paused ? ClusterDriver.State.PAUSED : ClusterDriver.State.RUNNING;
@@ -63,29 +56,19 @@ final class LocalServer {
 
   /// Returns the exit code of a process that ended although it was not asked to.
   Optional<Integer> unexpectedExit() {
-    Running current = running;
-    return current == null || current.begun().isAlive()
+    Life current = running;
+    return current == null || !current.isOver()
         ? Optional.empty()
-        : Optional.of(current.begun().exitValue());
+        : Optional.of(current.exit().join());
   }
 
   void start() {
     if (state() != ClusterDriver.State.DOWN) {
       throw new IllegalStateException(id + " is " + state());
     }
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    // The settings are ours alone.
-    builder.environment().keySet().removeIf(name -> name.startsWith("HALCYON_"));
     try {
-      Process begun = builder.start();
-      // Known before it is waited for, so that it is ended whatever comes of that.
-      running = new Running(begun, begun.toHandle());
+      running = starter.start(log);
       paused = false;
-      running = new Running(begun, hosts.started(id, begun));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + id, e);
     }
@@ -100,7 +83,7 @@ final class LocalServer {
   }
 
   void kill() {
-    Running current = running;
+    Life current = running;
     if (current != null) {
       end(current, Duration.ZERO);
     }
@@ -108,23 +91,24 @@ final class LocalServer {
 
   /// @return whether it ended by itself
   boolean stop(Duration patience) {
-    Running current = running;
+    Life current = running;
     if (current == null) {
       return true;
     }
-    current.server().destroy();
+    current.process().ifPresent(ProcessHandle::destroy);
     return end(current, patience);
   }
 
   void signal(String name) {
-    Running current = running;
-    if (current == null || !current.begun().isAlive()) {
+    Life current = running;
+    if (current == null || current.isOver()) {
       throw new IllegalStateException(id + " is down and cannot get a SIG" + name);
     }
     try {
       // The JDK can only end processes; every shell can send the other signals.
       Process shell =
-          new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + current.server().pid())
+          new ProcessBuilder(
+                  "/bin/sh", "-c", "kill -" + name + " " + current.process().orElseThrow().pid())
               .start();
       if (shell.waitFor() != 0) {
         throw new IllegalStateException("cannot send SIG" + name + " to " + id);
@@ -182,20 +166,10 @@ final class LocalServer {
     return connection;
   }
 
-  private boolean end(Running current, Duration patience) {
-    try {
-      boolean byItself = current.begun().waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
-      if (!byItself) {
-        current.server().destroyForcibly();
-        current.begun().waitFor();
-      }
-      running = null;
-      paused = false;
-      return byItself;
-    } catch (InterruptedException e) {
-      current.server().destroyForcibly();
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while ending " + id, e);
-    }
+  private boolean end(Life current, Duration patience) {
+    boolean byItself = current.end(patience);
+    running = null;
+    paused = false;
+    return byItself;
   }
 }

@@ -44,14 +44,9 @@ final class LoopbackHosts implements Hosts {
   }
 
   @Override
-  public List<String> prepare(
+  public Life.Starter prepare(
       ServerId server, Launch launch, List<String> arguments, List<Path> directories) {
-    return launch.command(arguments);
-  }
-
-  @Override
-  public ProcessHandle started(ServerId server, Process begun) {
-    return begun.toHandle();
+    return Life.ofCommand(launch.command(arguments));
   }
 
   @Override

@@ -120,24 +120,18 @@ final class NamespaceHosts implements Hosts {
   }
 
   @Override
-  public List<String> prepare(
+  public Life.Starter prepare(
       ServerId server, Launch launch, List<String> arguments, List<Path> directories) {
     List<String> command = new ArrayList<>(entry(server));
     // Linux shares processors out by session: a server that starts, with one busy thread, gets as
-    // much as
-    // one with twenty, as if each had a machine or a container.
+    // much as one with twenty, as if each had a machine or a container.
     command.add("setsid");
     command.addAll(launch.command(arguments));
-    return command;
+    return Life.ofCommand(command);
   }
 
   private List<String> entry(ServerId server) {
     return List.of(ip, "netns", "exec", space(server));
-  }
-
-  @Override
-  public ProcessHandle started(ServerId server, Process begun) {
-    return begun.toHandle();
   }
 
   @Override

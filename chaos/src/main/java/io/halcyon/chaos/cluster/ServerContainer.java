@@ -1,0 +1,66 @@
+package io.halcyon.chaos.cluster;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.WaitContainerResultCallback;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.output.OutputFrame;
+import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
+import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
+import org.testcontainers.utility.DockerImageName;
+
+/// The container of one {@link Life} of a server, of an image that is here already.
+///
+/// Its start waits for nothing and takes no offence at an early end: servers are killed while they
+/// start, and whether they get ready is for the run to judge.
+final class ServerContainer extends GenericContainer<ServerContainer> {
+  private final CompletableFuture<Void> printed = new CompletableFuture<>();
+
+  ServerContainer(String image) {
+    super(DockerImageName.parse(image));
+    withImagePullPolicy(_ -> false);
+    withStartupCheckStrategy(
+        new StartupCheckStrategy() {
+          @Override
+          public StartupStatus checkStartupState(DockerClient engine, String id) {
+            return StartupStatus.SUCCESSFUL;
+          }
+        });
+    waitingFor(
+        new AbstractWaitStrategy() {
+          @Override
+          protected void waitUntilReady() {}
+        });
+  }
+
+  /// Starts it; what it prints is added to `log`.
+  Life live(Path log) throws IOException {
+    Files.write(log, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    withLogConsumer(frame -> print(frame, log)).start();
+    String id = getContainerId();
+    Optional<ProcessHandle> process =
+        Optional.ofNullable(getContainerInfo().getState().getPidLong())
+            .filter(pid -> pid > 0)
+            .flatMap(ProcessHandle::of);
+    WaitContainerResultCallback ended = getDockerClient().waitContainerCmd(id).start();
+    return new Life(
+        process, printed.thenApplyAsync(_ -> ended.awaitStatusCode(), Thread::startVirtualThread));
+  }
+
+  private void print(OutputFrame frame, Path log) {
+    try {
+      if (frame.getType() == OutputFrame.OutputType.END) {
+        printed.complete(null);
+      } else {
+        Files.write(log, frame.getBytes(), StandardOpenOption.APPEND);
+      }
+    } catch (IOException e) {
+      printed.completeExceptionally(e);
+    }
+  }
+}
