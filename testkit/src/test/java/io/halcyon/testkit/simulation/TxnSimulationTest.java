@@ -21,9 +21,19 @@ class TxnSimulationTest {
   /// that overtook a decision in flight, routers that shared locks, victims that kept theirs, keys
   /// that were skipped first and locked then without being noted, queues that gave what a victim
   /// let go of to the next young one, a commit whose answer was lost, which met its own write on
-  /// the shard that had taken the key over, and a cycle of waiting through attempts that had ended.
+  /// the shard that had taken the key over, or laid an intent on it, and a cycle of waiting through
+  /// attempts that had ended.
   private static final long[] REGRESSIONS = {
-    19, 47, 371, 700, 732, 43136, 47603, 8028470826290679389L, 4237040133977265713L
+    19,
+    47,
+    371,
+    700,
+    732,
+    43136,
+    47603,
+    8028470826290679389L,
+    4237040133977265713L,
+    -8164827562836112539L
   };
 
   @Test

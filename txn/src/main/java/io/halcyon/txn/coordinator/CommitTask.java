@@ -88,6 +88,9 @@ final class CommitTask {
     if (local && checks.fit(anchor)) {
       List<Write> writes = pieces.isEmpty() ? List.of() : pieces.getFirst();
       onePhase(turn, txn, writes, attempt.readAt(), List.of());
+    } else if (attempt.decisionOpen()) {
+      // It may have committed in one phase before the keys parted: intents would write them again.
+      abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
     } else {
       prepare(turn, txn, pieces);
     }

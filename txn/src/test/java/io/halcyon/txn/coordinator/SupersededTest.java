@@ -1,0 +1,46 @@
+package io.halcyon.txn.coordinator;
+
+import static io.halcyon.txn.coordinator.Said.get;
+import static io.halcyon.txn.coordinator.Said.put;
+import static io.halcyon.txn.coordinator.Said.rows;
+import static io.halcyon.txn.fake.FakeCluster.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.id.RequestId;
+import io.halcyon.txn.fake.FakeCluster;
+import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.Request.WaitPolicy;
+import io.halcyon.txn.record.Key;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// An attempt whose request has committed at another router.
+class SupersededTest {
+  private static final RequestId REQUEST = new RequestId(1, 1, 10_000);
+  private static final Key ANCHOR = Key.of("a1");
+  private static final Statement LOCK =
+      new Statement.Lock(List.of(Key.of("b1")), LockMode.EXCLUSIVE, WaitPolicy.WAIT);
+
+  @Test
+  void itLearnsTheAnswerWhoeverHoldsItsKeys() {
+    FakeCluster cluster = new FakeCluster();
+    Session first = cluster.begin(Isolation.SERIALIZABLE, REQUEST, ANCHOR, 1 << 8);
+    first.say(put("b1", "once"));
+    Answer answer = first.say(new Statement.Commit(value("first"), true));
+    Session holder =
+        cluster.begin(Isolation.SERIALIZABLE, new RequestId(2, 1, 10_000), ANCHOR, 3 << 8);
+    assertThat(holder.say(LOCK)).isInstanceOf(Answer.Locked.class);
+
+    Session again = cluster.begin(Isolation.SERIALIZABLE, REQUEST, ANCHOR, 2 << 8);
+    again.say(LOCK);
+    cluster.pass(1_000);
+    assertThat(again.last()).isInstanceOf(Answer.MustRestart.class);
+
+    again.say(new Statement.Restart());
+    assertThat(again.say(LOCK)).isInstanceOf(Answer.Locked.class);
+    again.say(put("b1", "twice"));
+    assertThat(again.say(new Statement.Commit(value("second"), true))).isEqualTo(answer);
+    assertThat(rows(holder.say(get("b1")))).containsExactly("b1=once");
+  }
+}
