@@ -228,7 +228,10 @@ final class TransactionDriver {
         input(new Input.Answered(send.call(), new Response.Done()));
         return;
       }
-      routing.refused(send.request());
+      // A call that was given up must not change the ring under those that were made since.
+      if (coordinator.awaits(send.call())) {
+        routing.refused(send.request());
+      }
     }
     if (lasting(failure) && inStatement(send.request()) && end(failure)) {
       return;

@@ -95,6 +95,10 @@ final class Calls {
     resting.clear();
   }
 
+  boolean awaits(long call) {
+    return outstanding.containsKey(call);
+  }
+
   boolean idle() {
     return outstanding.isEmpty() && resting.isEmpty();
   }

@@ -95,6 +95,11 @@ public final class Coordinator {
     return desk.over() && desk.calls().idle();
   }
 
+  /// Returns whether what comes of a call still matters.
+  public boolean awaits(long call) {
+    return desk.calls().awaits(call);
+  }
+
   /// Returns the attempt under way.
   public TxnId id() {
     return desk.attempt().id();

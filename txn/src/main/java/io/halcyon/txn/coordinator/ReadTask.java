@@ -305,6 +305,9 @@ final class ReadTask {
     if (!desk.busy()) {
       return; // it is answered already
     }
+    if (beginsAnew(turn)) {
+      return;
+    }
     if (unsent.isEmpty()) {
       if (open == 0) {
         then.go(turn);
@@ -320,6 +323,16 @@ final class ReadTask {
     while (!unsent.isEmpty()) {
       send(turn, unsent.remove(), List.of(), then);
     }
+  }
+
+  /// Parts that were read before and after keys have moved do not make a whole.
+  private boolean beginsAnew(Turn turn) {
+    if (desk.routing().version() == version) {
+      return false;
+    }
+    desk.calls().cancelStatement();
+    begin.go(turn);
+    return true;
   }
 
   private void send(Turn turn, Piece piece, List<Verdict> known, Then then) {
@@ -349,13 +362,7 @@ final class ReadTask {
 
               @Override
               public boolean again(Turn next) {
-                if (desk.routing().version() == version) {
-                  return true;
-                }
-                // Parts that were read before and after keys have moved do not make a whole.
-                desk.calls().cancelStatement();
-                begin.go(next);
-                return false;
+                return !beginsAnew(next);
               }
             });
   }

@@ -80,20 +80,24 @@ final class Refresher {
 
                 @Override
                 public boolean again(Turn next) {
-                  if (desk.routing().version() == version) {
-                    return true;
-                  }
-                  // Nothing else of the statement is under way. Keys have moved: ask their shards.
-                  desk.calls().cancelStatement();
-                  refresh(next, upTo, held, then);
-                  return false;
+                  return !beginsAnew(next);
                 }
               });
     }
 
+    /// If keys have moved, their shards are asked; nothing else of the statement is under way.
+    private boolean beginsAnew(Turn turn) {
+      if (desk.routing().version() == version) {
+        return false;
+      }
+      desk.calls().cancelStatement();
+      refresh(turn, upTo, held, then);
+      return true;
+    }
+
     private void answered(
         Turn turn, ShardId shard, List<Check> checks, List<Verdict> known, Response response) {
-      if (failed) {
+      if (failed || beginsAnew(turn)) {
         return;
       }
       if (response instanceof Response.Done) {
