@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -80,7 +81,9 @@ final class ContainerHosts implements Hosts {
                   create -> create.withName(name + "-" + server).withIpv4Address(host(server)))
               .withEnv("JDK_JAVA_OPTIONS", launch.flagsElsewhere())
               .withCommand(arguments.toArray(String[]::new));
-      container.getBinds().addAll(volumes);
+      // If Testcontainers knew of them, it would fetch an image to try out whether mounts work.
+      container.withCreateContainerCmdModifier(
+          create -> Objects.requireNonNull(create.getHostConfig()).withBinds(volumes));
       Optional.ofNullable(containers.put(server, container)).ifPresent(ServerContainer::stop);
       Life life = container.live(log);
       life.process().ifPresent(process -> processes.put(server, process));
