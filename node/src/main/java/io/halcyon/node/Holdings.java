@@ -69,6 +69,9 @@ final class Holdings {
   synchronized void open(ClusterState state) {
     for (ShardRecord shard : state.getShardsList()) {
       ShardId id = new ShardId(shard.getId());
+      if (replicas.find(shard.getId()) != null) {
+        continue; // founded while this node was down, and `openNew` came first
+      }
       // One that was about to gain a replica goes on where it was stopped.
       boolean gaining = gains(shard) && resources.directory().hasHeld(id);
       if ((hosts(shard).contains(self) || gaining) && !around.repairs().mustReplace(id)) {
