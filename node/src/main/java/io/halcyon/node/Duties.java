@@ -301,12 +301,16 @@ final class Duties implements AutoCloseable {
     }
   }
 
-  /// Returns whether the shard has been led here for a while, or must be led elsewhere.
+  /// Returns whether the shard has been led here for a while and can be spared, or must be led
+  /// elsewhere.
   private boolean settled(Replica replica) {
     NodeId self = node.identity().node();
     boolean leaves = resources.view().node(self).filter(n -> !shouldLead(n)).isPresent();
     if (leaves || resources.view().shard(replica.shard()).filter(s -> loses(s, self)).isPresent()) {
       return true;
+    }
+    if (TokenMover.needsLeader(resources.view().current(), replica.shard())) {
+      return false;
     }
     long now = resources.clock().physical().monotonicNanos();
     long term = replica.status().term();

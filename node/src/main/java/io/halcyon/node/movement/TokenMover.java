@@ -63,6 +63,12 @@ public final class TokenMover {
     this.clock = clock;
   }
 
+  /// Returns whether the movement under way would have to begin again if a shard's leader changed.
+  public static boolean needsLeader(ClusterState state, ShardId shard) {
+    return state.hasTokenMove()
+        && (shard.equals(ShardId.SYSTEM) || shard.value() == state.getTokenMove().getTo());
+  }
+
   /// Carries on with what is under way, and with what remains to be moved.
   public void round() {
     ClusterState state = records.current();

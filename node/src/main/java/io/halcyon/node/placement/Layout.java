@@ -1,5 +1,6 @@
 package io.halcyon.node.placement;
 
+import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -24,6 +25,7 @@ final class Layout {
   private final Set<Long> leaving;
   private final Map<Long, NodeRecord> nodes = new LinkedHashMap<>();
   private final Map<Long, Integer> load = new LinkedHashMap<>();
+  private final Map<Long, Integer> leads = new LinkedHashMap<>();
 
   /// @param lost nodes that are taken for lost
   Layout(ClusterState state, Set<Long> lost) {
@@ -37,6 +39,9 @@ final class Layout {
     }
     for (ShardRecord shard : state.getShardsList()) {
       hosts(shard).forEach(host -> load.merge(host, 1, Integer::sum));
+      if (hasData(shard)) {
+        leads.merge(leader(shard), 1, Integer::sum);
+      }
     }
   }
 
@@ -56,6 +61,23 @@ final class Layout {
       hosts.remove(shard.getMove().getFrom());
     }
     return hosts;
+  }
+
+  /// Returns who will be the preferred leader when the shard's move is over; 0 if nobody.
+  static long leader(ShardRecord shard) {
+    long first = shard.getReplicasCount() == 0 ? 0 : shard.getReplicas(0).getNode();
+    return shard.hasMove() && shard.getMove().getFrom() == first ? shard.getMove().getTo() : first;
+  }
+
+  /// Leading the system shard is little work, and every node's lease hangs on it: it does not count
+  /// for balance.
+  static boolean hasData(ShardRecord shard) {
+    return shard.getId() != ShardId.SYSTEM.value();
+  }
+
+  /// Returns how many shards with data a node is to lead.
+  int leads(long node) {
+    return leads.getOrDefault(node, 0);
   }
 
   /// Returns the shards whose replicas are not being changed.

@@ -6,8 +6,6 @@ import io.halcyon.proto.v1.ShardRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /// Evens out which nodes lead: the first replica of a shard is its preferred leader, and leadership
 /// follows the preference by itself.
@@ -19,22 +17,22 @@ final class LeaderPreference {
   /// Returns the state with the preferred leader of one shard changed; the same state if leaders
   /// are even.
   static ClusterState evened(ClusterState state, Layout layout) {
-    Map<Long, Integer> leads = new TreeMap<>();
-    layout.targets().forEach(target -> leads.put(target, 0));
-    state
-        .getShardsList()
-        .forEach(
-            shard -> leads.computeIfPresent(Placement.preferred(shard), (_, count) -> count + 1));
     for (ShardRecord shard : layout.settled()) {
-      int now = leads.getOrDefault(Placement.preferred(shard), 0);
       for (int i = 1; i < shard.getReplicasCount(); i++) {
-        Integer other = leads.get(shard.getReplicas(i).getNode());
-        if (other != null && now - other >= UNEVEN) {
+        if (betterLedBy(shard.getReplicas(i).getNode(), shard, layout)) {
           return preferring(state, shard, i);
         }
       }
     }
     return state;
+  }
+
+  /// Returns whether leaders would be more even if a node led the shard.
+  static boolean betterLedBy(long node, ShardRecord shard, Layout layout) {
+    long leader = Layout.leader(shard);
+    return Layout.hasData(shard)
+        && layout.leads(leader) - layout.leads(node) >= UNEVEN
+        && layout.targets().containsAll(List.of(leader, node));
   }
 
   private static ClusterState preferring(ClusterState state, ShardRecord shard, int replica) {

@@ -6,9 +6,7 @@ import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -90,7 +88,7 @@ public final class Placement {
       }
       hosts = Layout.with(hosts, next.get());
     }
-    return hosts;
+    return hosts.stream().sorted(Comparator.comparingInt(placement.layout::leads)).toList();
   }
 
   private record Move(int shard, long to, long from) {}
@@ -187,9 +185,6 @@ public final class Placement {
   }
 
   private Optional<Move> movable(long from, long to) {
-    Map<Long, Integer> leads = new HashMap<>();
-    state.getShardsList().forEach(shard -> leads.merge(preferred(shard), 1, Integer::sum));
-    boolean leader = leads.getOrDefault(from, 0) > leads.getOrDefault(to, 0);
     return layout.whole().stream()
         .filter(shard -> {
           List<Long> hosts = Layout.hosts(shard);
@@ -198,15 +193,18 @@ public final class Placement {
               && !hosts.contains(to)
               && layout.spread(after) >= layout.spread(hosts);
         })
-        // Leaders move along if that evens them out, too.
         .min(
-            Comparator.<ShardRecord, Boolean>comparing(
-                    shard -> (preferred(shard) == from) != leader)
+            Comparator.<ShardRecord>comparingInt(shard -> disturbance(shard, from, to))
                 .thenComparingInt(ShardRecord::getId))
         .map(shard -> new Move(shard.getId(), to, from));
   }
 
-  static long preferred(ShardRecord shard) {
-    return shard.getReplicasCount() == 0 ? 0 : shard.getReplicas(0).getNode();
+  /// A shard stands still while its leader changes: one moves along only if that evens leaders out,
+  /// or if there is no follower to move.
+  private int disturbance(ShardRecord shard, long from, long to) {
+    if (Layout.leader(shard) != from) {
+      return 0;
+    }
+    return LeaderPreference.betterLedBy(to, shard, layout) ? -1 : 1;
   }
 }

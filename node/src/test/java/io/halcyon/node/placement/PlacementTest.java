@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which replica moves next.
@@ -26,6 +27,8 @@ class PlacementTest {
 
   private final ClusterState.Builder state =
       ClusterState.newBuilder().putSettings(ClusterSettings.REPLICATION, "3");
+
+  private int changesOfLeader;
 
   private void nodes(int count) {
     for (int i = 0; i < count; i++) {
@@ -158,18 +161,54 @@ class PlacementTest {
   }
 
   @Test
-  void whoLeadsIsEvenedOut() {
+  void whoLeadsIsEvenedOutAndTheSystemShardLeftAlone() {
     nodes(3);
     shard(1, 2, 3);
     shard(1, 2, 3);
+    shard(1, 2, 3);
     shard(1, 3, 2);
+    assertThat(leaders(settled())).containsExactly(1L, 2L, 3L, 1L);
+  }
 
-    ClusterState after = Placement.next(state.build(), NOBODY, true);
+  @ParameterizedTest
+  @CsvSource({"3, 0", "6, 1", "12, 3"})
+  void aFourthNodeCostsNoMoreElectionsThanBalanceNeeds(int shards, int elections) {
+    nodes(4);
+    for (int i = 0; i <= shards; i++) {
+      shard(i % 3 + 1, (i + 1) % 3 + 1, (i + 2) % 3 + 1);
+    }
+    List<Long> after = leaders(settled());
+    assertThat(changesOfLeader).isEqualTo(elections);
+    assertThat(after).startsWith(1L).filteredOn(node -> node == 4).hasSize(elections);
+  }
 
-    assertThat(after.getShards(0).getReplicas(0).getNode()).isEqualTo(2);
-    after = Placement.next(after, NOBODY, true);
-    assertThat(after.getShards(1).getReplicas(0).getNode()).isEqualTo(3);
-    assertThat(Placement.next(after, NOBODY, true)).isEqualTo(after);
+  @Test
+  void aNewShardIsLedWhereFewestAre() {
+    nodes(3);
+    shard(1, 2, 3);
+    shard(1, 2, 3);
+    shard(2, 3, 1);
+    assertThat(Placement.ofNewShard(state.build())).containsExactly(3L, 1L, 2L);
+  }
+
+  /// Begins as many moves at a time as there are, until nothing is left to do.
+  private ClusterState settled() {
+    ClusterState now = state.build();
+    while (true) {
+      ClusterState begun = Placement.next(now, NOBODY, true);
+      ClusterState then = begun.equals(now) ? carriedOut(now) : begun;
+      if (then.equals(now)) {
+        return now;
+      }
+      for (int i = 0; i < now.getShardsCount(); i++) {
+        changesOfLeader += leaders(now).get(i).equals(leaders(then).get(i)) ? 0 : 1;
+      }
+      now = then;
+    }
+  }
+
+  private static List<Long> leaders(ClusterState state) {
+    return state.getShardsList().stream().map(shard -> shard.getReplicas(0).getNode()).toList();
   }
 
   /// From any layout, with nodes that come, leave and are lost, moves carried out one after the
