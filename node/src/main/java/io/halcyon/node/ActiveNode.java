@@ -134,6 +134,9 @@ final class ActiveNode implements AutoCloseable {
   /// Starts an incarnation: opens its replicas and begins to join, in the background.
   static ActiveNode start(NodeIdentity identity, NodeResources resources) throws IOException {
     ActiveNode node = new ActiveNode(identity, resources);
+    if (identity.incarnation() > 1) {
+      node.headStart.started(); // founders are all alike
+    }
     node.holdings.open(resources.view().current());
     node.duties.start();
     node.scrubber.start();

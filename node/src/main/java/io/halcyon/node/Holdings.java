@@ -69,9 +69,7 @@ final class Holdings {
   synchronized void open(ClusterState state) {
     for (ShardRecord shard : state.getShardsList()) {
       ShardId id = new ShardId(shard.getId());
-      if (replicas.find(shard.getId()) != null) {
-        continue; // founded while this node was down, and `openNew` came first
-      }
+
       // One that was about to gain a replica goes on where it was stopped.
       boolean gaining = gains(shard) && resources.directory().hasHeld(id);
       if ((hosts(shard).contains(self) || gaining) && !around.repairs().mustReplace(id)) {
@@ -97,9 +95,7 @@ final class Holdings {
   synchronized void openNew(ClusterState state) {
     for (ShardRecord shard : state.getShardsList()) {
       ShardId id = new ShardId(shard.getId());
-      boolean open = replicas.find(shard.getId()) != null;
-      if (!open
-          && shard.getFounded()
+      if (shard.getFounded()
           && wanted(id)
           && hosts(shard).contains(self)
           && !resources.directory().hasHeld(id)
@@ -149,10 +145,13 @@ final class Holdings {
     }
   }
 
-  /// Opens this node's replica of a shard; a failure is reported, not thrown.
+  /// Opens this node's replica of a shard unless it is open; a failure is reported, not thrown.
   ///
   /// @param hosts the voters of a new shard; empty for a replica that waits to be a learner
   synchronized void open(ShardId shard, List<NodeId> hosts) {
+    if (replicas.find(shard.value()) != null) {
+      return;
+    }
     ReplicaMetrics metrics = resources.metrics().replica(shard);
     Replica replica =
         new Replica(

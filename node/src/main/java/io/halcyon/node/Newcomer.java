@@ -43,8 +43,7 @@ record Newcomer(
       }
       try {
         RegisterResponse response =
-            calls.register(
-                addresses.registration(clock, config.labels()).setIncarnation(1).build());
+            calls.register(addresses.registration(clock, config.labels()).build());
         NodeIdentity identity =
             new NodeIdentity(
                 response.getState().getClusterId(),

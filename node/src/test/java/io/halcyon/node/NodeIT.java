@@ -12,6 +12,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.wire.Bodies;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.node.membership.MembershipConfig;
+import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
 import io.halcyon.rpc.EventLoops;
@@ -242,6 +243,13 @@ class NodeIT {
     assertThat(node(3).id()).contains(new NodeId(3));
     assertThat(put("key1", "again")).isGreaterThan(whileAway);
     assertThat(get("key0")).isEqualTo("changed");
+
+    ActiveNode restarted = node(3).current().orElseThrow();
+    List<Replica> open = List.copyOf(restarted.replicas().all());
+    restarted.holdings().open(node(3).view().current());
+    assertThat(restarted.replicas().all())
+        .as("none is opened twice")
+        .containsExactlyElementsOf(open);
 
     Node fourth = start(4);
     await("the fourth node", fourth::active);

@@ -2,9 +2,11 @@ package io.halcyon.node.floor;
 
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.HlcTimestamp;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// Keeps a slow node from slowing every answer of the cluster (ADR-0039).
+/// Keeps a slow node, or one that has just been started, from slowing every answer of the cluster
+/// (ADR-0039).
 ///
 /// An answer waits until each member's clock is known to have passed its timestamp (C2): a round
 /// trip to the slowest. A node that assigns no timestamps can spare the others that wait: it moves
@@ -13,9 +15,14 @@ import java.util.function.BooleanSupplier;
 ///
 /// Thread-safe.
 public final class HeadStart {
+  /// So long a JVM is busy with loading and compiling.
+  static final Duration WARM_UP = Duration.ofMinutes(1);
+
   private final HlcClock clock;
   private final BooleanSupplier leads;
   private volatile boolean slow;
+  private volatile boolean cold;
+  private volatile long startedNanos;
 
   /// @param leads whether this node leads any shard; the others have to follow its clock then
   public HeadStart(HlcClock clock, BooleanSupplier leads) {
@@ -28,9 +35,16 @@ public final class HeadStart {
     slow = marked;
   }
 
+  /// Says that this process has just been started: it counts as slow until it has warmed up, or
+  /// leads.
+  public void started() {
+    startedNanos = clock.physical().monotonicNanos();
+    cold = true;
+  }
+
   /// Returns whether the clock is ahead on purpose.
   public boolean taken() {
-    return slow && !leads.getAsBoolean();
+    return (slow || cold) && !leads.getAsBoolean();
   }
 
   /// Moves the clock ahead, if it is to be: by half of what clocks may differ, so that nobody
@@ -38,6 +52,11 @@ public final class HeadStart {
   ///
   /// @return whether there is something to tell the members
   public boolean renew() {
+    if (cold
+        && (leads.getAsBoolean()
+            || clock.physical().monotonicNanos() - startedNanos > WARM_UP.toNanos())) {
+      cold = false;
+    }
     long ahead = clock.physical().millis() + clock.config().maxOffset().toMillis() / 2;
     return taken() && clock.merge(HlcTimestamp.packMillis(ahead));
   }

@@ -122,7 +122,8 @@ public final class SystemLeader {
     return LeaveResponse.getDefaultInstance();
   }
 
-  /// Registers an incarnation as joining; the answer carries the member set as of after that.
+  /// Registers an incarnation as joining; the answer carries the member set as of after that. A
+  /// request without id and incarnation is only given an id.
   public RegisterResponse register(RegisterRequest request) {
     mergeClock(request.getHlc());
     requireClock(request.getWallMillis());
@@ -192,11 +193,14 @@ public final class SystemLeader {
     }
     given[0] = id;
     given[1] = incarnation;
+    // From its registration on all answers wait for a member's clock (C2), and a node can tell that
+    // only when it has an id.
+    boolean onlyId = request.getNodeId() == 0 && request.getIncarnation() == 0;
     NodeRecord.Builder node =
         known.toBuilder()
             .setId(id)
             .setIncarnation(incarnation)
-            .setLiveness(NodeRecord.Liveness.JOINING)
+            .setLiveness(onlyId ? NodeRecord.Liveness.DOWN : NodeRecord.Liveness.JOINING)
             .setRpcAddress(request.getRpcAddress())
             .setRaftAddress(request.getRaftAddress())
             .setHttpAddress(request.getHttpAddress())

@@ -64,4 +64,23 @@ class HeadStartTest {
     headStart.slow(false);
     assertThat(headStart.renew()).isFalse();
   }
+
+  @Test
+  void aNodeThatWasJustStartedTakesOneUntilItIsWarm() {
+    headStart.slow(false);
+    headStart.started();
+    assertThat(headStart.renew()).isTrue();
+    time.advance(HeadStart.WARM_UP.plusSeconds(1));
+    assertThat(headStart.renew()).isFalse();
+  }
+
+  @Test
+  void aNodeThatHasLedIsWarm() {
+    headStart.slow(false);
+    headStart.started();
+    leads.set(true);
+    assertThat(headStart.renew()).isFalse();
+    leads.set(false);
+    assertThat(headStart.renew()).isFalse();
+  }
 }

@@ -380,4 +380,13 @@ class SystemLeaderTest {
     assertThat(after.getSettingsMap()).containsEntry("a", "b");
     assertThat(after).isEqualTo(state());
   }
+
+  @Test
+  void nobodyWaitsForANodeThatHasOnlyAskedForAnId() {
+    RegisterResponse given = register(newcomer("second:1").clearIncarnation());
+    assertThat(SystemLeader.members(state())).isEmpty();
+
+    register(known(given.getNodeId(), given.getIncarnation() + 1, "second:1"));
+    assertThat(SystemLeader.members(state())).hasSize(1);
+  }
 }
