@@ -24,6 +24,23 @@ final class BoundedIterator implements AutoCloseable {
   private byte[] key = new byte[INITIAL_KEY_BYTES];
   private int keyLength;
 
+  /// Whether the blocks that are read are kept in the cache.
+  enum Caching {
+    KEEP,
+    /// For a walk over a whole store, which would push out what clients read.
+    PASS
+  }
+
+  /// Opens one that keeps what it reads in the cache.
+  BoundedIterator(
+      Database database,
+      ColumnFamily family,
+      @Nullable Snapshot snapshot,
+      byte[] lower,
+      byte @Nullable [] upper) {
+    this(database, family, snapshot, lower, upper, Caching.KEEP);
+  }
+
   /// @param snapshot what to read; null for the state at this moment
   /// @param lower first key; empty for none
   /// @param upper key after the last; null for none
@@ -32,9 +49,13 @@ final class BoundedIterator implements AutoCloseable {
       ColumnFamily family,
       @Nullable Snapshot snapshot,
       byte[] lower,
-      byte @Nullable [] upper) {
+      byte @Nullable [] upper,
+      Caching caching) {
     this.database = database;
     ReadOptions options = own(new ReadOptions().setVerifyChecksums(true));
+    if (caching == Caching.PASS) {
+      options.setFillCache(false);
+    }
     if (snapshot != null) {
       options.setSnapshot(snapshot);
     }

@@ -30,7 +30,7 @@ final class ExportMerge {
     this.newest = newest;
     this.history = history;
     this.readMillis = HlcTimestamp.millisOf(range.readAt());
-    this.records = new RecordWriter(Math.min(range.limitBytes() + 4096, 1 << 20));
+    this.records = new RecordWriter(Math.min(range.limitBytes(), 2 << 20) + 4096);
   }
 
   ExportPage page() {

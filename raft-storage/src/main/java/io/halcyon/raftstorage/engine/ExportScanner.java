@@ -31,7 +31,15 @@ final class ExportScanner {
     Snapshot snapshot = database.snapshot();
     List<SupersededCursor> history = new ArrayList<>();
     try (NewestCursor newest =
-        new NewestCursor(database, snapshot, range.start(), range.end(), false)) {
+        new NewestCursor(
+            new BoundedIterator(
+                database,
+                ColumnFamily.NEWEST,
+                snapshot,
+                range.start(),
+                range.end(),
+                BoundedIterator.Caching.PASS),
+            false)) {
       newest.start();
       for (int bucket : HistoryBuckets.from(database, snapshot, Layout.bucket(oldest))) {
         open(history, snapshot, bucket, range);

@@ -18,7 +18,12 @@ final class NewestCursor implements AutoCloseable {
       byte[] start,
       byte @Nullable [] end,
       boolean reverse) {
-    this.iterator = new BoundedIterator(database, ColumnFamily.NEWEST, snapshot, start, end);
+    this(new BoundedIterator(database, ColumnFamily.NEWEST, snapshot, start, end), reverse);
+  }
+
+  /// @param iterator over `newest`; closed with this
+  NewestCursor(BoundedIterator iterator, boolean reverse) {
+    this.iterator = iterator;
     this.reverse = reverse;
   }
 

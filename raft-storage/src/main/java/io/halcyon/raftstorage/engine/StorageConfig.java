@@ -25,7 +25,7 @@ public record StorageConfig(
   private static final long MIB = 1024 * 1024;
 
   public static final StorageConfig DEFAULT =
-      new StorageConfig(128 * MIB, 32 * MIB, 4 * MIB, 8 * MIB, 64 * MIB, 2, 256, true);
+      new StorageConfig(128 * MIB, 32 * MIB, 4 * MIB, 8 * MIB, 256 * MIB, 2, 256, true);
 
   public StorageConfig {
     atLeast("node.storage.cache-bytes", cacheBytes, MIB);

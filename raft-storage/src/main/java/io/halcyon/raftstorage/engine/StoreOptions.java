@@ -33,10 +33,14 @@ final class StoreOptions implements AutoCloseable {
 
   private static final long DELETION_TRIGGER = 3072;
 
-  /// A bucket of history is written for a minute, all over its keys, and then no more: the usual
-  /// four files would be merged into the whole bucket again and again, at every replica of a busy
-  /// node at the same time. Reads of the past look into a few more files instead.
-  private static final int HISTORY_FILES = 12;
+  /// A bucket of history or of outcomes is written for a minute, all over its keys, and then no
+  /// more: the usual four files would be merged into the whole bucket again and again, at every
+  /// replica of a busy node at the same time. Reads look into a few more files instead.
+  private static final int BUCKET_FILES = 12;
+
+  /// Outcomes are so small that a file of the usual size has many buckets, which would all be
+  /// written again with the newest.
+  private static final long OUTCOME_FILE_BYTES = 2 * MIB;
 
   /// `bucket | session` of {@link ColumnFamily#OUTCOMES}: a session's outcomes come in ascending
   /// order, so the place of the last one is the place of the next, and the search for it is spared.
@@ -111,11 +115,15 @@ final class StoreOptions implements AutoCloseable {
           .setMemtableWholeKeyFiltering(true)
           .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
     }
-    if (family == ColumnFamily.HISTORY) {
+    boolean outcomes = family == ColumnFamily.OUTCOMES || family == ColumnFamily.REMEMBERED;
+    if (outcomes) {
+      options.setTargetFileSizeBase(OUTCOME_FILE_BYTES);
+    }
+    if (outcomes || family == ColumnFamily.HISTORY) {
       options
-          .setLevel0FileNumCompactionTrigger(HISTORY_FILES)
-          .setLevel0SlowdownWritesTrigger(3 * HISTORY_FILES)
-          .setLevel0StopWritesTrigger(5 * HISTORY_FILES);
+          .setLevel0FileNumCompactionTrigger(BUCKET_FILES)
+          .setLevel0SlowdownWritesTrigger(3 * BUCKET_FILES)
+          .setLevel0StopWritesTrigger(5 * BUCKET_FILES);
     }
     return options;
   }

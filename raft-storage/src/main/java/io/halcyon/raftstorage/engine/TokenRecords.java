@@ -45,7 +45,8 @@ final class TokenRecords {
     int steps = 0;
     for (; at < WALK.size(); at++) {
       ColumnFamily family = WALK.get(at);
-      try (BoundedIterator iterator = new BoundedIterator(database, family, null, from, null)) {
+      try (BoundedIterator iterator =
+          new BoundedIterator(database, family, null, from, null, BoundedIterator.Caching.PASS)) {
         for (boolean valid = iterator.seekToFirst(); valid; valid = iterator.next()) {
           if (effects.bytes() >= limitBytes || steps++ >= STEPS_MAX) {
             return page(effects, cursor(family, iterator));

@@ -13,6 +13,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.TickerType;
 
 class ShardStoreTest {
   @TempDir Path directory;
@@ -395,5 +397,21 @@ class ShardStoreTest {
         .isInstanceOfSatisfying(
             HalcyonException.class,
             e -> assertThat(e.failure()).isInstanceOf(Failure.OutOfRange.class));
+  }
+
+  @Test
+  void backupsAndMovementsLeaveTheCacheToClients() {
+    for (int i = 1; i <= 300; i++) {
+      db.put("\1k" + i, i, "v".repeat(10_000));
+    }
+    db.store.flush();
+    long cached = db.environment.ticker(TickerType.BLOCK_CACHE_DATA_ADD);
+    ExportRange all = new ExportRange(bytes("\1"), bytes("\2"), 0, 300, 4 << 20, _ -> true);
+    TokenSet some = TokenSet.of(new long[] {0}, new long[] {Long.MAX_VALUE});
+
+    assertThat(db.store.export(all).records().count()).isEqualTo(300);
+    assertThat(db.store.records(some, new byte[0], 4 << 20, false).count()).isPositive();
+
+    assertThat(db.environment.ticker(TickerType.BLOCK_CACHE_DATA_ADD)).isEqualTo(cached);
   }
 }
