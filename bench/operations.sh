@@ -4,7 +4,7 @@
 #   overload   puts at five times the rate that the cluster can do, beside that rate
 #   grow       YCSB-B at a fixed rate while a fourth node takes its share, beside a quiet time
 #   roll       the same load while each node and router is restarted
-#   move       a shard is added without a throttle
+#   move       a shard is added, and another removed, without a throttle
 #   majority   two nodes are killed, and one is started again while a put waits (Linux)
 #   replace    a node loses its disk, comes back empty, and the old one is named as gone
 #   backup     a backup, and its restore into a new cluster
@@ -44,12 +44,15 @@ under_load() { # label seconds command...
 }
 
 overload() {
-  load peak --no-load --steps put:2048 --duration $((duration / 2))
+  load peak --no-load --steps put:4096 --warm-up "$duration" --duration "$duration"
   local peak
   peak=$(python3 -c 'import json, sys; print(int(json.load(sys.stdin)["ops_per_s"]))' <"$work/peak.json")
-  # Enough clients for all that are begun within their time limit of 10 s; four in five must fail.
-  load overload --no-load --workload put --rate $((5 * peak)) --clients $((60 * peak)) --warm-up 12 \
-    --duration "$duration" || echo "the generator ended with $?" >&2
+  # Each connection is a client that knows nothing of the others; four in five must fail.
+  for connections in 2 16; do
+    load "overload-$connections" --no-load --workload put --rate $((5 * peak)) --connections $connections \
+      --clients 110000 --warm-up 15 --duration "$duration" || echo "the generator ended with $?" >&2
+  done
+  load peak-after --no-load --steps put:4096 --duration "$duration"
   cluster status
 }
 
@@ -69,7 +72,17 @@ restart_each() { for member in n1 n2 n3 r1 r2; do cluster restart $member; done;
 
 roll() { under_load roll $((5 * duration)) restart_each; }
 
-move() { time "$halcyon" admin shard add; }
+moved() { cat "$work"/cluster/n*.log | sed -n 's/.*tokens moved.* bytes="\([0-9]*\)".*/\1/p' | awk '{ sum += $1 } END { print int(sum / 1e6) }'; }
+
+move() {
+  local before
+  for change in add "remove s1"; do
+    before=$(moved)
+    # shellcheck disable=SC2086 # a verb and its argument
+    time "$halcyon" admin shard $change
+    echo "$(($(moved) - before)) MB moved"
+  done
+}
 
 majority() {
   cluster kill n1

@@ -8,6 +8,8 @@ import io.halcyon.client.Scan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
 
 /// A Halcyon cluster by its Java client. Clients are spread evenly over the routers; when one
 /// router is lost, its share goes to the others.
@@ -21,7 +23,8 @@ final class HalcyonTarget implements KvTarget {
   /// @param connectionCount how many in all; at least one for each router is opened
   HalcyonTarget(List<String> routers, int connectionCount) {
     int perRouter = Math.max(1, connectionCount / routers.size());
-    for (int i = 0; i < routers.size(); i++) {
+    // A client for each connection: they must share the cluster as those of many processes do.
+    for (int i = 0; i < perRouter * routers.size(); i++) {
       List<String> ownFirst = new ArrayList<>(routers);
       Collections.rotate(ownFirst, -i);
       ClientConfig defaults = ClientConfig.DEFAULT;
@@ -31,8 +34,8 @@ final class HalcyonTarget implements KvTarget {
                   ownFirst,
                   defaults.timeout(),
                   defaults.retry(),
-                  perRouter,
-                  defaults.outstandingMax(),
+                  1,
+                  defaults.outstandingMax() / perRouter,
                   defaults.eventLoops(),
                   defaults.tls())));
     }
@@ -46,45 +49,32 @@ final class HalcyonTarget implements KvTarget {
 
   @Override
   public void put(int client, byte[] key, byte[] value, Completion completion) {
-    var _ =
-        of(client)
-            .put(key, value)
-            .whenComplete((_, failure) -> {
-              if (failure == null) {
-                completion.succeeded(0);
-              } else {
-                completion.failed(failure);
-              }
-            });
+    tell(of(client).put(key, value), _ -> 0, completion);
   }
 
   @Override
   public void get(int client, byte[] key, Completion completion) {
-    var _ =
-        of(client)
-            .get(key)
-            .whenComplete((entry, failure) -> {
-              if (failure == null) {
-                completion.succeeded(entry.isPresent() ? 1 : 0);
-              } else {
-                completion.failed(failure);
-              }
-            });
+    tell(of(client).get(key), entry -> entry.isPresent() ? 1 : 0, completion);
   }
 
   @Override
   public void scan(int client, byte[] start, int limit, Completion completion) {
     Scan page = Scan.range(start, null).limit(limit).pageSize(limit);
+    tell(of(client).scanPage(page, FIRST_PAGE), found -> found.entries().size(), completion);
+  }
+
+  /// By `handle`: `whenComplete` would wrap each failure in another exception, with a stack trace.
+  private static <T> void tell(
+      CompletableFuture<T> call, ToIntFunction<T> items, Completion completion) {
     var _ =
-        of(client)
-            .scanPage(page, FIRST_PAGE)
-            .whenComplete((found, failure) -> {
-              if (failure == null) {
-                completion.succeeded(found.entries().size());
-              } else {
-                completion.failed(failure);
-              }
-            });
+        call.handle((result, failure) -> {
+          if (failure == null) {
+            completion.succeeded(items.applyAsInt(result));
+          } else {
+            completion.failed(failure);
+          }
+          return true;
+        });
   }
 
   private AsyncClient of(int client) {

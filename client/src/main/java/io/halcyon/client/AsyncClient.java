@@ -248,13 +248,7 @@ public final class AsyncClient {
   }
 
   private <T> CompletableFuture<T> submit(Supplier<Request<T>> encoder) {
-    Request<T> request;
-    try {
-      request = encoder.get();
-    } catch (HalcyonException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    return session.submit(request, timeout);
+    return session.submit(encoder, timeout);
   }
 
   /// Waits for a write of this client; interrupted, it may have taken effect.

@@ -10,14 +10,58 @@ import org.jspecify.annotations.Nullable;
 /// again, and are carried out for nobody: a cluster at full speed that answers nothing in time. An
 /// attempt that waits here costs the cluster nothing.
 ///
+/// Many clients together would still send too much, so each finds its share as TCP does: the window
+/// halves at a sign of congestion and grows by a step with each window of calls without one (Chiu
+/// and Jain, "Analysis of the Increase and Decrease Algorithms for Congestion Avoidance", 1989).
+///
 /// Thread-safe.
 final class CallWindow {
+  /// By so many places it grows, and it never has fewer.
+  static final int STEP = 32;
+
   private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
-  private int free;
+  private final int placesMax;
+  private volatile int places;
+  private volatile int halvings;
+  private int taken;
+  private int answeredInTime;
   private boolean starting;
 
   CallWindow(int places) {
-    this.free = places;
+    this.placesMax = places;
+    this.places = places;
+  }
+
+  int places() {
+    return places;
+  }
+
+  /// Returns what an attempt that is sent now tells [#congested].
+  int generation() {
+    return halvings;
+  }
+
+  /// An attempt was shed, or answered late. Of those that were under way together only the first
+  /// counts.
+  synchronized void congested(int generation) {
+    if (generation == halvings) {
+      halvings = generation + 1;
+      places = Math.max(STEP, places / 2);
+      answeredInTime = 0;
+    }
+  }
+
+  /// An attempt was answered in good time; its [#leave] follows.
+  synchronized void answered() {
+    if (++answeredInTime >= places) {
+      answeredInTime = 0;
+      places = Math.min(placesMax, places + STEP);
+    }
+  }
+
+  /// Returns whether more calls have a place than there are now.
+  synchronized boolean overfull() {
+    return taken > places;
   }
 
   /// Runs `start` when it has a place, which is then its own until [#leave].
@@ -25,11 +69,11 @@ final class CallWindow {
   /// @return false if it had to queue
   boolean enter(Runnable start) {
     synchronized (this) {
-      if (free == 0 || starting) {
+      if (taken >= places || starting || !waiting.isEmpty()) {
         waiting.add(start);
         return false;
       }
-      free--;
+      taken++;
     }
     start.run();
     return true;
@@ -43,7 +87,7 @@ final class CallWindow {
   /// Gives a place to the next in line.
   void leave() {
     synchronized (this) {
-      free++;
+      taken--;
       if (starting || waiting.isEmpty()) {
         return; // a loop, not a recursion: a call may leave as soon as it starts
       }
@@ -55,11 +99,11 @@ final class CallWindow {
   }
 
   private synchronized @Nullable Runnable next() {
-    if (free == 0 || waiting.isEmpty()) {
+    if (taken >= places || waiting.isEmpty()) {
       starting = false;
       return null;
     }
-    free--;
+    taken++;
     return waiting.removeFirst();
   }
 }

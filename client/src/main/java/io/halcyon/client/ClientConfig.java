@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param timeout of each call, retries included
 /// @param connectionsPerRouter more than 1 only helps where one core of the router is not enough,
 ///   or where more than 2,048 key-value calls have to be on the wire at once
-/// @param outstandingMax most unanswered calls; more fail with `Overloaded`
+/// @param outstandingMax most unanswered calls; more fail with `Overloaded`. From then on, until a
+///   second has passed without that, only as many may wait as are on the wire
 /// @param eventLoops threads of the client
 /// @param tls protects connections; null: they are in the clear
 public record ClientConfig(

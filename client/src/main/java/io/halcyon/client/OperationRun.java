@@ -29,6 +29,8 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
   private int attempts;
   private boolean open;
   private boolean inWindow;
+  private int generation;
+  private long lateNanos;
 
   OperationRun(Session session, Request<T> request, long deadlineNanos) {
     this.session = session;
@@ -84,7 +86,10 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
     attempts++;
     Routers.Link chosen = session.routers().current();
     link = chosen;
-    long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - session.nowNanos());
+    long now = session.nowNanos();
+    generation = session.window().generation();
+    lateNanos = now + session.retry().attemptTimeout().toNanos() / 2;
+    long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - now);
     if (session.routers().count() > 1) {
       millis = Math.min(millis, session.retry().attemptTimeout().toMillis());
     }
@@ -103,6 +108,11 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
       end(new Failure.Internal("unreadable answer: " + e.getMessage()));
       return;
     }
+    if (session.nowNanos() - lateNanos > 0) {
+      session.window().congested(generation);
+    } else {
+      session.window().answered();
+    }
     ended();
     future.complete(result);
   }
@@ -115,7 +125,11 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
         failedLink != null
             && RetryRules.blamesRouter(failure)
             && session.routers().moveOn(failedLink);
-    if (!(failure instanceof Failure.Overloaded)) {
+    boolean shed = failure instanceof Failure.Overloaded;
+    if (shed) {
+      session.window().congested(generation);
+    }
+    if (!shed || session.window().overfull()) {
       leaveWindow(); // to queue anew: calls for a shard without a leader must let others by
     }
     if (!RetryRules.mayRetry(failure)
@@ -126,7 +140,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
     }
     long remaining = deadlineNanos - session.nowNanos();
     long pause = elsewhere && attempts < session.routers().count() ? 0 : pauseNanos(failure);
-    boolean askedToWaitTooLong = failure instanceof Failure.Overloaded && pause >= remaining;
+    boolean askedToWaitTooLong = shed && pause >= remaining;
     if (remaining <= PAUSE_NANOS_MIN || askedToWaitTooLong) {
       end(RetryRules.conclusion(failure, open, true));
     } else if (pause == 0) {

@@ -21,9 +21,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// What all views of one client share: connections, request ids, the bound on calls under way, and
 /// the timers of calls that wait for their next attempt. Thread-safe.
@@ -46,7 +47,8 @@ final class Session implements AutoCloseable {
   private final SqlStreams sql;
   private final long id = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
-  private final AtomicInteger outstanding = new AtomicInteger();
+  private final CallLimit limit;
+  private final HalcyonException tooMany;
   private final Set<Call> pausing = ConcurrentHashMap.newKeySet();
   private final Set<LastingStream<?>> openStreams = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -58,6 +60,19 @@ final class Session implements AutoCloseable {
     this.loops = EventLoops.start(config.eventLoops(), config.tls());
     this.timers = loops.next();
     this.window = new CallWindow(WINDOW_PER_CONNECTION * config.connectionsPerRouter());
+    // With a second window waiting, calls that are answered together are replaced in one frame.
+    this.limit =
+        new CallLimit(
+            config.outstandingMax(),
+            () -> 2 * window.places(),
+            SystemClock.INSTANCE::monotonicNanos);
+    this.tooMany =
+        HalcyonException.shared(
+            new Failure.Overloaded(
+                "the client has reached its bound of "
+                    + config.outstandingMax()
+                    + " calls under way",
+                OVERLOAD_RETRY));
     this.routers = new Routers(config, loops, random.nextInt(config.addresses().size()));
     this.channels = new RouterChannels(config.addresses(), loops);
     this.watches = new WatchStreams(channels);
@@ -78,35 +93,47 @@ final class Session implements AutoCloseable {
     void abandon(Failure failure);
   }
 
-  <T> CompletableFuture<T> submit(Request<T> request, Duration timeout) {
-    OperationRun<T> run = new OperationRun<>(this, request, nowNanos() + timeout.toNanos());
-    return begin(run, run.future());
+  /// @param encoder asked only if the call is taken; its `HalcyonException` is the call's failure
+  <T> CompletableFuture<T> submit(Supplier<Request<T>> encoder, Duration timeout) {
+    HalcyonException refused = enter();
+    if (refused != null) {
+      return CompletableFuture.failedFuture(refused);
+    }
+    OperationRun<T> run = null;
+    try {
+      run = new OperationRun<>(this, encoder.get(), nowNanos() + timeout.toNanos());
+    } catch (HalcyonException e) {
+      return CompletableFuture.failedFuture(e);
+    } finally {
+      if (run == null) {
+        ended();
+      }
+    }
+    run.attempt();
+    return run.future();
   }
 
   CompletableFuture<ProgramResult> submit(OneShotRequest program, Duration timeout) {
     ProgramCall call = new ProgramCall(this, program, timeout);
-    return begin(call, call.future());
-  }
-
-  private <T> CompletableFuture<T> begin(Call call, CompletableFuture<T> future) {
-    if (closed.get()) {
-      return CompletableFuture.failedFuture(new HalcyonException(CLOSED));
-    }
-    if (outstanding.incrementAndGet() > config.outstandingMax()) {
-      outstanding.decrementAndGet();
-      return CompletableFuture.failedFuture(
-          new HalcyonException(
-              new Failure.Overloaded(
-                  "the client already has " + config.outstandingMax() + " calls under way",
-                  OVERLOAD_RETRY)));
+    HalcyonException refused = enter();
+    if (refused != null) {
+      return CompletableFuture.failedFuture(refused);
     }
     call.attempt();
-    return future;
+    return call.future();
+  }
+
+  /// Counts a call until it has [#ended], or returns why it is not taken.
+  private @Nullable HalcyonException enter() {
+    if (closed.get()) {
+      return new HalcyonException(CLOSED);
+    }
+    return limit.enter() ? null : tooMany;
   }
 
   /// A call is over.
   void ended() {
-    outstanding.decrementAndGet();
+    limit.leave();
   }
 
   /// Lets a call make its next attempt after a pause.

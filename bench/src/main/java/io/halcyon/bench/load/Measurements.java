@@ -1,5 +1,6 @@
 package io.halcyon.bench.load;
 
+import io.halcyon.core.failure.HalcyonException;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,7 +48,10 @@ final class Measurements {
   }
 
   void failed(Throwable failure) {
-    String message = failure.getClass().getSimpleName() + ": " + failure.getMessage();
+    String message =
+        failure instanceof HalcyonException
+            ? String.valueOf(failure.getMessage())
+            : failure.getClass().getSimpleName() + ": " + failure.getMessage();
     String kind = message.length() > 160 ? message.substring(0, 160) : message;
     if (!failures.containsKey(kind) && failures.size() >= MESSAGE_KINDS_MAX) {
       kind = "others";

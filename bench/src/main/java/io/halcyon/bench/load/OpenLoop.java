@@ -10,6 +10,12 @@ import java.util.concurrent.locks.LockSupport;
 /// Operations begin at a fixed rate. When all clients are busy the next operation waits, and its
 /// latency counts from when it should have begun: no coordinated omission.
 final class OpenLoop implements Loop, LoadClient.Turn {
+  /// With so many under way a millisecond is lost in their latency, and waking up for each
+  /// operation would take the processor from those who answer them.
+  private static final int MANY = 1_000;
+
+  private static final long NAP_NANOS = 1_000_000;
+
   private final LoadConfig config;
   private final BlockingQueue<LoadClient> idle;
   private final Thread pacer;
@@ -37,7 +43,8 @@ final class OpenLoop implements Loop, LoadClient.Turn {
         long intended = begin + (long) (operation * nanosEach);
         long early = intended - System.nanoTime();
         while (early > 0 && !stopping) {
-          LockSupport.parkNanos(early);
+          boolean many = config.clients() - idle.size() >= MANY;
+          LockSupport.parkNanos(many ? Math.max(early, NAP_NANOS) : early);
           early = intended - System.nanoTime();
         }
         LoadClient client = null;

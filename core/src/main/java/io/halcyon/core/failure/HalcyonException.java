@@ -16,6 +16,16 @@ public final class HalcyonException extends RuntimeException {
     this.failure = failure;
   }
 
+  private HalcyonException(Failure failure, boolean traced) {
+    super(failure.message(), null, traced, traced);
+    this.failure = failure;
+  }
+
+  /// Returns an immutable one without a stack trace, for refusals that must cost next to nothing.
+  public static HalcyonException shared(Failure failure) {
+    return new HalcyonException(failure, false);
+  }
+
   public Failure failure() {
     return failure;
   }
