@@ -18,11 +18,17 @@ import org.jspecify.annotations.Nullable;
 /// every row is a candidate. If the right has no room in memory, both sides go to disk first. Owned
 /// by one thread.
 ///
+/// An inner join does not trust estimates: while it takes in a long right it reads ahead in the
+/// left, and if that ends first the two change roles ({@link ReversedJoin}).
+///
 /// The right is asked for once, or, as long as that is better ({@link Lookup}), for what each batch
 /// of the left needs.
 final class HashJoin implements BatchSource {
   /// What a hash table takes for each row, besides the row.
   static final int ENTRY_BYTES = 96;
+
+  /// The left is read ahead so that the right has at most so many times its batches.
+  private static final int LEAD = 4;
 
   /// Gives the rows of the right for a batch of the left.
   interface Inner extends Function<Batch, BatchSource> {}
@@ -34,7 +40,7 @@ final class HashJoin implements BatchSource {
   record Lookup(Inner inner, boolean always) {}
 
   private final JoinSpec spec;
-  private final BatchSource left;
+  private BatchSource left;
   private final Inner inner;
   private final @Nullable Lookup lookup;
   private final EvaluationContext context;
@@ -46,7 +52,8 @@ final class HashJoin implements BatchSource {
   // The batch of the left under way.
   private @Nullable Batch rows;
   private boolean over;
-  private @Nullable BatchSource spilled;
+  // What goes on in the place of this: on disk, or with the roles changed.
+  private @Nullable BatchSource instead;
 
   /// @param lookup null to read all of the right at once
   HashJoin(
@@ -66,7 +73,7 @@ final class HashJoin implements BatchSource {
 
   @Override
   public @Nullable Batch next() {
-    while (spilled == null && !over) {
+    while (instead == null && !over) {
       Batch now = rows;
       if (now == null) {
         Batch last = begin(left.next());
@@ -85,7 +92,7 @@ final class HashJoin implements BatchSource {
         return pairs;
       }
     }
-    BatchSource rest = spilled;
+    BatchSource rest = instead;
     Batch more = rest == null ? null : rest.next();
     if (more == null) {
       table = null;
@@ -116,8 +123,8 @@ final class HashJoin implements BatchSource {
     return null;
   }
 
-  /// Returns the rows of the right that a batch needs, or all; null if they have no room and the
-  /// join goes on by way of the disk.
+  /// Returns the rows of the right that a batch needs, or all; null if the join goes on in another
+  /// way.
   private @Nullable JoinTable table(@Nullable Batch batch) {
     Lookup by = lookup;
     if (by == null || batch == null || (table != null && !by.always())) {
@@ -129,23 +136,37 @@ final class HashJoin implements BatchSource {
         spec, Sources.whole(by.inner().apply(batch), spec.rightColumns()), context);
   }
 
-  /// Takes in the right; returns null if it has no room and the join goes on by way of the disk.
+  /// Takes in the right; returns null if the join goes on in another way.
   private @Nullable JoinTable build(@Nullable Batch first) {
     BatchSource rights = inner.apply(first == null ? Batches.nulls(spec.leftColumns(), 0) : first);
     right = rights;
     boolean canSpill =
         memory.canSpill(types(spec.leftColumns())) && memory.canSpill(types(spec.rightColumns()));
     List<Batch> kept = new ArrayList<>();
+    List<Batch> ahead = new ArrayList<>();
+    boolean reversible = spec.kind() == JoinKind.INNER && !spec.leftKeys().isEmpty();
     for (Batch batch = rights.next(); batch != null; batch = rights.next()) {
       kept.add(batch);
       if (!memory.offer(batch, ENTRY_BYTES)) {
         if (canSpill) {
+          left = Sources.concat(ahead, left);
           spill(kept, rights, first);
           return null;
         }
         memory.keep(batch);
       }
+      if (reversible && first != null && kept.size() > LEAD * (1 + ahead.size())) {
+        Batch more = left.next();
+        if (more == null) {
+          ahead.addFirst(first);
+          instead = new ReversedJoin(spec, ahead, Sources.concat(kept, rights), context);
+          return null;
+        }
+        ahead.add(more);
+        reversible = memory.offer(more, 0);
+      }
     }
+    left = Sources.concat(ahead, left);
     rights.close();
     Batch whole =
         kept.isEmpty()
@@ -161,7 +182,7 @@ final class HashJoin implements BatchSource {
   /// @param first what was taken of the left
   private void spill(List<Batch> kept, BatchSource rights, @Nullable Batch first) {
     BatchSource lefts = first == null ? left : Sources.concat(List.of(first), left);
-    spilled =
+    instead =
         spec.leftKeys().isEmpty() || memory.level() >= Parts.LEVELS_MAX
             ? new ChunkedJoin(spec, lefts, kept, rights, context, memory)
             : new PartedJoin(spec, context, memory).of(lefts, Sources.concat(kept, rights));
@@ -178,7 +199,7 @@ final class HashJoin implements BatchSource {
     if (rights != null) {
       rights.close();
     }
-    BatchSource rest = spilled;
+    BatchSource rest = instead;
     if (rest != null) {
       rest.close();
     }
