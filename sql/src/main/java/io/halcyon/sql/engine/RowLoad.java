@@ -1,28 +1,42 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.table.TableLoad;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows to where no committed catalog leads: to a table that the transaction has made or
-/// emptied, or to an index that it makes. Few are written in the transaction, like any others. If
-/// there are many, they are loaded beside it under a number of their own, to which the catalog
-/// leads that the transaction commits (docs/adr/0025). Owned by the session's thread.
+/// emptied, to an index that it makes, or in the place of a table that is empty. Few are written in
+/// the transaction, like any others. If there are many, they are loaded beside it under a number of
+/// their own, to which the catalog leads that the transaction commits (docs/adr/0025). Owned by the
+/// session's thread.
 public final class RowLoad implements AutoCloseable {
   /// With fewer rows a load is not worth its two round trips.
   private static final int ROWS_MIN = 5_000;
 
+  /// A load in the place of a table is a change of the schema, which others may lose to: it is for
+  /// what would hardly fit into a transaction.
+  private static final int ROWS_MIN_TO_REPLACE = 100_000;
+
+  /// So much is loaded however few rows it is.
+  private static final long GATHERED_BYTES_MAX = 16 << 20;
+
   private enum Purpose {
     INSERT,
+    REPLACE,
     REWRITE,
     FILL_INDEX
   }
@@ -34,10 +48,11 @@ public final class RowLoad implements AutoCloseable {
   private final EvaluationContext context;
   private final Purpose purpose;
   private final boolean shown;
-  private final boolean mayLoad;
+  private boolean mayLoad;
   // Until there are enough.
   private List<Batch> first = new ArrayList<>();
   private int count;
+  private long bytes;
   private @Nullable TableLoad load;
   private int number;
 
@@ -57,12 +72,11 @@ public final class RowLoad implements AutoCloseable {
     boolean referred =
         !transaction.snapshot().table(table).foreignKeys().isEmpty()
             || !transaction.snapshot().referring(table).isEmpty();
-    // The transaction sees what it has loaded only if its snapshot moves up.
-    this.shown = !transaction.alone() || referred;
+    // The transaction sees what it has loaded only if its snapshot moves up. Even one without BEGIN
+    // may look: by another step of the statement, or another statement of the message.
+    this.shown = transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE;
     boolean stored = !transaction.snapshot().table(table).temporary();
-    this.mayLoad =
-        stored
-            && (!shown || transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE);
+    this.mayLoad = stored && (shown || (transaction.alone() && !referred));
   }
 
   /// Returns what inserts rows into a table that has none.
@@ -70,6 +84,31 @@ public final class RowLoad implements AutoCloseable {
       EngineTransaction transaction, Storage storage, int table, EvaluationContext context) {
     return new RowLoad(
         transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.INSERT);
+  }
+
+  /// Returns what inserts rows into a table that others know of; null unless that seems empty.
+  static @Nullable RowLoad ifEmpty(
+      EngineTransaction transaction,
+      Storage storage,
+      TableDescriptor table,
+      EvaluationContext context) {
+    // Beside the transaction: those who copy a few rows each must not conflict over this look.
+    boolean empty =
+        !table.temporary()
+            && !transaction.changes().touched().contains(table.id())
+            && storage.look(beside -> isEmpty(table, beside));
+    return empty
+        ? new RowLoad(
+            transaction, storage, table.id(), IndexDescriptor.PRIMARY, context, Purpose.REPLACE)
+        : null;
+  }
+
+  private static boolean isEmpty(TableDescriptor table, StorageTransaction reader) {
+    byte[] start = new KeyEncoder().tablePrefix(table.storage(), IndexDescriptor.PRIMARY).toBytes();
+    byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(start));
+    StorageTransaction.ScanPage page =
+        reader.scan(new StorageTransaction.ScanRequest(start, end, null, 1, false));
+    return page.keys().isEmpty() && !page.more();
   }
 
   /// Returns what writes the rows of a table that has become another one, and has none yet. Its
@@ -105,15 +144,40 @@ public final class RowLoad implements AutoCloseable {
     }
     first.add(rows);
     count += rows.size();
-    if (count >= ROWS_MIN) {
-      begin();
+    bytes += Footprint.of(rows);
+    boolean replaces = purpose == Purpose.REPLACE;
+    if (count < (replaces ? ROWS_MIN_TO_REPLACE : ROWS_MIN) && bytes < GATHERED_BYTES_MAX) {
+      return;
     }
+    if (!replaces || giveUpEmptyTable()) {
+      begin();
+    } else {
+      mayLoad = false;
+      writeGathered();
+    }
+  }
+
+  /// Drops the table's keys if there are none; that there are none is validated at the commit.
+  private boolean giveUpEmptyTable() {
+    TableDescriptor before = transaction.snapshot().table(table);
+    transaction.changesSchema();
+    if (!isEmpty(before, transaction.storage())) {
+      return false;
+    }
+    transaction.edit().put(before.next());
+    StorageNumbers.drop(transaction.storage(), before);
+    return true;
+  }
+
+  private void writeGathered() {
+    first.forEach(this::write);
+    first = new ArrayList<>();
   }
 
   private void write(Batch rows) {
     TableDescriptor now = transaction.snapshot().table(table);
     switch (purpose) {
-      case INSERT -> transaction.changes().insert(now, rows);
+      case INSERT, REPLACE -> transaction.changes().insert(now, rows);
       case REWRITE -> transaction.changes().rewrite(now, rows);
       case FILL_INDEX -> transaction.changes().fillIndex(now, index, rows, context);
     }
@@ -122,7 +186,7 @@ public final class RowLoad implements AutoCloseable {
   private void write(Batch rows, TableLoad to) {
     TableDescriptor now = transaction.snapshot().table(table);
     switch (purpose) {
-      case INSERT -> {
+      case INSERT, REPLACE -> {
         to.insert(rows);
         transaction.changes().checkForeignKeys(now, rows);
         transaction.changes().loaded(now, rows);
@@ -162,8 +226,7 @@ public final class RowLoad implements AutoCloseable {
   public void finish() {
     TableLoad loading = load;
     if (loading == null) {
-      first.forEach(this::write);
-      first = new ArrayList<>();
+      writeGathered();
     } else if (shown) {
       byte[] mark = loading.mark(number);
       // The newest version of what is locked is read, and so everything from here on.

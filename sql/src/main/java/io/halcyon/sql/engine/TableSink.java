@@ -94,7 +94,7 @@ final class TableSink implements RowSink {
     RowLoad load =
         transaction.isFresh(table)
             ? RowLoad.inserting(transaction, storage, table.id(), context)
-            : null;
+            : RowLoad.ifEmpty(transaction, storage, table, context);
     return new TableSink(transaction, transaction.layout(table.id()), given, context, load);
   }
 

@@ -1,6 +1,7 @@
 package io.halcyon.testkit.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
@@ -62,12 +63,14 @@ class ManyRowsIT {
 
   /// Gives rows `i, i % 100, i % 1000`, and does something half-way.
   private static final class Rows extends InputStream {
+    private final int rows;
     private final Runnable halfWay;
     private byte[] line = new byte[0];
     private int at;
     private int row;
 
-    Rows(Runnable halfWay) {
+    Rows(int rows, Runnable halfWay) {
+      this.rows = rows;
       this.halfWay = halfWay;
     }
 
@@ -80,11 +83,11 @@ class ManyRowsIT {
     @Override
     public int read(byte[] into, int offset, int length) {
       if (at == line.length) {
-        if (row == ROWS) {
+        if (row == rows) {
           return -1;
         }
         row++;
-        if (row == ROWS / 2) {
+        if (row == rows / 2) {
           halfWay.run();
         }
         line = (row + "\t" + row % 100 + "\t" + row % 1000 + "\n").getBytes(StandardCharsets.UTF_8);
@@ -100,12 +103,43 @@ class ManyRowsIT {
   private static void load(Connection connection, String table, Runnable halfWay) throws Exception {
     connection.setAutoCommit(false);
     ask(connection, "create table " + table + " (id int primary key, part int, n int)");
-    long copied =
-        connection
-            .unwrap(PGConnection.class)
-            .getCopyAPI()
-            .copyIn("copy " + table + " from stdin", new Rows(halfWay));
-    assertThat(copied).isEqualTo(ROWS);
+    assertThat(copy(connection, table, new Rows(ROWS, halfWay))).isEqualTo(ROWS);
+  }
+
+  private static long copy(Connection connection, String table, Rows rows) throws Exception {
+    return connection
+        .unwrap(PGConnection.class)
+        .getCopyAPI()
+        .copyIn("copy " + table + " from stdin", rows);
+  }
+
+  @Test
+  void theStepsOfAMigrationSeeWhatEarlierOnesHaveLoaded() throws Exception {
+    try (Connection connection = connect()) {
+      ask(
+          connection,
+          "create table steps as select i a, i b from generate_series(1, 6000) i; create index on steps (a)");
+      ask(connection, "alter table steps alter a type text, alter b type text");
+      assertThat(ask(connection, "select b from steps where a = '5999'")).containsExactly("5999");
+    }
+  }
+
+  @Test
+  void aLoadInThePlaceOfAnEmptyTableLosesNoRowOfOthers() throws Exception {
+    int many = 101_500;
+    try (Connection connection = connect();
+        Connection other = connect()) {
+      ask(connection, "create table dumped (id int primary key, part int, n int)");
+      connection.setAutoCommit(false);
+      copy(connection, "dumped", new Rows(many, () -> {}));
+      ask(other, "insert into dumped values (0, 0, 0)");
+      assertThatThrownBy(connection::commit).hasFieldOrPropertyWithValue("SQLState", "40001");
+      assertThat(ask(other, "delete from dumped returning id")).containsExactly("0");
+
+      connection.setAutoCommit(true);
+      copy(connection, "dumped", new Rows(many, () -> {}));
+      assertThat(ask(other, "select count(*) from dumped")).containsExactly("" + many);
+    }
   }
 
   @Test
