@@ -2,6 +2,7 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.Position;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -80,6 +81,13 @@ public final class BoundTrees {
 
   /// Returns the operands of an expression.
   public static List<BoundExpression> children(BoundExpression expression) {
+    // Most are one of these, and every execution of a statement walks them many times.
+    if (expression instanceof BoundExpression.Leaf) {
+      return List.of();
+    }
+    if (expression instanceof BoundExpression.Call call) {
+      return call.arguments();
+    }
     List<BoundExpression> children = new ArrayList<>();
     var _ =
         replaceChildren(
@@ -104,7 +112,9 @@ public final class BoundTrees {
 
   private static List<BoundExpression> all(
       List<BoundExpression> expressions, UnaryOperator<BoundExpression> change) {
-    return expressions.stream().map(change).toList();
+    BoundExpression[] changed = new BoundExpression[expressions.size()];
+    Arrays.setAll(changed, i -> change.apply(expressions.get(i)));
+    return List.of(changed);
   }
 
   private static BoundExpression inCondition(

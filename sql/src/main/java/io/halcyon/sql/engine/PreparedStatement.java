@@ -74,6 +74,7 @@ record PreparedStatement(
   boolean isAlone() {
     return meaning instanceof OfQuery(var query, var changes)
         && changes.isEmpty()
+        && uses.isEmpty()
         && Uses.of(query).isEmpty();
   }
 

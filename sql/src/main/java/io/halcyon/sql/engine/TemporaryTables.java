@@ -126,6 +126,9 @@ public final class TemporaryTables {
 
   /// A transaction has committed.
   void committed(EngineTransaction transaction) {
+    if (nextNumber == -1) {
+      return; // it never had one, and the catalog may be large
+    }
     List<Descriptor> now =
         transaction.snapshot().all().stream().filter(SchemaDescriptor::isTemporary).toList();
     if (!now.equals(known)) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -104,8 +105,11 @@ public final class Settings {
   }
 
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private @Nullable Map<String, String> beforeTransaction;
+  private SortedMap<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private boolean inTransaction;
+  // Null until the transaction changes anything, which few do.
+  private @Nullable SortedMap<String, String> beforeTransaction;
+  private @Nullable ParsedSettings parsed;
   private final Map<String, String> beforeLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
   public Settings(String user, Map<String, String> asked) {
@@ -131,6 +135,29 @@ public final class Settings {
 
   @Nullable String find(String name) {
     return values.get(name);
+  }
+
+  /// Returns those that every statement needs.
+  ParsedSettings parsed(String user) {
+    if (parsed == null) {
+      parsed = ParsedSettings.of(this, user);
+    }
+    return parsed;
+  }
+
+  /// Returns the values to whoever is about to change them.
+  private Map<String, String> changing() {
+    if (inTransaction && beforeTransaction == null) {
+      beforeTransaction = new TreeMap<>(values);
+    }
+    parsed = null;
+    return values;
+  }
+
+  /// Returns whether the setting has another value now.
+  private boolean put(String name, String value) {
+    beforeLocal.remove(name);
+    return !value.equals(changing().put(name, value));
   }
 
   /// Returns all settings with what is known of them.
@@ -159,8 +186,7 @@ public final class Settings {
   boolean set(String name, String text) {
     if (!values.containsKey(name)) {
       if (name.contains(".")) {
-        values.put(name, text);
-        return true;
+        return put(name, text);
       }
       throw unknown(name);
     }
@@ -174,45 +200,47 @@ public final class Settings {
           SqlState.INVALID_PARAMETER_VALUE, "role \"%s\" does not exist".formatted(text));
     }
     String value = checked(name.toLowerCase(Locale.ROOT), text);
-    return !value.equals(values.put(name, value));
+    return put(name, value);
   }
 
   /// Sets a setting until the transaction ends.
   boolean setLocal(String name, String text) {
-    String before = get(name);
-    beforeLocal.putIfAbsent(name, before);
-    return set(name, text);
+    String before = beforeLocal.getOrDefault(name, values.getOrDefault(name, ""));
+    boolean changed = set(name, text);
+    beforeLocal.put(name, before);
+    return changed;
   }
 
   /// Sets a setting back to what the session began with.
   boolean reset(String name) {
-    String value = initial.get(name);
+    String value = initial.getOrDefault(name, name.contains(".") ? "" : null);
     if (value == null) {
       throw unknown(name);
     }
-    return !value.equals(values.put(name, value));
+    return put(name, value);
   }
 
   void resetAll() {
-    values.putAll(initial);
+    beforeLocal.clear();
+    changing().replaceAll((name, _) -> initial.getOrDefault(name, ""));
   }
 
   /// A transaction begins.
   void begin() {
-    beforeTransaction = new TreeMap<>(values);
+    inTransaction = true;
+    beforeTransaction = null;
     beforeLocal.clear();
   }
 
   /// A transaction ends.
   void end(boolean committed) {
-    Map<String, String> before = beforeTransaction;
-    if (!committed && before != null) {
-      Map<String, String> back = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-      back.putAll(before);
-      values = back;
-    } else {
-      values.putAll(beforeLocal);
+    if (!committed && beforeTransaction != null) {
+      values = beforeTransaction;
+      parsed = null;
+    } else if (!beforeLocal.isEmpty()) {
+      changing().putAll(beforeLocal);
     }
+    inTransaction = false;
     beforeTransaction = null;
     beforeLocal.clear();
   }

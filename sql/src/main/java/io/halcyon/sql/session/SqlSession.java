@@ -19,8 +19,6 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.type.SqlType;
-import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +102,7 @@ public final class SqlSession implements AutoCloseable {
   public Timeouts.Watch watch() {
     late = false;
     return timeouts.watch(
-        Long.parseLong(settings.get("statement_timeout")),
+        parsed().statementTimeoutMillis(),
         () -> {
           late = true;
           engine.cancel();
@@ -129,32 +127,22 @@ public final class SqlSession implements AutoCloseable {
 
   /// Returns the context of the statement under way.
   public SessionContext context() {
-    String[] style = settings.get("DateStyle").split(", ");
+    ParsedSettings parsed = parsed();
     return new SessionContext(
-        ZoneId.of(settings.get("TimeZone"), ZoneId.SHORT_IDS),
+        parsed.zone(),
         transactionMicros,
         statementMicros,
-        SessionContext.DateOrder.valueOf(style[1]),
-        Integer.parseInt(settings.get("extra_float_digits")),
+        parsed.dateOrder(),
+        parsed.extraFloatDigits(),
         identity.user(),
         identity.database(),
-        searchPath(),
+        parsed.searchPath(),
         random,
         new OwnServices(engine, settings, identity));
   }
 
-  private List<String> searchPath() {
-    List<String> path = new ArrayList<>();
-    for (String part : settings.get("search_path").split(",")) {
-      String name = part.strip();
-      boolean quoted = name.length() > 1 && name.startsWith("\"") && name.endsWith("\"");
-      String plain = quoted ? name.substring(1, name.length() - 1) : name;
-      String meant = plain.equals("$user") ? identity.user() : plain;
-      if (!meant.isEmpty()) {
-        path.add(meant);
-      }
-    }
-    return path;
+  private ParsedSettings parsed() {
+    return settings.parsed(identity.user());
   }
 
   /// Parses a text.
@@ -406,7 +394,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   TransactionMode defaultMode() {
-    return Modes.ofSettings(settings);
+    return parsed().mode();
   }
 
   TransactionMode mode() {

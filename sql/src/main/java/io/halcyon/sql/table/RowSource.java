@@ -47,7 +47,9 @@ final class RowSource implements BatchSource {
   private final int[] slots;
   private final int[] keySlots;
   private final List<CompiledExpression> conditions;
-  // Null if shards cannot help.
+  private boolean shardsHelp;
+  private @Nullable GroupStates groups;
+  // Made when a range turns out to be long: that costs more than a short one does.
   private @Nullable ShardRows shards;
   private List<CompiledExpression> leftToCheck = List.of();
   private boolean atShards;
@@ -89,30 +91,35 @@ final class RowSource implements BatchSource {
   ///
   /// @param groups takes rows in; those that shards have grouped are not returned
   RowSource withShards(@Nullable GroupStates groups) {
-    if (!fetches && !raw && access.lock() == null) {
-      ShardRows rows = ShardRows.of(transaction, index, access, groups, context);
-      shards = rows;
-      leftToCheck = rows.left().stream().map(c -> CompiledExpression.of(c, width)).toList();
-    }
+    this.shardsHelp = !fetches && !raw && access.lock() == null;
+    this.groups = groups;
     return this;
+  }
+
+  private ShardRows shards() {
+    if (shards == null) {
+      shards = ShardRows.of(transaction, index, access, groups, context);
+      leftToCheck = shards.left().stream().map(c -> CompiledExpression.of(c, width)).toList();
+    }
+    return shards;
   }
 
   /// Returns more rows that shards have evaluated, after having had them begin with the rest of a
   /// long range; null if there are none.
-  private @Nullable Batch fromShards(ShardRows rows) {
+  private @Nullable Batch fromShards() {
     if (!atShards) {
       KeyRange rest = entries.longRest();
       if (rest == null) {
         return null;
       }
-      if (!rows.begin(rest)) {
-        shards = null;
+      if (!shards().begin(rest)) {
+        shardsHelp = false;
         return null;
       }
       entries.skipRest();
       atShards = true;
     }
-    Batch batch = rows.next();
+    Batch batch = shards().next();
     atShards = batch != null;
     return batch;
   }
@@ -120,8 +127,7 @@ final class RowSource implements BatchSource {
   @Override
   public @Nullable Batch next() {
     while (true) {
-      ShardRows helping = shards;
-      Batch evaluated = helping == null ? null : fromShards(helping);
+      Batch evaluated = shardsHelp ? fromShards() : null;
       if (evaluated != null) {
         Batch rows = checked(evaluated, leftToCheck);
         if (rows.size() > 0) {

@@ -96,6 +96,9 @@ public final class StoredTables implements Tables {
       double read = entries(match, selectivity);
       double rows = Math.min(read, Math.max(1, matching));
       add(paths, index, match, new Amount(read, rows, holds), access);
+      if (index.index().primary() && match.unique() && !paths.getLast().apart()) {
+        break; // one row by its key: no other index does better
+      }
     }
     paths.sort(Comparator.comparingDouble(AccessPath::cost));
     return paths;

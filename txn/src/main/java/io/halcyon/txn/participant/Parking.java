@@ -83,7 +83,9 @@ final class Parking {
   int size() {
     int count = forBound.size();
     for (Map<?, List<Call>> waiting : List.of(forKey, forDecision, forOutcome, forLock)) {
-      count += waiting.values().stream().mapToInt(List::size).sum();
+      for (List<Call> calls : waiting.values()) {
+        count += calls.size();
+      }
     }
     return count;
   }

@@ -1,0 +1,41 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.engine.TransactionMode;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The settings that every statement needs, read from their texts once.
+///
+/// @param mode of a transaction that says nothing of its own
+record ParsedSettings(
+    ZoneId zone,
+    SessionContext.DateOrder dateOrder,
+    int extraFloatDigits,
+    List<String> searchPath,
+    TransactionMode mode,
+    long statementTimeoutMillis) {
+  static ParsedSettings of(Settings settings, String user) {
+    return new ParsedSettings(
+        ZoneId.of(settings.get("TimeZone"), ZoneId.SHORT_IDS),
+        SessionContext.DateOrder.valueOf(settings.get("DateStyle").split(", ")[1]),
+        Integer.parseInt(settings.get("extra_float_digits")),
+        path(settings.get("search_path"), user),
+        Modes.ofSettings(settings),
+        Long.parseLong(settings.get("statement_timeout")));
+  }
+
+  private static List<String> path(String text, String user) {
+    List<String> path = new ArrayList<>();
+    for (String part : text.split(",")) {
+      String name = part.strip();
+      boolean quoted = name.length() > 1 && name.startsWith("\"") && name.endsWith("\"");
+      String plain = quoted ? name.substring(1, name.length() - 1) : name;
+      String meant = plain.equals("$user") ? user : plain;
+      if (!meant.isEmpty()) {
+        path.add(meant);
+      }
+    }
+    return List.copyOf(path);
+  }
+}
