@@ -9,12 +9,13 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.session.Cursor;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.text.BinaryFormats;
+import io.halcyon.sql.text.ClientText;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -141,7 +142,7 @@ final class ExtendedQuery {
     if (format == 1) {
       return BinaryFormats.read(type, bytes);
     }
-    String value = new String(bytes, StandardCharsets.UTF_8);
+    String value = ClientText.of(bytes);
     return TextFormats.read(type, -1, value, session.context());
   }
 

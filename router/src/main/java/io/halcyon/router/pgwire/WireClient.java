@@ -6,6 +6,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.session.Client;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -151,15 +152,16 @@ final class WireClient implements Client {
   }
 
   @Override
-  public void copyIn(int columns) {
-    copyFormats('G', columns);
+  public void copyIn(int columns, boolean binary) {
+    copyFormats('G', columns, binary);
     writer.flush();
   }
 
-  private void copyFormats(char type, int columns) {
-    writer.begin(type).int8(0).int16(columns);
+  private void copyFormats(char type, int columns, boolean binary) {
+    int format = binary ? 1 : 0;
+    writer.begin(type).int8(format).int16(columns);
     for (int i = 0; i < columns; i++) {
-      writer.int16(0);
+      writer.int16(format);
     }
     writer.end();
   }
@@ -203,13 +205,14 @@ final class WireClient implements Client {
   }
 
   @Override
-  public void copyOut(int columns) {
-    copyFormats('H', columns);
+  public void copyOut(int columns, boolean binary) {
+    copyFormats('H', columns, binary);
   }
 
   @Override
-  public void copyData(byte[] bytes) {
-    writer.begin('d').bytes(bytes).end();
+  public void copyData(List<byte[]> rows) {
+    // Clients take a message for a row.
+    rows.forEach(row -> writer.begin('d').bytes(row).end());
   }
 
   @Override

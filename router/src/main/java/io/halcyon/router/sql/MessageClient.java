@@ -14,6 +14,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Client;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.value.Batch;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +84,7 @@ final class MessageClient implements Client {
   }
 
   @Override
-  public void copyIn(int columns) {
+  public void copyIn(int columns, boolean binary) {
     send(SqlResponse.newBuilder().setCopyIn(SqlCopyIn.newBuilder().setColumns(columns)));
   }
 
@@ -113,12 +114,15 @@ final class MessageClient implements Client {
   }
 
   @Override
-  public void copyOut(int columns) {
+  public void copyOut(int columns, boolean binary) {
     // Its data says it.
   }
 
   @Override
-  public void copyData(byte[] bytes) {
+  public void copyData(List<byte[]> rows) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    rows.forEach(all::writeBytes);
+    byte[] bytes = all.toByteArray();
     for (int from = 0; from < bytes.length; from += COPY_BYTES) {
       int length = Math.min(COPY_BYTES, bytes.length - from);
       send(

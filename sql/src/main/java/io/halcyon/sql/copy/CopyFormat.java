@@ -8,24 +8,33 @@ import java.util.Locale;
 
 /// How rows are written by `COPY`.
 ///
+/// @param binary whether rows are as {@link BinaryCopy} has them; then nothing else counts
 /// @param nullText what stands for NULL
 /// @param header whether the first line has the names of the columns
 /// @param quote of CSV
 /// @param escape of CSV: what precedes a quote inside of quotes
 public record CopyFormat(
-    boolean csv, char delimiter, String nullText, boolean header, char quote, char escape) {
+    boolean binary,
+    boolean csv,
+    char delimiter,
+    String nullText,
+    boolean header,
+    char quote,
+    char escape) {
 
   /// @throws SqlError if the options do not go together
   public static CopyFormat of(List<Option> options) {
     boolean csv = false;
+    boolean binary = false;
     for (Option option : options) {
       if (option.name().equals("format")) {
         String format = text(option).toLowerCase(Locale.ROOT);
+        binary = format.equals("binary");
         csv =
             switch (format) {
-              case "text" -> false;
+              case "text", "binary" -> false;
               case "csv" -> true;
-              case "binary" -> throw SqlError.unsupported("COPY in binary format");
+
               default ->
                   throw new SqlError(
                       SqlState.INVALID_PARAMETER_VALUE,
@@ -39,6 +48,12 @@ public record CopyFormat(
     char quote = '"';
     Character escape = null;
     for (Option option : options) {
+      if (binary
+          && List.of("delimiter", "null", "header", "quote", "escape").contains(option.name())) {
+        throw new SqlError(
+            SqlState.SYNTAX_ERROR,
+            "cannot specify %s in BINARY mode".formatted(option.name().toUpperCase(Locale.ROOT)));
+      }
       switch (option.name()) {
         case "format" -> {
           // Has been looked at.
@@ -64,7 +79,8 @@ public record CopyFormat(
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE, "COPY delimiter cannot be newline or the quote");
     }
-    return new CopyFormat(csv, delimiter, nullText, header, quote, escape == null ? quote : escape);
+    return new CopyFormat(
+        binary, csv, delimiter, nullText, header, quote, escape == null ? quote : escape);
   }
 
   private static String text(Option option) {

@@ -2,7 +2,7 @@ package io.halcyon.sql.copy;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import java.nio.charset.StandardCharsets;
+import io.halcyon.sql.text.ClientText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,13 +36,17 @@ public final class CopyReader {
     return line;
   }
 
-  /// Takes more bytes.
-  public void add(byte[] bytes) {
-    if (length + (long) bytes.length > ROW_BYTES_MAX) {
+  static void requireRowFits(long bytes) {
+    if (bytes > ROW_BYTES_MAX) {
       throw new SqlError(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "a row of COPY is larger than %d bytes".formatted(ROW_BYTES_MAX));
     }
+  }
+
+  /// Takes more bytes.
+  public void add(byte[] bytes) {
+    requireRowFits(length + (long) bytes.length);
     if (buffer.length - length < bytes.length) {
       buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + bytes.length));
     }
@@ -96,7 +100,7 @@ public final class CopyReader {
       skipsHeader = false;
       return;
     }
-    String text = new String(buffer, from, end - from, StandardCharsets.UTF_8);
+    String text = ClientText.of(buffer, from, end - from);
     if (text.equals("\\.")) {
       ended = true;
       return;

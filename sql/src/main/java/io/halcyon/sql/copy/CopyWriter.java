@@ -5,6 +5,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.value.Batch;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Writes rows as `COPY TO` does. Stateless but for its settings.
@@ -28,9 +29,10 @@ public final class CopyWriter {
   }
 
   /// Returns the lines of rows.
-  public byte[] rows(Batch batch, SessionContext session) {
-    StringBuilder text = new StringBuilder();
+  public List<byte[]> rows(Batch batch, SessionContext session) {
+    List<byte[]> lines = new ArrayList<>(batch.size());
     for (int row = 0; row < batch.size(); row++) {
+      StringBuilder text = new StringBuilder();
       for (int i = 0; i < columns.size(); i++) {
         text.append(i == 0 ? "" : String.valueOf(format.delimiter()));
         Object value = batch.columns().get(i).get(row);
@@ -40,9 +42,9 @@ public final class CopyWriter {
           field(TextFormats.write(columns.get(i).type(), value, session), text);
         }
       }
-      text.append('\n');
+      lines.add(text.append('\n').toString().getBytes(StandardCharsets.UTF_8));
     }
-    return text.toString().getBytes(StandardCharsets.UTF_8);
+    return lines;
   }
 
   private void field(String value, StringBuilder text) {

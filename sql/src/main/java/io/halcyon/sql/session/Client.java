@@ -28,7 +28,7 @@ public interface Client {
   void setting(String name, String value);
 
   /// Rows are to be sent by the client; what it sends comes from {@link #copyData}.
-  void copyIn(int columns);
+  void copyIn(int columns, boolean binary);
 
   /// Returns the next bytes that the client copies in; null at the end.
   ///
@@ -36,10 +36,10 @@ public interface Client {
   byte @Nullable [] copyData();
 
   /// Rows are sent to the client in the format of `COPY`.
-  void copyOut(int columns);
+  void copyOut(int columns, boolean binary);
 
-  /// Bytes that are copied out.
-  void copyData(byte[] bytes);
+  /// Rows that are copied out, the bytes of each.
+  void copyData(List<byte[]> rows);
 
   /// All has been copied out.
   void copyDone();

@@ -7,6 +7,8 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.copy.BinaryCopy;
+import io.halcyon.sql.copy.BinaryCopyReader;
 import io.halcyon.sql.copy.CopyFormat;
 import io.halcyon.sql.copy.CopyReader;
 import io.halcyon.sql.copy.CopyWriter;
@@ -15,6 +17,7 @@ import io.halcyon.sql.engine.RowSink;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -57,13 +60,17 @@ final class Copying {
     long count = 0;
     try (Rows rows = session.engine().execute(prepared, new @Nullable Object[0], context)) {
       CopyWriter writer = new CopyWriter(format, rows.columns());
-      client.copyOut(rows.columns().size());
+      BinaryCopy binary = new BinaryCopy(rows.columns());
+      client.copyOut(rows.columns().size(), format.binary());
       if (format.header()) {
-        client.copyData(writer.header());
+        client.copyData(List.of(writer.header()));
       }
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        client.copyData(writer.rows(batch, context));
+        client.copyData(format.binary() ? binary.rows(batch) : writer.rows(batch, context));
         count += batch.size();
+      }
+      if (format.binary()) {
+        client.copyData(List.of(binary.end()));
       }
       client.copyDone();
     }
@@ -105,26 +112,36 @@ final class Copying {
     SessionContext context = session.context();
     List<String> name = java.util.Objects.requireNonNull(copy.table()).parts();
     RowSink sink = session.engine().insertInto(name, copy.columns(), context);
-    client.copyIn(sink.columns().size());
+    client.copyIn(sink.columns().size(), format.binary());
     Filling filling = new Filling(sink, context, name.getLast());
-    CopyReader reader = new CopyReader(format, filling::add);
-    filling.reader = reader;
-    for (byte[] bytes = client.copyData(); bytes != null; bytes = client.copyData()) {
-      reader.add(bytes);
+    if (format.binary()) {
+      BinaryCopyReader reader = new BinaryCopyReader(client::copyData, sink.columns().size());
+      for (var row = reader.row(); row != null; row = reader.row()) {
+        filling.add(row);
+      }
+    } else {
+      CopyReader reader = new CopyReader(format, filling::add);
+      filling.reader = reader;
+      for (byte[] bytes = client.copyData(); bytes != null; bytes = client.copyData()) {
+        reader.add(bytes);
+      }
+      reader.finish();
     }
-    reader.finish();
     filling.flush();
     return "COPY " + sink.finish();
   }
 
-  /// Gathers rows to batches.
+  /// Gathers rows to batches. A field is a text, the bytes of the binary format, or null.
   private static final class Filling {
+    private static final int BATCH_BYTES_MAX = 4 << 20;
+
     private final RowSink sink;
     private final SessionContext context;
     private final String table;
     private final List<OutputColumn> columns;
-    private final List<List<@Nullable String>> rows = new ArrayList<>();
+    private final List<List<?>> rows = new ArrayList<>();
     private @Nullable CopyReader reader;
+    private long bytes;
 
     Filling(RowSink sink, SessionContext context, String table) {
       this.sink = sink;
@@ -133,7 +150,7 @@ final class Copying {
       this.columns = sink.columns();
     }
 
-    void add(List<@Nullable String> row) {
+    void add(List<?> row) {
       if (row.size() > columns.size()) {
         throw new SqlError(SqlState.BAD_COPY_FILE_FORMAT, "extra data after last expected column");
       }
@@ -143,7 +160,13 @@ final class Copying {
             "missing data for column \"%s\"".formatted(columns.get(row.size()).name()));
       }
       rows.add(row);
-      if (rows.size() == Batch.ROWS) {
+      for (Object field : row) {
+        bytes +=
+            field instanceof String text
+                ? text.length()
+                : field instanceof byte[] binary ? binary.length : 0;
+      }
+      if (rows.size() == Batch.ROWS || bytes >= BATCH_BYTES_MAX) {
         flush();
       }
     }
@@ -156,27 +179,32 @@ final class Copying {
       for (int i = 0; i < columns.size(); i++) {
         OutputColumn column = columns.get(i);
         VectorBuilder builder = new VectorBuilder(column.type().carrier(), rows.size());
-        for (List<@Nullable String> row : rows) {
-          String text = row.get(i);
-          builder.add(text == null ? null : value(column, text));
+        for (List<?> row : rows) {
+          Object field = row.get(i);
+          builder.add(field == null ? null : value(column, field));
         }
         vectors.add(builder.build());
       }
       Batch batch = new Batch(rows.size(), vectors);
       rows.clear();
+      bytes = 0;
       sink.add(batch);
     }
 
-    private Object value(OutputColumn column, String text) {
+    private Object value(OutputColumn column, Object field) {
       SqlType type = column.type();
       try {
-        Object read = TextFormats.read(type, column.modifier(), text, context);
+        Object read =
+            field instanceof String text
+                ? TextFormats.read(type, column.modifier(), text, context)
+                : BinaryFormats.read(type, (byte[]) field);
         return Fitted.to(type, column.modifier(), read, context);
       } catch (SqlError e) {
-        long line = reader == null ? 0 : reader.line();
         String where =
-            "COPY %s, line %d or before, column %s: \"%s\""
-                .formatted(table, line, column.name(), text);
+            reader == null
+                ? "COPY %s, column %s".formatted(table, column.name())
+                : "COPY %s, line %d or before, column %s: \"%s\""
+                    .formatted(table, reader.line(), column.name(), field);
         throw e.detail() == null ? e.withDetail(where) : e;
       }
     }

@@ -11,6 +11,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -24,8 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyFormatTest {
   private static final CopyFormat TEXT = CopyFormat.of(List.of());
-  private static final CopyFormat CSV = new CopyFormat(true, ',', "", false, '"', '"');
-  private static final CopyFormat ODD = new CopyFormat(true, ';', "nil", false, '\'', '\\');
+  private static final CopyFormat CSV = new CopyFormat(false, true, ',', "", false, '"', '"');
+  private static final CopyFormat ODD = new CopyFormat(false, true, ';', "nil", false, '\'', '\\');
   private static final SessionContext SESSION =
       new SessionContext(
           ZoneOffset.UTC,
@@ -66,7 +67,9 @@ class CopyFormatTest {
               new OutputColumn("a", Types.TEXT, -1),
               new OutputColumn("b", Types.TEXT, -1),
               new OutputColumn("c", Types.TEXT, -1));
-      byte[] bytes = new CopyWriter(format, columns).rows(batch(rows), SESSION);
+      ByteArrayOutputStream lines = new ByteArrayOutputStream();
+      new CopyWriter(format, columns).rows(batch(rows), SESSION).forEach(lines::writeBytes);
+      byte[] bytes = lines.toByteArray();
       for (int piece : new int[] {1, 2, 3, 7, 1_000_000}) {
         assertThat(read(format, bytes, piece)).isEqualTo(rows);
       }

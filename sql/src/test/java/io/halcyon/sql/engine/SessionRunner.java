@@ -140,7 +140,7 @@ public final class SessionRunner implements Client {
   public void setting(String name, String value) {}
 
   @Override
-  public void copyIn(int columns) {}
+  public void copyIn(int columns, boolean binary) {}
 
   @Override
   public byte @Nullable [] copyData() {
@@ -148,10 +148,10 @@ public final class SessionRunner implements Client {
   }
 
   @Override
-  public void copyOut(int columns) {}
+  public void copyOut(int columns, boolean binary) {}
 
   @Override
-  public void copyData(byte[] bytes) {}
+  public void copyData(List<byte[]> rows) {}
 
   @Override
   public void copyDone() {}

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -19,7 +21,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -264,6 +268,48 @@ class SqlIT {
       }
     }
     return done;
+  }
+
+  @Test
+  void binaryCopyIsPostgresqlsAndRefusesWhatIsDamaged() throws Exception {
+    try (Connection connection = connect("");
+        Statement statement = connection.createStatement()) {
+      statement.execute("create type hue as enum ('red')");
+      statement.execute("create table packed (id int, h hue, t text)");
+      var copy = connection.unwrap(PGConnection.class).getCopyAPI();
+      String header = "5047434f50590aff0d0a000000000000000000";
+      String row = "0003" + "0000000400000007" + "00000003726564" + "ffffffff";
+      String in = "copy packed from stdin (format binary)";
+      assertThat(copy.copyIn(in, hex(header + row + row + "ffff"), 3)).isEqualTo(2);
+      Map.of(
+              row,
+              "22P04",
+              header + row + "0003000000",
+              "22P04",
+              header + row + "ffff00",
+              "22P04",
+              header + "00037fffffff",
+              "54000",
+              header + "00030000000107ffffffffffffffff",
+              "22P03")
+          .forEach((bad, state) ->
+              assertThatThrownBy(() -> copy.copyIn(in, hex(bad)))
+                  .hasFieldOrPropertyWithValue("SQLState", state));
+      assertThatThrownBy(() -> copy.copyIn("copy packed (t) from stdin", hex("636166e90a")))
+          .as("Latin-1")
+          .hasFieldOrPropertyWithValue("SQLState", "22021");
+
+      var out = copy.copyOut("copy packed to stdout (format binary)");
+      for (String message : List.of(header + row, row, "ffff")) {
+        assertThat(HexFormat.of().formatHex(out.readFromCopy())).isEqualTo(message);
+      }
+      assertThat(out.readFromCopy()).isNull();
+      statement.execute("drop table packed; drop type hue");
+    }
+  }
+
+  private static InputStream hex(String digits) {
+    return new ByteArrayInputStream(HexFormat.of().parseHex(digits));
   }
 
   @Test

@@ -1,8 +1,8 @@
-package io.halcyon.router.pgwire;
+package io.halcyon.sql.text;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.text.JsonText;
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Values in PostgreSQL's binary format (the send and receive functions of its types). Stateless.
-final class BinaryFormats {
+public final class BinaryFormats {
   private static final BigInteger BASE = BigInteger.valueOf(10_000);
   private static final int DIGITS = 4;
   private static final int NEGATIVE = 0x4000;
@@ -33,7 +33,8 @@ final class BinaryFormats {
 
   private BinaryFormats() {}
 
-  static byte[] write(SqlType type, Object value) {
+  /// @throws SqlError if the type has no binary format here (0A000)
+  public static byte[] write(SqlType type, Object value) {
     return switch (value) {
       case Boolean truth -> new byte[] {(byte) (truth ? 1 : 0)};
       case Integer number ->
@@ -41,6 +42,8 @@ final class BinaryFormats {
               ? ByteBuffer.allocate(2).putShort(number.shortValue()).array()
               : ByteBuffer.allocate(4).putInt(number).array();
       case Long number -> ofLong(type, number);
+      case Double place when type.kind() == SqlType.Kind.ENUM ->
+          write(type, type.labels().text(place));
       case Double number ->
           type.equals(Types.FLOAT4)
               ? ByteBuffer.allocate(4).putFloat(number.floatValue()).array()
@@ -131,7 +134,7 @@ final class BinaryFormats {
   }
 
   /// @throws SqlError if the bytes are no value of the type (22P03)
-  static Object read(SqlType type, byte[] bytes) {
+  public static Object read(SqlType type, byte[] bytes) {
     try {
       ByteBuffer in = ByteBuffer.wrap(bytes);
       Object value = read(type, in);
@@ -145,13 +148,15 @@ final class BinaryFormats {
   }
 
   private static SqlError malformed() {
-    return new SqlError(
-        SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format in bind parameter");
+    return new SqlError(SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
   }
 
   private static Object read(SqlType type, ByteBuffer in) {
     if (type.isArray()) {
       return readArray(type, in);
+    }
+    if (type.kind() == SqlType.Kind.ENUM || type.equals(Types.JSON)) {
+      return TextFormats.read(type, -1, utf8(in), SessionContext.FOR_TEXTS);
     }
     return switch (type.name()) {
       case "bool" -> in.get() != 0;
@@ -161,7 +166,7 @@ final class BinaryFormats {
       case "float4" -> (double) in.getFloat();
       case "float8" -> in.getDouble();
       case "oid", "regclass", "regtype", "regproc" -> in.getInt() & 0xFFFF_FFFFL;
-      case "text", "varchar", "bpchar", "name", "json", "unknown", "char" -> utf8(in);
+      case "text", "varchar", "bpchar", "name", "unknown", "char" -> utf8(in);
       case "bytea" -> new Bytes(rest(in));
       case "uuid" -> new UUID(in.getLong(), in.getLong());
       case "numeric" -> readNumeric(in);
@@ -184,7 +189,7 @@ final class BinaryFormats {
   }
 
   private static String utf8(ByteBuffer in) {
-    return new String(rest(in), StandardCharsets.UTF_8);
+    return ClientText.of(rest(in));
   }
 
   private static Interval readInterval(ByteBuffer in) {
