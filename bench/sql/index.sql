@@ -1,0 +1,2 @@
+\set k random(0, 19999)
+SELECT id, k, c FROM rec WHERE k = :k;
