@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 
 /// Starts, watches and ends the processes of members. A process is only ever touched if its number
 /// and its time of start are those that were noted when it was started.
@@ -36,7 +37,6 @@ final class MemberProcess {
   private static final String[] JVM_FLAGS = {
     "--enable-native-access=ALL-UNNAMED",
     "--sun-misc-unsafe-memory-access=allow",
-    "-XX:+UseSerialGC",
     "-Xshare:auto",
     "-Xlog:cds=off",
     "-Xlog:cds+dynamic=off",
@@ -45,6 +45,11 @@ final class MemberProcess {
     // With a thread that died for lack of memory a server would go on and not serve.
     "-XX:+ExitOnOutOfMemoryError"
   };
+
+  /// What the launcher has chosen: the archive of parsed classes, the collector, huge pages.
+  private static final Pattern INHERITED =
+      Pattern.compile("-XX:(SharedArchiveFile=.*|\\+Use\\w+GC|\\+UseTransparentHugePages)");
+
   private static final String HEAP = "-Xmx256m";
 
   private MemberProcess() {}
@@ -62,9 +67,9 @@ final class MemberProcess {
     command.addAll(List.of(JVM_FLAGS));
     command.addAll(LESS_INLINING);
     command.add(HEAP);
-    // The launcher's archive of parsed classes, if it uses one.
+
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.startsWith("-XX:SharedArchiveFile="))
+        .filter(INHERITED.asMatchPredicate())
         .forEach(command::add);
     String more = System.getenv("HALCYON_JAVA_OPTS");
     if (more != null && !more.isBlank()) {
