@@ -50,7 +50,7 @@ overload() {
   # Each connection is a client that knows nothing of the others; four in five must fail.
   for connections in 2 16; do
     load "overload-$connections" --no-load --workload put --rate $((5 * peak)) --connections $connections \
-      --clients 110000 --warm-up 15 --duration "$duration" || echo "the generator ended with $?" >&2
+      --clients 110000 --warm-up 30 --duration "$duration" || echo "the generator ended with $?" >&2
   done
   load peak-after --no-load --steps put:4096 --duration "$duration"
   cluster status
