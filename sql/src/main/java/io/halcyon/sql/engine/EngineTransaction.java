@@ -40,7 +40,6 @@ public final class EngineTransaction {
   private final List<Integer> drafts = new ArrayList<>();
   private final long bytesMax;
   private LayoutCache layouts;
-  private boolean alone;
 
   /// @param bytesMax what one statement may keep in memory
   EngineTransaction(
@@ -107,16 +106,11 @@ public final class EngineTransaction {
 
   /// Says whether it is one statement's, and whether that has lost before.
   void ofOneStatement(boolean one, boolean again) {
-    alone = one;
+
     // A statement that is a transaction by itself is run again by the session if it loses: then it
     // takes its turn, or it might lose for as long as others want the same rows.
     tables.lockNamed(!one || again);
     tables.lockFound(again || (!one && readsAnew()));
-  }
-
-  /// Returns whether it ends with the statement under way.
-  boolean alone() {
-    return alone;
   }
 
   /// The catalog leads to a number now that was drafted for this transaction.

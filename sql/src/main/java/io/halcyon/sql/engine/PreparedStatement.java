@@ -78,6 +78,12 @@ record PreparedStatement(
         && Uses.of(query).isEmpty();
   }
 
+  boolean changesSchema() {
+    return meaning instanceof OfSchema
+        || meaning instanceof OfTableAs
+        || meaning instanceof OfRefresh;
+  }
+
   /// Returns whether the meaning is still the same.
   boolean fits(CatalogSnapshot now, List<String> path) {
     return meaning instanceof OfSchema

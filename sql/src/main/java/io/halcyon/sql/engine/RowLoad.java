@@ -47,7 +47,7 @@ public final class RowLoad implements AutoCloseable {
   private final int index;
   private final EvaluationContext context;
   private final Purpose purpose;
-  private final boolean shown;
+
   private boolean mayLoad;
   // Until there are enough.
   private List<Batch> first = new ArrayList<>();
@@ -69,14 +69,10 @@ public final class RowLoad implements AutoCloseable {
     this.index = index;
     this.context = context;
     this.purpose = purpose;
-    boolean referred =
-        !transaction.snapshot().table(table).foreignKeys().isEmpty()
-            || !transaction.snapshot().referring(table).isEmpty();
-    // The transaction sees what it has loaded only if its snapshot moves up. Even one without BEGIN
-    // may look: by another step of the statement, or another statement of the message.
-    this.shown = transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE;
-    boolean stored = !transaction.snapshot().table(table).temporary();
-    this.mayLoad = stored && (shown || (transaction.alone() && !referred));
+    // The transaction sees what it has loaded, and the draft, only if its snapshot can move up.
+    this.mayLoad =
+        !transaction.snapshot().table(table).temporary()
+            && transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE;
   }
 
   /// Returns what inserts rows into a table that has none.
@@ -227,12 +223,10 @@ public final class RowLoad implements AutoCloseable {
     TableLoad loading = load;
     if (loading == null) {
       writeGathered();
-    } else if (shown) {
+    } else {
       byte[] mark = loading.mark(number);
       // The newest version of what is locked is read, and so everything from here on.
       var _ = transaction.storage().lock(List.of(mark), LockStrength.SHARE, LockWait.WAIT);
-    } else {
-      loading.finish();
     }
   }
 

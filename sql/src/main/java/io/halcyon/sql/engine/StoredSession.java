@@ -116,7 +116,9 @@ final class StoredSession implements EngineSession {
       beginAnewIfBlank();
       mode = mode.heeding(above.services());
       makeRoom(given, above);
-      EngineTransaction now = transaction();
+      // What a change of the schema reads is validated in any case, and only so can it load rows.
+      EngineTransaction now =
+          transaction(implicit && given.changesSchema() ? mode.serializable() : mode);
       now.statementBegins();
       SessionContext context = served(above, now);
       last = context;
@@ -269,9 +271,13 @@ final class StoredSession implements EngineSession {
   }
 
   private EngineTransaction transaction() {
+    return transaction(mode);
+  }
+
+  private EngineTransaction transaction(TransactionMode ifNew) {
     EngineTransaction now = transaction;
     if (now == null) {
-      now = engine.begin(mode, temporary);
+      now = engine.begin(ifNew, temporary);
       now.ofOneStatement(implicit, again);
       transaction = now;
       blank = true;

@@ -45,4 +45,9 @@ public record TransactionMode(
     SNAPSHOT,
     READ_COMMITTED
   }
+
+  TransactionMode serializable() {
+    return new TransactionMode(
+        Isolation.SERIALIZABLE, readOnly, deferrable, asOfMicros, lockTimeoutMillis);
+  }
 }

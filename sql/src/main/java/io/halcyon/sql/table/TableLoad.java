@@ -51,12 +51,8 @@ public final class TableLoad implements AutoCloseable {
     writer.fill(index, rows);
   }
 
-  /// Waits until all is written.
-  public void finish() {
-    load.finish();
-  }
-
-  /// Writes a key under a number, whose version is above those of all others so far.
+  /// Waits until all is written, then writes a key under a number, whose version is above those of
+  /// all others so far.
   ///
   /// @return the key
   public byte[] mark(int number) {

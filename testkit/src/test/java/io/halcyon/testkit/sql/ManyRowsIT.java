@@ -21,6 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /// Rows that are loaded beside transactions, and read by the shards themselves, on real shards.
@@ -113,14 +115,17 @@ class ManyRowsIT {
         .copyIn("copy " + table + " from stdin", rows);
   }
 
-  @Test
-  void theStepsOfAMigrationSeeWhatEarlierOnesHaveLoaded() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {Connection.TRANSACTION_SERIALIZABLE, Connection.TRANSACTION_READ_COMMITTED})
+  void theStepsOfAMigrationSeeWhatEarlierOnesHaveLoaded(int isolation) throws Exception {
     try (Connection connection = connect()) {
+      connection.setTransactionIsolation(isolation);
       ask(
           connection,
           "create table steps as select i a, i b from generate_series(1, 6000) i; create index on steps (a)");
       ask(connection, "alter table steps alter a type text, alter b type text");
       assertThat(ask(connection, "select b from steps where a = '5999'")).containsExactly("5999");
+      ask(connection, "drop table steps");
     }
   }
 
