@@ -38,10 +38,10 @@ final class OwnServices implements SessionServices {
 
   @Override
   public String set(String name, @Nullable String value, boolean local) {
-    if (value == null) {
+    if (local) {
+      settings.setLocal(name, value == null ? settings.initial(name) : value);
+    } else if (value == null) {
       settings.reset(name);
-    } else if (local) {
-      settings.setLocal(name, value);
     } else {
       settings.set(name, value);
     }

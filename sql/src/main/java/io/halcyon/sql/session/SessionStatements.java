@@ -137,7 +137,10 @@ final class SessionStatements {
     String name = set.name();
     boolean changed;
     if (set.values().isEmpty()) {
-      changed = settings.reset(name);
+      changed =
+          set.scope() == SessionStatement.Scope.LOCAL
+              ? local(name, settings.initial(name))
+              : settings.reset(name);
     } else {
       String value = text(name, set.values());
       changed =

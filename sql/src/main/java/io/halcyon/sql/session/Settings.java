@@ -112,6 +112,11 @@ public final class Settings {
   private @Nullable ParsedSettings parsed;
   private final Map<String, String> beforeLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
+  private final List<Savepoint> savepoints = new ArrayList<>();
+
+  private record Savepoint(
+      String name, Map<String, String> values, Map<String, String> beforeLocal) {}
+
   public Settings(String user, Map<String, String> asked) {
     initial.putAll(DEFAULTS);
     initial.put("session_authorization", user);
@@ -213,11 +218,16 @@ public final class Settings {
 
   /// Sets a setting back to what the session began with.
   boolean reset(String name) {
+    return put(name, initial(name));
+  }
+
+  /// Returns what the session began with.
+  String initial(String name) {
     String value = initial.getOrDefault(name, name.contains(".") ? "" : null);
     if (value == null) {
       throw unknown(name);
     }
-    return put(name, value);
+    return value;
   }
 
   void resetAll() {
@@ -232,6 +242,31 @@ public final class Settings {
     beforeLocal.clear();
   }
 
+  void savepoint(String name) {
+    savepoints.add(new Savepoint(name, Map.copyOf(values), Map.copyOf(beforeLocal)));
+  }
+
+  /// Undoes what was set since a savepoint that there is.
+  void rollbackTo(String name) {
+    Savepoint then = backTo(name);
+    changing().replaceAll((setting, _) -> then.values().getOrDefault(setting, ""));
+    beforeLocal.clear();
+    beforeLocal.putAll(then.beforeLocal());
+  }
+
+  /// Forgets a savepoint that there is, and all later ones.
+  void release(String name) {
+    var _ = backTo(name);
+    savepoints.removeLast();
+  }
+
+  private Savepoint backTo(String name) {
+    while (!savepoints.getLast().name().equals(name)) {
+      savepoints.removeLast();
+    }
+    return savepoints.getLast();
+  }
+
   /// A transaction ends.
   void end(boolean committed) {
     if (!committed && beforeTransaction != null) {
@@ -241,6 +276,7 @@ public final class Settings {
       changing().putAll(beforeLocal);
     }
     inTransaction = false;
+    savepoints.clear();
     beforeTransaction = null;
     beforeLocal.clear();
   }

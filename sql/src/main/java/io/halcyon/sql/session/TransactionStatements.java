@@ -6,6 +6,7 @@ import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SqlSession.State;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the statements that begin, steer and end transactions.
 final class TransactionStatements {
@@ -26,17 +27,20 @@ final class TransactionStatements {
         requireBlock("SAVEPOINT");
         session.requireSound();
         session.engine().savepoint(name);
+        session.settings().savepoint(name);
         client.done("SAVEPOINT");
       }
       case TransactionStatement.Release(_, String name) -> {
         requireBlock("RELEASE SAVEPOINT");
         session.requireSound();
         session.engine().release(name);
+        session.settings().release(name);
         client.done("RELEASE");
       }
       case TransactionStatement.RollbackTo(_, String name) -> {
         requireBlock("ROLLBACK TO SAVEPOINT");
         session.engine().rollbackTo(name);
+        session.settings().rollbackTo(name);
         session.block();
         client.done("ROLLBACK");
       }
@@ -57,16 +61,14 @@ final class TransactionStatements {
   private void begin(TransactionStatement.Begin begin) {
     switch (session.state()) {
       case IDLE -> {
-        TransactionMode wanted = Modes.with(session.defaultMode(), begin.modes());
-        session.begin(wanted, false);
-        Expression time = begin.asOf();
-        if (time != null) {
-          session.change(wanted.asOf(PastTime.micros(session, time)));
-        }
+        session.begin(Modes.with(session.defaultMode(), begin.modes()), false);
+        goBack(begin.asOf());
       }
       case IMPLICIT -> {
         // What was done in this message before is part of the block.
         session.block();
+        session.change(Modes.with(session.mode(), begin.modes()));
+        goBack(begin.asOf());
       }
       case BLOCK ->
           client.notice(
@@ -76,6 +78,12 @@ final class TransactionStatements {
       case FAILED -> session.requireSound();
     }
     client.done("BEGIN");
+  }
+
+  private void goBack(@Nullable Expression time) {
+    if (time != null) {
+      session.change(session.mode().asOf(PastTime.micros(session, time)));
+    }
   }
 
   private void end(boolean wantsCommit, boolean chain) {

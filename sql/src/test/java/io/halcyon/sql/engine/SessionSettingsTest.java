@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,9 @@ class SessionSettingsTest {
   @CsvSource({
     "set datestyle = dmy; commit, 2",
     "set datestyle = dmy; rollback, 1",
+    "savepoint a; set datestyle = dmy; savepoint b; rollback to a; commit, 1",
+    "savepoint a; set datestyle = dmy; release a; commit, 2",
+    "set datestyle = dmy; set local datestyle to default; commit, 2",
     "set local datestyle = dmy; commit, 1",
     "set local datestyle = ymd; set datestyle = dmy; commit, 2",
     "set datestyle = dmy; set local datestyle = ymd; commit, 2"
@@ -36,5 +40,13 @@ class SessionSettingsTest {
   void statementsGoByWhatATransactionHasLeft(String block, String month) {
     sql.run("begin; " + block.replace(";", "; select 1;"));
     assertThat(sql.run("select extract(month from '01/02/2003'::date)")).containsExactly(month);
+  }
+
+  @Test
+  void beginIsHeededBehindAnotherStatementOfItsMessage() {
+    sql.run("create table t (a int)");
+    sql.run("set app.tenant = 7; begin read only");
+    assertThatThrownBy(() -> sql.run("insert into t values (1)"))
+        .hasMessageContaining("read-only transaction");
   }
 }
