@@ -30,7 +30,7 @@ public final class EngineTransaction {
   private final @Nullable LeasedTransaction leased;
   private final PhysicalClock clock;
   private final long begunNanos;
-  private final TransactionMode mode;
+  private TransactionMode mode;
   private final LayoutCache committed;
   private final TemporaryTables temporary;
   private final CatalogEdit edit;
@@ -81,6 +81,11 @@ public final class EngineTransaction {
 
   TransactionMode mode() {
     return mode;
+  }
+
+  /// Nothing more may be written; what has been is committed.
+  void becomeReadOnly() {
+    mode = mode.onlyReading();
   }
 
   /// A statement begins. If it has a snapshot of its own, the catalog must be the same there as in

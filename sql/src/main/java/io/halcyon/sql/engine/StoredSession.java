@@ -259,6 +259,10 @@ final class StoredSession implements EngineSession {
           SqlState.ACTIVE_SQL_TRANSACTION,
           "what a transaction reads must be said before any query");
     }
+    EngineTransaction now = transaction;
+    if (now != null && newMode.readOnly()) {
+      now.becomeReadOnly();
+    }
     mode = newMode;
     implicit = isImplicit;
     begun = true;

@@ -50,4 +50,8 @@ public record TransactionMode(
     return new TransactionMode(
         Isolation.SERIALIZABLE, readOnly, deferrable, asOfMicros, lockTimeoutMillis);
   }
+
+  TransactionMode onlyReading() {
+    return new TransactionMode(isolation, true, deferrable, asOfMicros, lockTimeoutMillis);
+  }
 }

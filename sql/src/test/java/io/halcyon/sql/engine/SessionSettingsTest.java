@@ -42,10 +42,16 @@ class SessionSettingsTest {
     assertThat(sql.run("select extract(month from '01/02/2003'::date)")).containsExactly(month);
   }
 
-  @Test
-  void beginIsHeededBehindAnotherStatementOfItsMessage() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select 1; begin read only",
+        "table t; begin read only",
+        "begin; table t; set transaction read only"
+      })
+  void readOnlyIsHeededAfterAQuery(String message) {
     sql.run("create table t (a int)");
-    sql.run("set app.tenant = 7; begin read only");
+    sql.run(message);
     assertThatThrownBy(() -> sql.run("insert into t values (1)"))
         .hasMessageContaining("read-only transaction");
   }
