@@ -46,18 +46,15 @@ final class BlockRunner {
       return;
     }
     String name = "block " + savepoints++;
-    session.engine().savepoint(name);
-    session.settings().savepoint(name);
+    session.savepoint(name);
     try {
       block.steps().forEach(this::run);
     } catch (SqlError error) {
       Step.Handler handler = handler(block, error);
-      session.engine().rollbackTo(name);
-      session.settings().rollbackTo(name);
+      session.rollbackTo(name);
       handler.steps().forEach(this::run);
     }
-    session.engine().release(name);
-    session.settings().release(name);
+    session.release(name);
   }
 
   private static Step.Handler handler(Step.Block block, SqlError error) {

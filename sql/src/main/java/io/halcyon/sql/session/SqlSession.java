@@ -367,6 +367,22 @@ public final class SqlSession implements AutoCloseable {
     state = implicit ? State.IMPLICIT : State.BLOCK;
   }
 
+  // The engine comes first: it refuses a name that no savepoint has.
+  void savepoint(String name) {
+    engine.savepoint(name);
+    settings.savepoint(name);
+  }
+
+  void rollbackTo(String name) {
+    engine.rollbackTo(name);
+    settings.rollbackTo(name);
+  }
+
+  void release(String name) {
+    engine.release(name);
+    settings.release(name);
+  }
+
   void commit() {
     boolean committed = false;
     try {

@@ -26,21 +26,18 @@ final class TransactionStatements {
       case TransactionStatement.Savepoint(_, String name) -> {
         requireBlock("SAVEPOINT");
         session.requireSound();
-        session.engine().savepoint(name);
-        session.settings().savepoint(name);
+        session.savepoint(name);
         client.done("SAVEPOINT");
       }
       case TransactionStatement.Release(_, String name) -> {
         requireBlock("RELEASE SAVEPOINT");
         session.requireSound();
-        session.engine().release(name);
-        session.settings().release(name);
+        session.release(name);
         client.done("RELEASE");
       }
       case TransactionStatement.RollbackTo(_, String name) -> {
         requireBlock("ROLLBACK TO SAVEPOINT");
-        session.engine().rollbackTo(name);
-        session.settings().rollbackTo(name);
+        session.rollbackTo(name);
         session.block();
         client.done("ROLLBACK");
       }
