@@ -1,6 +1,5 @@
 package io.halcyon.raftstorage.engine;
 
-import io.halcyon.core.id.RequestId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -100,9 +99,7 @@ final class BatchBuffer {
     int keyAt = begin(TAG_PUT, ColumnFamily.NEWEST, keyLength, valueLength);
     System.arraycopy(key, keyOffset, buffer, keyAt, keyLength);
     int at = beginValue(keyAt + keyLength, valueLength);
-    Layout.LONG.set(buffer, at, version.timestamp());
-    Layout.LONG.set(buffer, at + 8, version.expiresAtMillis());
-    version.copyTo(buffer, at + Layout.NEWEST_HEADER);
+    version.writeNewest(buffer, at);
   }
 
   /// Adds a record of `history`.
@@ -120,9 +117,9 @@ final class BatchBuffer {
   }
 
   /// Adds a record of `outcomes` whose value is a slice of `source`.
-  void putOutcome(RequestId id, byte[] source, int valueOffset, int valueLength) {
+  void putOutcome(byte[] key, byte[] source, int valueOffset, int valueLength) {
     int keyAt = begin(TAG_PUT, ColumnFamily.OUTCOMES, Layout.OUTCOME_KEY_BYTES, valueLength);
-    Layout.writeOutcomeKey(id, buffer, keyAt);
+    System.arraycopy(key, 0, buffer, keyAt, Layout.OUTCOME_KEY_BYTES);
     int valueAt = beginValue(keyAt + Layout.OUTCOME_KEY_BYTES, valueLength);
     System.arraycopy(source, valueOffset, buffer, valueAt, valueLength);
   }

@@ -10,17 +10,17 @@ import org.rocksdb.RocksDB;
 /// Turns the effects of an entry into records of one write batch.
 ///
 /// A put or delete moves the version that it supersedes from `newest` to `history`. Costs one
-/// native call per put or delete, to read that version, unless it was written lately ({@link
-/// RecentRows}); everything else goes into the batch's buffer, loads too.
+/// native call per put or delete, to read that version, unless it was used lately ({@link
+/// NewestRows}); everything else goes into the batch's buffer, loads too.
 ///
 /// Used by the thread that applies; not thread-safe.
 final class EntryApplier {
   private static final int INITIAL_RECORD_BYTES = 4096;
 
-  private final Database database;
   private final BatchBuffer batch;
   private final PendingKeys pending = new PendingKeys();
-  private final RecentRows recent;
+  private final NewestRows rows;
+  private final OutcomeMarks outcomes;
   private final OutOfOrderWrite outOfOrder;
   private final VersionSlice old = new VersionSlice();
   private final VersionSlice next = new VersionSlice();
@@ -32,21 +32,31 @@ final class EntryApplier {
   /// Greatest timestamp in the store before the entry.
   private long maxTimestamp;
 
-  EntryApplier(Database database, BatchBuffer batch, EntryReader anyEntry) {
-    this.database = database;
+  /// A bound on the timestamps of the deletions among them.
+  private long maxDeletion;
+
+  EntryApplier(
+      Database database,
+      NewestRows rows,
+      OutcomeMarks outcomes,
+      BatchBuffer batch,
+      EntryReader anyEntry) {
+    this.rows = rows;
+    this.outcomes = outcomes;
     this.batch = batch;
     this.outOfOrder = new OutOfOrderWrite(new HistoryLookup(database), batch);
     this.entry = anyEntry;
-    this.recent = new RecentRows(database.config().recentRowsBytes());
   }
 
   /// Adds the records of `entry` to the batch, and leaves the entry rewound.
   ///
   /// @param maxTimestamp greatest timestamp in the store before the entry
+  /// @param maxDeletion a bound on the timestamps of its deletions
   /// @throws InvariantViolation if two effects on a key are not in ascending order of timestamps,
   ///   or one of them lies before a write that the store has already
-  void build(EntryReader entry, long maxTimestamp) {
+  void build(EntryReader entry, long maxTimestamp, long maxDeletion) {
     this.entry = entry;
+    this.maxDeletion = maxDeletion;
     this.maxTimestamp = maxTimestamp;
     buffer = entry.buffer();
     pending.reset(buffer, entry.count());
@@ -55,8 +65,7 @@ final class EntryApplier {
       switch (entry.kind()) {
         case PUT -> put();
         case DELETE -> delete();
-        case OUTCOME ->
-            batch.putOutcome(entry.requestId(), buffer, entry.valueOffset(), entry.valueLength());
+        case OUTCOME -> outcome();
         case META -> meta();
         case INTENT_PUT -> record(ColumnFamily.INTENTS);
         case INTENT_REMOVE -> remove(ColumnFamily.INTENTS);
@@ -88,7 +97,8 @@ final class EntryApplier {
     next.set(ts, entry.expiresAtMillis(), buffer, entry.valueOffset(), entry.valueLength());
     int at = pending.find(keyOffset, keyLength);
     boolean present = findOld(at);
-    if (at == PendingKeys.ABSENT && notAbove(present, ts)) {
+    // An absent key that was written after this has been deleted since.
+    if (at == PendingKeys.ABSENT && ts <= (present ? old.timestamp() : maxDeletion)) {
       if (outOfOrder.put(entry.key(), next, present, old, maxTimestamp)) {
         pending.setOutOfOrder(pending.add(keyOffset, keyLength));
         return;
@@ -100,7 +110,7 @@ final class EntryApplier {
       batch.deleteExpiry(old.expiresAtMillis(), buffer, keyOffset, keyLength);
     }
     batch.putNewest(buffer, keyOffset, keyLength, next);
-    recent.put(buffer, keyOffset, keyLength, next);
+    rows.written(buffer, keyOffset, keyLength, next);
     if (next.expiresAtMillis() != 0) {
       batch.putExpiry(next.expiresAtMillis(), buffer, keyOffset, keyLength, ts);
     }
@@ -114,6 +124,8 @@ final class EntryApplier {
     while (pairs.next()) {
       next.set(entry.timestamp(), 0, buffer, pairs.valueOffset(), pairs.valueLength());
       batch.putNewest(buffer, pairs.keyOffset(), pairs.keyLength(), next);
+      // A load that is sent again has another timestamp.
+      rows.forget(buffer, pairs.keyOffset(), pairs.keyLength());
     }
   }
 
@@ -121,7 +133,7 @@ final class EntryApplier {
     byte[] end =
         Arrays.copyOfRange(buffer, entry.valueOffset(), entry.valueOffset() + entry.valueLength());
     batch.deleteRange(ColumnFamily.NEWEST, entry.key(), end);
-    recent.clear();
+    rows.forgetAll();
   }
 
   private void delete() {
@@ -130,7 +142,7 @@ final class EntryApplier {
     int keyLength = entry.keyLength();
     int at = pending.find(keyOffset, keyLength);
     boolean present = findOld(at);
-    if (at == PendingKeys.ABSENT && notAbove(present, ts)) {
+    if (at == PendingKeys.ABSENT && ts <= (present ? old.timestamp() : maxTimestamp)) {
       if (outOfOrder.delete(entry.key(), ts, present, old, maxTimestamp)) {
         pending.setOutOfOrder(pending.add(keyOffset, keyLength));
         return;
@@ -143,16 +155,10 @@ final class EntryApplier {
         batch.deleteExpiry(old.expiresAtMillis(), buffer, keyOffset, keyLength);
       }
       batch.delete(ColumnFamily.NEWEST, buffer, keyOffset, keyLength);
-      recent.remove(buffer, keyOffset, keyLength);
+      rows.forget(buffer, keyOffset, keyLength);
     }
     int position = at == PendingKeys.ABSENT ? pending.add(keyOffset, keyLength) : at;
     pending.setDeleted(position, ts);
-  }
-
-  /// Returns whether a write at `ts` is perhaps not the last of its key so far. An absent key
-  /// leaves no timestamp behind, so then only the whole store's maximum can tell.
-  private boolean notAbove(boolean present, long ts) {
-    return present ? ts <= old.timestamp() : ts <= maxTimestamp;
   }
 
   /// Sets `old` to the newest version of the effect's key; returns whether there is one.
@@ -170,9 +176,6 @@ final class EntryApplier {
       pending.version(at, old);
       return true;
     }
-    if (recent.find(buffer, entry.keyOffset(), entry.keyLength(), old)) {
-      return true;
-    }
     int length = read();
     if (length == RocksDB.NOT_FOUND) {
       return false;
@@ -182,14 +185,19 @@ final class EntryApplier {
   }
 
   private int read() {
-    int length =
-        database.get(ColumnFamily.NEWEST, buffer, entry.keyOffset(), entry.keyLength(), record);
+    int length = rows.beforeWrite(buffer, entry.keyOffset(), entry.keyLength(), record);
     if (length <= record.length) {
       return length;
     }
     record = new byte[Integer.highestOneBit(length) * 2];
     // Only this thread writes, so the record is still the same.
-    return database.get(ColumnFamily.NEWEST, buffer, entry.keyOffset(), entry.keyLength(), record);
+    return rows.beforeWrite(buffer, entry.keyOffset(), entry.keyLength(), record);
+  }
+
+  private void outcome() {
+    byte[] key = Layout.outcomeKey(entry.requestId());
+    outcomes.storing(key, 0);
+    batch.putOutcome(key, buffer, entry.valueOffset(), entry.valueLength());
   }
 
   private void meta() {
@@ -220,7 +228,9 @@ final class EntryApplier {
     int keyOffset = entry.keyOffset() + 1;
     int keyLength = entry.keyLength() - 1;
     if (family == ColumnFamily.NEWEST) {
-      recent.remove(buffer, keyOffset, keyLength);
+      rows.forget(buffer, keyOffset, keyLength);
+    } else if (family == ColumnFamily.OUTCOMES) {
+      outcomes.storing(buffer, keyOffset);
     }
     if (entry.kind() == EffectKind.RECORD_REMOVE) {
       batch.delete(family, buffer, keyOffset, keyLength);

@@ -17,6 +17,8 @@ final class Layout {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  static final VarHandle SHORT =
+      MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
 
   static final int BUCKET_BYTES = 4;
   static final int TERMINATOR_BYTES = 2;
@@ -148,14 +150,10 @@ final class Layout {
 
   static byte[] outcomeKey(RequestId id) {
     byte[] key = new byte[OUTCOME_KEY_BYTES];
-    writeOutcomeKey(id, key, 0);
+    INT.set(key, 0, bucketOfMillis(Math.max(0, id.createdMillis())));
+    LONG.set(key, 4, id.session());
+    LONG.set(key, 12, id.sequence());
     return key;
-  }
-
-  static void writeOutcomeKey(RequestId id, byte[] target, int at) {
-    INT.set(target, at, bucketOfMillis(Math.max(0, id.createdMillis())));
-    LONG.set(target, at + 4, id.session());
-    LONG.set(target, at + 12, id.sequence());
   }
 
   static byte[] millisKey(long millis) {

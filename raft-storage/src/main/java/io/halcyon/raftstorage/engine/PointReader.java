@@ -21,7 +21,7 @@ final class PointReader {
   private static final ThreadLocal<byte[]> SCRATCH =
       ThreadLocal.withInitial(() -> new byte[SCRATCH_BYTES]);
 
-  private final Database database;
+  private final NewestRows rows;
   private final HistoryLookup history;
   private final GcHorizon horizon;
 
@@ -33,20 +33,23 @@ final class PointReader {
   private final LongSupplier maxDeletion;
 
   PointReader(
-      Database database, GcHorizon horizon, LongSupplier maxTimestamp, LongSupplier maxDeletion) {
-    this.database = database;
+      Database database,
+      NewestRows rows,
+      GcHorizon horizon,
+      LongSupplier maxTimestamp,
+      LongSupplier maxDeletion) {
+    this.rows = rows;
     this.history = new HistoryLookup(database);
     this.horizon = horizon;
     this.maxTimestamp = maxTimestamp;
     this.maxDeletion = maxDeletion;
   }
 
-  /// Returns the newest version, expired or not; one native call, the value copied once into its
-  /// array.
+  /// Returns the newest version, expired or not; one native call at most.
   @Nullable Version newest(byte[] buffer, int offset, int length) {
     byte[] scratch = SCRATCH.get();
     while (true) {
-      int found = database.get(ColumnFamily.NEWEST, buffer, offset, length, scratch);
+      int found = rows.get(buffer, offset, length, scratch);
       if (found == RocksDB.NOT_FOUND) {
         return null;
       }
@@ -64,10 +67,10 @@ final class PointReader {
     }
   }
 
-  /// Returns the timestamp of the newest version, -1 if there is none; one native call.
+  /// Returns the timestamp of the newest version, -1 if there is none; one native call at most.
   long newestTimestamp(byte[] key) {
     byte[] scratch = SCRATCH.get();
-    int found = database.get(ColumnFamily.NEWEST, key, 0, key.length, scratch);
+    int found = rows.get(key, 0, key.length, scratch);
     return found == RocksDB.NOT_FOUND ? -1 : (long) Layout.LONG.get(scratch, 0);
   }
 

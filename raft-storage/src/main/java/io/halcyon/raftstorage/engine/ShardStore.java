@@ -38,6 +38,7 @@ public final class ShardStore implements AutoCloseable {
   private final ServiceGate gate;
   private final GcHorizon horizon;
   private final StoreWriter writer;
+  private final OutcomeMarks outcomes;
   private final PointReader points;
   private final RangeScanner ranges;
   private final RangeWalker walker;
@@ -57,8 +58,11 @@ public final class ShardStore implements AutoCloseable {
     this.gate = database.gate();
     byte[] stored = database.get(ColumnFamily.META, MetaKeys.HORIZON);
     this.horizon = new GcHorizon(stored == null ? 0 : (long) Layout.LONG.get(stored, 0));
-    this.writer = new StoreWriter(database);
-    this.points = new PointReader(database, horizon, writer::maxTimestamp, writer::maxDeletion);
+    NewestRows rows = new NewestRows(database, environment.rows());
+    this.outcomes = new OutcomeMarks(database);
+    this.writer = new StoreWriter(database, rows, outcomes);
+    this.points =
+        new PointReader(database, rows, horizon, writer::maxTimestamp, writer::maxDeletion);
     this.ranges = new RangeScanner(database, horizon, writer::maxTimestamp, writer::maxDeletion);
     this.walker = new RangeWalker(database, horizon, writer::maxDeletion);
     this.changes = new ChangeScanner(database, horizon, writer::maxTimestamp);
@@ -274,7 +278,9 @@ public final class ShardStore implements AutoCloseable {
 
   /// Returns the outcome that is remembered for a request, or null.
   public byte @Nullable [] outcome(RequestId id) {
-    byte[] record = record(ColumnFamily.OUTCOMES, Layout.outcomeKey(id));
+    byte[] key = Layout.outcomeKey(id);
+    byte[] record =
+        guarded(() -> outcomes.mayHold(key) ? database.get(ColumnFamily.OUTCOMES, key) : null);
     return record == null ? null : Arrays.copyOfRange(record, Long.BYTES, record.length);
   }
 

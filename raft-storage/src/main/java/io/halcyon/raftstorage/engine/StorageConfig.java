@@ -6,9 +6,10 @@ package io.halcyon.raftstorage.engine;
 /// @param cacheBytes block cache, index and filter blocks included; memtables are charged to it, so
 ///   it bounds most of what RocksDB holds
 /// @param writeBufferBytesMax memtables of all stores together; beyond it the largest is flushed
-/// @param shardWriteBufferBytes memtable of one column family before it is flushed
-/// @param recentRowsBytes memory of each store for the rows written last, which spares a read when
-///   they are written again; a power of two of at least 64 KiB, or 0 for none
+/// @param shardWriteBufferBytes memtable of one column family before it is flushed, at most; each
+///   replica takes up to a third less, so that those of a shard do not flush at the same time
+/// @param recentRowsBytes heap for the rows that were read or written last, of all stores together;
+///   a power of two of at least 64 KiB, or 0 for none
 /// @param compactionBytesPerSecond limit of flush and compaction writes; 0 for none
 /// @param backgroundJobs most flushes and compactions at a time
 /// @param openFilesMax files that one store keeps open
@@ -25,7 +26,7 @@ public record StorageConfig(
   private static final long MIB = 1024 * 1024;
 
   public static final StorageConfig DEFAULT =
-      new StorageConfig(128 * MIB, 32 * MIB, 4 * MIB, 8 * MIB, 256 * MIB, 2, 256, true);
+      new StorageConfig(128 * MIB, 48 * MIB, 8 * MIB, 32 * MIB, 256 * MIB, 2, 256, true);
 
   public StorageConfig {
     atLeast("node.storage.cache-bytes", cacheBytes, MIB);

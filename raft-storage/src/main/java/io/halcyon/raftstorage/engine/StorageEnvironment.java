@@ -14,13 +14,14 @@ import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 import org.rocksdb.WriteBufferManager;
 
-/// What all stores of a process share: block cache, memtable budget (charged to the cache), limit
-/// of background writes, statistics, background threads.
+/// What all stores of a process share: block cache, memtable budget (charged to the cache), row
+/// cache, limit of background writes, statistics, background threads.
 ///
 /// Thread-safe. Close it after the stores that were opened with it.
 public final class StorageEnvironment implements AutoCloseable {
   private final StorageConfig config;
   private final Cache cache;
+  private final RowCache rows;
   private final WriteBufferManager writeBuffers;
   private final @Nullable RateLimiter rateLimiter;
   private final @Nullable Statistics statistics;
@@ -29,6 +30,7 @@ public final class StorageEnvironment implements AutoCloseable {
   private StorageEnvironment(StorageConfig config) {
     this.config = config;
     this.cache = new LRUCache(config.cacheBytes());
+    this.rows = new RowCache(config.recentRowsBytes());
     this.writeBuffers = new WriteBufferManager(config.writeBufferBytesMax(), cache);
     this.rateLimiter =
         config.compactionBytesPerSecond() == 0
@@ -61,6 +63,10 @@ public final class StorageEnvironment implements AutoCloseable {
 
   Cache cache() {
     return cache;
+  }
+
+  RowCache rows() {
+    return rows;
   }
 
   /// Returns a counter over all stores, 0 without statistics.

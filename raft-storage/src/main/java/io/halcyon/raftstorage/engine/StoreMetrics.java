@@ -33,6 +33,12 @@ public final class StoreMetrics {
     counter(environment, "compaction.written", "bytes", TickerType.COMPACT_WRITE_BYTES);
     counter(environment, "flush.written", "bytes", TickerType.FLUSH_WRITE_BYTES);
     counter(environment, "stall", "us", TickerType.STALL_MICROS);
+    FunctionCounter.builder("halcyon.storage.rows.hits", environment.rows(), RowCache::hits)
+        .description("rows that were found in the row cache")
+        .register(registry);
+    FunctionCounter.builder("halcyon.storage.rows.misses", environment.rows(), RowCache::misses)
+        .description("rows that were looked for there in vain")
+        .register(registry);
     Gauge.builder("halcyon.storage.cache.used", environment, StorageEnvironment::cacheUsedBytes)
         .baseUnit("bytes")
         .description("bytes in the block cache, memtables included")

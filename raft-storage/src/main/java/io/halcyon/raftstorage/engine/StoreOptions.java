@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.core.runtime.Randomness;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -46,13 +47,12 @@ final class StoreOptions implements AutoCloseable {
   /// order, so the place of the last one is the place of the next, and the search for it is spared.
   private static final String OUTCOME_SESSION = "rocksdb.FixedPrefix.12";
 
-  private final StorageConfig config;
   private final DBOptions database;
   private final Map<ColumnFamily, ColumnFamilyOptions> families = new EnumMap<>(ColumnFamily.class);
   private final List<AutoCloseable> owned = new ArrayList<>();
 
   StoreOptions(StorageEnvironment environment) {
-    config = environment.config();
+    StorageConfig config = environment.config();
     database = own(new DBOptions());
     database
         .setCreateIfMissing(true)
@@ -73,13 +73,13 @@ final class StoreOptions implements AutoCloseable {
         .setAllowConcurrentMemtableWrite(false)
         .setEnableWriteThreadAdaptiveYield(false);
     environment.shareWith(database);
+    // Replicas get the same writes. With the same size all would flush, and compact, at the same
+    // moments, and no majority would be quick then.
+    long most = config.shardWriteBufferBytes();
+    long writeBuffer = most - Randomness.unseeded().nextLong(most / 3);
     for (ColumnFamily family : ColumnFamily.values()) {
-      families.put(family, own(familyOptions(family, environment)));
+      families.put(family, own(familyOptions(family, writeBuffer, environment)));
     }
-  }
-
-  StorageConfig config() {
-    return config;
   }
 
   DBOptions database() {
@@ -93,11 +93,11 @@ final class StoreOptions implements AutoCloseable {
     return descriptors;
   }
 
-  private ColumnFamilyOptions familyOptions(ColumnFamily family, StorageEnvironment environment) {
+  private ColumnFamilyOptions familyOptions(
+      ColumnFamily family, long writeBuffer, StorageEnvironment environment) {
     boolean small = family.access() == ColumnFamily.Access.SMALL;
     ColumnFamilyOptions options =
         family == ColumnFamily.OUTCOMES ? insertedInOrder() : compactedOnDeletion(family);
-    long writeBuffer = environment.config().shardWriteBufferBytes();
     options
         .setWriteBufferSize(writeBuffer)
         // Small arena blocks: eight families of several shards share one memtable budget.
@@ -124,6 +124,11 @@ final class StoreOptions implements AutoCloseable {
           .setLevel0FileNumCompactionTrigger(BUCKET_FILES)
           .setLevel0SlowdownWritesTrigger(3 * BUCKET_FILES)
           .setLevel0StopWritesTrigger(5 * BUCKET_FILES);
+    }
+    if (family == ColumnFamily.HISTORY) {
+      // Most of it is dropped within minutes, before it has left the first level.
+      options.setCompressionPerLevel(
+          List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
     }
     return options;
   }

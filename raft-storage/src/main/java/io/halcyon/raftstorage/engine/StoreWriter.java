@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// is never written over a newer one. Readers see volatile fields.
 final class StoreWriter {
   private final Database database;
+  private final NewestRows rows;
+  private final OutcomeMarks outcomes;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -46,8 +48,10 @@ final class StoreWriter {
   /// Takes note of what is written to tokens that are to move; null if none are.
   private volatile @Nullable TouchedRecords touched;
 
-  StoreWriter(Database database) {
+  StoreWriter(Database database, NewestRows rows, OutcomeMarks outcomes) {
+    this.outcomes = outcomes;
     this.database = database;
+    this.rows = rows;
     this.batch = BatchBuffer.of(database);
     byte[] record = database.get(ColumnFamily.META, MetaKeys.APPLIED);
     if (record != null && record.length != AppliedState.BYTES) {
@@ -100,9 +104,10 @@ final class StoreWriter {
           before.after(term, index, entry.bound(), entry.closedTs(), extremes.timestamp());
       long mark = Math.max(forgottenBeforeMillis, extremes.forgetBeforeMillis());
       boolean written = false;
+      rows.beginWrite();
       try {
         batch.reset();
-        applier(entry).build(entry, before.maxTimestamp());
+        applier(entry).build(entry, before.maxTimestamp(), maxDeletion);
         if (mark > forgottenBeforeMillis) {
           batch.put(ColumnFamily.META, MetaKeys.FORGOTTEN, Layout.millisKey(mark));
         }
@@ -112,9 +117,9 @@ final class StoreWriter {
         written = true;
       } finally {
         if (!written) {
-          // It takes rows for written that are not.
-          applier = null;
+          rows.forgetAll();
         }
+        rows.endWrite();
       }
       forgottenBeforeMillis = mark;
       applied = after;
@@ -202,7 +207,7 @@ final class StoreWriter {
   @GuardedBy("lock")
   private EntryApplier applier(EntryReader entry) {
     if (applier == null) {
-      applier = new EntryApplier(database, batch, entry);
+      applier = new EntryApplier(database, rows, outcomes, batch, entry);
     }
     return applier;
   }

@@ -48,6 +48,13 @@ final class VersionSlice {
     return length;
   }
 
+  /// Writes the record that `newest` has for this version.
+  void writeNewest(byte[] target, int at) {
+    Layout.LONG.set(target, at, timestamp);
+    Layout.LONG.set(target, at + 8, expiresAtMillis);
+    copyTo(target, at + Layout.NEWEST_HEADER);
+  }
+
   void copyTo(byte[] target, int at) {
     System.arraycopy(buffer, offset, target, at, length);
   }

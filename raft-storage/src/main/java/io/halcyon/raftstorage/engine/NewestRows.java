@@ -1,0 +1,85 @@
+package io.halcyon.raftstorage.engine;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.rocksdb.RocksDB;
+
+/// Reads single records of a store's `newest` through the {@link RowCache}.
+///
+/// Invariant: {@link #get} returns what RocksDB had at some moment during the call, so that readers
+/// who also look at history or intents cannot tell that there is a cache.
+///
+/// The writer tells of each row before it writes its batch. Meanwhile the cache is ahead of the
+/// store, and readers neither use nor fill it: a sequence lock (Lameter, "Effective Synchronization
+/// on Linux/NUMA Systems", 2005) whose readers go to RocksDB instead of trying again.
+///
+/// {@link #get} may be called by any thread, the rest by the one that writes.
+final class NewestRows {
+  private final Database database;
+  private final RowCache cache;
+
+  /// Odd while a batch is being made and written.
+  private final AtomicLong sequence = new AtomicLong();
+
+  private volatile int owner;
+
+  NewestRows(Database database, RowCache cache) {
+    this.database = database;
+    this.cache = cache;
+    this.owner = cache.newOwner();
+  }
+
+  /// Copies as much of a key's record as fits; returns its whole length, or {@link
+  /// RocksDB#NOT_FOUND}.
+  int get(byte[] key, int offset, int length, byte[] target) {
+    long before = sequence.get();
+    if ((before & 1) != 0) {
+      return database.get(ColumnFamily.NEWEST, key, offset, length, target);
+    }
+    RowRing.Name name = name(key, offset, length);
+    int found = cache.get(name, target);
+    if (found != RowRing.MISSING && sequence.get() == before) {
+      return found;
+    }
+    found = database.get(ColumnFamily.NEWEST, key, offset, length, target);
+    if (found != RocksDB.NOT_FOUND && found <= target.length) {
+      cache.put(name, new VersionSlice().setNewest(target, found), () -> sequence.get() == before);
+    }
+    return found;
+  }
+
+  /// Begins a batch; {@link #endWrite} must follow once RocksDB has it, or has refused it.
+  void beginWrite() {
+    sequence.incrementAndGet();
+  }
+
+  /// As {@link #get}, of a key that the batch has not touched yet.
+  int beforeWrite(byte[] key, int offset, int length, byte[] target) {
+    int found = cache.get(name(key, offset, length), target);
+    return found == RowRing.MISSING
+        ? database.get(ColumnFamily.NEWEST, key, offset, length, target)
+        : found;
+  }
+
+  /// Takes note that the batch makes this the key's record.
+  void written(byte[] key, int offset, int length, VersionSlice row) {
+    cache.put(name(key, offset, length), row, () -> true);
+  }
+
+  /// Takes note that the batch changes or removes the key's record.
+  void forget(byte[] key, int offset, int length) {
+    cache.remove(name(key, offset, length));
+  }
+
+  /// Takes note that the batch changes any records, or has not been written after all.
+  void forgetAll() {
+    owner = cache.newOwner();
+  }
+
+  void endWrite() {
+    sequence.incrementAndGet();
+  }
+
+  private RowRing.Name name(byte[] key, int offset, int length) {
+    return new RowRing.Name(owner, key, offset, length);
+  }
+}

@@ -1,0 +1,54 @@
+package io.halcyon.raftstorage.engine;
+
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/// Tells without a read that a store has no outcome of a request, which is so for nearly all that
+/// ask: each write looks for its own id (T3).
+///
+/// A session's requests come in ascending order, by and large. So for each hash of a session the
+/// greatest `bucket | sequence` that is stored is kept, and what lies above it is new. What lies
+/// below, or shares its hash with a busier session, is looked up.
+///
+/// Thread-safe.
+final class OutcomeMarks {
+  private static final int SLOT_BITS = 10;
+  private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+  private static final long SEQUENCE_MAX = 0xFFFF_FFFFL;
+
+  private final AtomicLongArray marks = new AtomicLongArray(1 << SLOT_BITS);
+
+  /// Begins above the last bucket that the store has.
+  OutcomeMarks(Database database) {
+    long mark = -1;
+    try (var outcomes =
+        new BoundedIterator(database, ColumnFamily.OUTCOMES, null, new byte[0], null)) {
+      if (outcomes.seekToLast()) {
+        mark = rank(outcomes.keyBuffer(), 0) | SEQUENCE_MAX;
+      }
+    }
+    for (int slot = 0; slot < marks.length(); slot++) {
+      marks.set(slot, mark);
+    }
+  }
+
+  /// Takes note of a key of {@link ColumnFamily#OUTCOMES}, before it is written.
+  void storing(byte[] key, int at) {
+    marks.accumulateAndGet(slot(key, at), rank(key, at), Math::max);
+  }
+
+  /// Returns false if the store surely has no record with the key.
+  boolean mayHold(byte[] key) {
+    return rank(key, 0) <= marks.get(slot(key, 0));
+  }
+
+  private static int slot(byte[] key, int at) {
+    long session = (long) Layout.LONG.get(key, at + Layout.BUCKET_BYTES);
+    return (int) (session * GOLDEN_RATIO >>> (Long.SIZE - SLOT_BITS));
+  }
+
+  private static long rank(byte[] key, int at) {
+    long bucket = (int) Layout.INT.get(key, at);
+    long sequence = (long) Layout.LONG.get(key, at + Layout.BUCKET_BYTES + Long.BYTES);
+    return bucket << Integer.SIZE | (sequence & SEQUENCE_MAX);
+  }
+}

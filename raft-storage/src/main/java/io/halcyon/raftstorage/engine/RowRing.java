@@ -1,0 +1,203 @@
+package io.halcyon.raftstorage.engine;
+
+import io.halcyon.core.ring.Tokens;
+import java.util.Arrays;
+
+/// One part of the {@link RowCache}: records of `newest` by owner and key.
+///
+/// Rows lie one after the other in a ring of segments, whose memory is taken as they are first
+/// used; the oldest segment is written over. A row that is written again stays where it is if it
+/// fits there. An eight-way set-associative table has their positions.
+///
+/// Row: `owner (4) | key length (2) | room for the record (2) | record length (2) | key | record`.
+///
+/// Not thread-safe.
+final class RowRing {
+  /// Longest key and value together that are kept.
+  static final int ROW_BYTES_MAX = 4096;
+
+  /// What {@link #get} returns for a row that is not here.
+  static final int MISSING = -1;
+
+  private static final int KEY_LENGTH_AT = 4;
+  private static final int ROOM_AT = 6;
+  private static final int RECORD_LENGTH_AT = 8;
+  private static final int HEADER = 10;
+  private static final int SEGMENT_BYTES = 16 * 1024;
+
+  /// As many as one line of the processor's cache holds.
+  private static final int WAYS = 8;
+
+  /// One place in the table for so many bytes of rows.
+  private static final int BYTES_PER_PLACE = 64;
+
+  private static final int TAG_BITS = 16;
+
+  /// `position + 1 (48 bits) | tag (16 bits)` of a row, 0 for none.
+  private final long[] places;
+
+  private final byte[][] segments;
+
+  /// Where the next row is written, counted from the first one ever.
+  private long head;
+
+  /// Names a row by its owner and a slice that has its key.
+  static final class Name {
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
+    private final int owner;
+    private final byte[] key;
+    private final int offset;
+    private final int length;
+
+    /// The lowest bits choose the place, those from the 32nd the ring, the highest are the tag.
+    private final long hash;
+
+    Name(int owner, byte[] key, int offset, int length) {
+      this.owner = owner;
+      this.key = key;
+      this.offset = offset;
+      this.length = length;
+      this.hash = (Tokens.of(key, offset, length) + owner) * GOLDEN_RATIO;
+    }
+
+    /// Returns which of so many rings, a power of two, has the row.
+    int ring(int rings) {
+      return (int) (hash >>> Integer.SIZE) & (rings - 1);
+    }
+  }
+
+  /// @param bytes bound of the memory for rows, a power of two of at least 64 KiB
+  RowRing(int bytes) {
+    if (Integer.bitCount(bytes) != 1 || bytes < 4 * SEGMENT_BYTES) {
+      throw new IllegalArgumentException("not a power of two of at least 64 KiB: " + bytes);
+    }
+    places = new long[bytes / BYTES_PER_PLACE];
+    segments = new byte[bytes / SEGMENT_BYTES][];
+  }
+
+  /// Copies as much of a row's record as fits; returns its whole length, or {@link #MISSING}.
+  int get(Name name, byte[] target) {
+    int place = place(name);
+    if (place < 0) {
+      return MISSING;
+    }
+    long position = position(places[place]);
+    byte[] segment = segment(position);
+    int at = within(position);
+    int length = (short) Layout.SHORT.get(segment, at + RECORD_LENGTH_AT);
+    System.arraycopy(
+        segment, at + HEADER + name.length, target, 0, Math.min(length, target.length));
+    return length;
+  }
+
+  /// Keeps a row in place of the one before; one that is too large only takes that away.
+  void put(Name name, VersionSlice row) {
+    int place = place(name);
+    if (name.length + row.length() > ROW_BYTES_MAX) {
+      forget(place);
+      return;
+    }
+    int length = Layout.NEWEST_HEADER + row.length();
+    long position = place < 0 ? 0 : position(places[place]);
+    if (place < 0
+        || (short) Layout.SHORT.get(segment(position), within(position) + ROOM_AT) < length) {
+      position = append(name, length);
+      places[place < 0 ? victim(name) : place] = (position + 1) << TAG_BITS | tag(name);
+    }
+    byte[] segment = segment(position);
+    int at = within(position);
+    Layout.SHORT.set(segment, at + RECORD_LENGTH_AT, (short) length);
+    row.writeNewest(segment, at + HEADER + name.length);
+  }
+
+  void remove(Name name) {
+    forget(place(name));
+  }
+
+  private void forget(int place) {
+    if (place >= 0) {
+      places[place] = 0;
+    }
+  }
+
+  /// Makes room for a row at the head of the ring, writes its name, and returns its position.
+  private long append(Name name, int recordLength) {
+    int bytes = HEADER + name.length + recordLength;
+    if (within(head) + bytes > SEGMENT_BYTES) {
+      head += SEGMENT_BYTES - within(head);
+    }
+    int number = (int) (head / SEGMENT_BYTES) & (segments.length - 1);
+    byte[] segment = segments[number];
+    if (segment == null) {
+      segment = new byte[SEGMENT_BYTES];
+      segments[number] = segment;
+    }
+    int at = within(head);
+    Layout.INT.set(segment, at, name.owner);
+    Layout.SHORT.set(segment, at + KEY_LENGTH_AT, (short) name.length);
+    Layout.SHORT.set(segment, at + ROOM_AT, (short) recordLength);
+    System.arraycopy(name.key, name.offset, segment, at + HEADER, name.length);
+    long position = head;
+    head += bytes;
+    return position;
+  }
+
+  /// Returns the place of a row, or -1.
+  private int place(Name name) {
+    int first = firstWay(name);
+    int tag = tag(name);
+    for (int place = first; place < first + WAYS; place++) {
+      long known = places[place];
+      if (known != 0 && (known & (1 << TAG_BITS) - 1) == tag && has(position(known), name)) {
+        return place;
+      }
+    }
+    return -1;
+  }
+
+  /// Returns whether the row at a position has not been written over, and is the one named.
+  private boolean has(long position, Name name) {
+    if (position / SEGMENT_BYTES <= (head - 1) / SEGMENT_BYTES - segments.length) {
+      return false;
+    }
+    byte[] segment = segment(position);
+    int at = within(position);
+    int start = at + HEADER;
+    return (int) Layout.INT.get(segment, at) == name.owner
+        && (short) Layout.SHORT.get(segment, at + KEY_LENGTH_AT) == name.length
+        && Arrays.equals(
+            segment, start, start + name.length, name.key, name.offset, name.offset + name.length);
+  }
+
+  /// Returns the place to give up for a new row: that of the oldest one, if none is free.
+  private int victim(Name name) {
+    int victim = firstWay(name);
+    for (int place = victim + 1; place % WAYS != 0; place++) {
+      if (places[place] < places[victim]) {
+        victim = place;
+      }
+    }
+    return victim;
+  }
+
+  private byte[] segment(long position) {
+    return segments[(int) (position / SEGMENT_BYTES) & (segments.length - 1)];
+  }
+
+  private int firstWay(Name name) {
+    return (int) name.hash & (places.length - WAYS);
+  }
+
+  private static long position(long place) {
+    return (place >>> TAG_BITS) - 1;
+  }
+
+  private static int within(long position) {
+    return (int) (position % SEGMENT_BYTES);
+  }
+
+  private static int tag(Name name) {
+    return (int) (name.hash >>> (Long.SIZE - TAG_BITS));
+  }
+}
