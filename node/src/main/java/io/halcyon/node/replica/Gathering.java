@@ -1,26 +1,37 @@
 package io.halcyon.node.replica;
 
-/// Decides whether a busy shard's next entry waits for the writers that were answered just now.
+/// Decides whether a busy shard's next entry waits for more writers.
 ///
 /// With one entry under way, half of the writers are in it and the other half queue up behind it;
 /// if the next entry left as soon as the first is applied, the two halves would take turns for
-/// ever, at twice the entries, and an entry costs as much as tens of writes. So after an entry that
-/// was not small the next one waits until about as many writes are queued as were in it and behind
-/// it, for at most half the time that it took. Whoever writes alone, or with few others, never
-/// waits. This is the idea of PostgreSQL's `commit_delay` and `commit_siblings`, after Helland et
-/// al., "Group Commit Timers and High Volume Transaction Systems" (1987), with both measured
-/// instead of configured.
+/// ever, at twice the entries, and an entry costs as much as tens of writes. So the next one waits
+/// until about as many writes are queued as there were writers of late, for at most the longer of
+///
+/// - half the time that the last entry took, if the writers are many;
+/// - what it took longer than entries do at best: it has queued for processors or disks then, and
+///   fewer entries are the cure.
+///
+/// Whoever writes alone never waits, nor do few writers on idle machines. This is the idea of
+/// PostgreSQL's `commit_delay` and `commit_siblings`, after Helland et al., "Group Commit Timers
+/// and High Volume Transaction Systems" (1987), with both measured instead of configured.
 ///
 /// Owned by the proposer's turn; not thread-safe.
 final class Gathering {
-  /// Fewer writers than this never wait for each other.
-  static final int WRITERS_MIN = 8;
+  /// From so many writers on, they wait for each other on idle machines, too.
+  private static final int WRITERS_MANY = 8;
+
+  /// With each entry the most writers of late count this part less.
+  private static final int WRITERS_FADING = 8;
+
+  /// With each entry the best time of late grows by this part, in case the disk has become slower.
+  private static final int BEST_FADING = 256;
 
   private final long delayNanosMax;
   private final int entryOpsMax;
   private int proposedOps;
   private long proposedAt;
-  private int expectedOps;
+  private double writers;
+  private long bestNanos = Long.MAX_VALUE / 2;
   private long deadline;
 
   /// Whether an entry has been proposed whose end no turn has seen yet.
@@ -38,16 +49,25 @@ final class Gathering {
     underWay = true;
   }
 
+  /// Takes note that no entry is under way. Only the first call after one counts, which must come
+  /// before its writers can be back.
+  void landed(int queuedOps, long nowNanos) {
+    if (!underWay) {
+      return;
+    }
+    underWay = false;
+    long took = nowNanos - proposedAt;
+    bestNanos = Math.min(took, bestNanos + bestNanos / BEST_FADING);
+    writers =
+        Math.max(
+            Math.min(proposedOps + queuedOps, entryOpsMax), writers - writers / WRITERS_FADING);
+    long patience = Math.max(took - bestNanos, writers < WRITERS_MANY ? 0 : took / 2);
+    deadline = nowNanos + Math.min(delayNanosMax, patience);
+  }
+
   /// Returns for how long to wait before the next entry while nothing is under way; 0 not to.
   long waitNanos(int queuedOps, long nowNanos) {
-    if (underWay) {
-      underWay = false;
-      expectedOps = Math.min(proposedOps + queuedOps, entryOpsMax);
-      deadline = nowNanos + Math.min(delayNanosMax, (nowNanos - proposedAt) / 2);
-    }
-    if (expectedOps < WRITERS_MIN || queuedOps >= expectedOps - expectedOps / 8) {
-      return 0;
-    }
-    return Math.max(0, deadline - nowNanos);
+    int expected = (int) writers;
+    return queuedOps >= expected - expected / 8 ? 0 : Math.max(0, deadline - nowNanos);
   }
 }

@@ -170,11 +170,14 @@ final class Proposer {
       beginHost(leader);
       return true;
     }
+    int queued = backlog.ops() + deferred.size();
+    if (inFlight == 0) {
+      gathering.landed(queued, serving.nowNanos());
+    }
     if (queue.isEmpty() && deferred.isEmpty()) {
       return false;
     }
-    if (inFlight >= config.entriesInFlightMax()
-        || (inFlight == 0 && gathers(backlog.ops() + deferred.size()))) {
+    if (inFlight >= config.entriesInFlightMax() || (inFlight == 0 && gathers(queued))) {
       return false;
     }
     return fill(leader);
@@ -213,6 +216,9 @@ final class Proposer {
       host(leader, participant, write);
     }
     participant.close();
+    if (leader.inFlightCount() == 0) {
+      gathering.landed(participant.ready(), serving.nowNanos());
+    }
     while (participant.hasProposals() && mayPropose(leader, participant)) {
       if (leader.inFlightCount() == 0 && gathers(participant.ready())) {
         break;

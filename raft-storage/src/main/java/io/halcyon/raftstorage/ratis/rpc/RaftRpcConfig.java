@@ -13,7 +13,7 @@ import java.time.Duration;
 ///   once when there is a new entry
 public record RaftRpcConfig(int appendsMax, long appendBytesMax, Duration round, boolean askClock) {
   public static final RaftRpcConfig DEFAULT =
-      new RaftRpcConfig(64, 16L << 20, Duration.ofMillis(20), true);
+      new RaftRpcConfig(64, 16L << 20, Duration.ofMillis(40), true);
 
   public RaftRpcConfig {
     if (appendsMax < 1) {
