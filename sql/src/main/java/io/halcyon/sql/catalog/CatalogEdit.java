@@ -1,8 +1,8 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ public final class CatalogEdit {
   private final CatalogSnapshot base;
   private final Map<Integer, Descriptor> written = new TreeMap<>();
   private final Set<Integer> removed = new HashSet<>();
-  private final Map<String, State> savepoints = new HashMap<>();
+  private final Savepoints<State> savepoints = new Savepoints<>();
   private CatalogSnapshot now;
 
   private record State(Map<Integer, Descriptor> written, Set<Integer> removed) {}
@@ -61,18 +61,20 @@ public final class CatalogEdit {
   }
 
   public void savepoint(String name) {
-    savepoints.put(name, new State(new TreeMap<>(written), new HashSet<>(removed)));
+    savepoints.add(name, new State(new TreeMap<>(written), new HashSet<>(removed)));
   }
 
   public void rollbackTo(String name) {
-    State state = savepoints.get(name);
-    if (state != null) {
-      written.clear();
-      written.putAll(state.written());
-      removed.clear();
-      removed.addAll(state.removed());
-      renew();
-    }
+    State state = savepoints.backTo(name);
+    written.clear();
+    written.putAll(state.written());
+    removed.clear();
+    removed.addAll(state.removed());
+    renew();
+  }
+
+  public void release(String name) {
+    savepoints.release(name);
   }
 
   /// Writes the changes.

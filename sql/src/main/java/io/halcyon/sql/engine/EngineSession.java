@@ -38,10 +38,13 @@ public interface EngineSession extends AutoCloseable {
   /// @param columns their names; empty for all that are not generated
   RowSink insertInto(List<String> table, List<String> columns, SessionContext context);
 
-  /// Begins a transaction; none is under way.
+  /// Begins a transaction, or gives the one under way another mode.
   ///
   /// @param implicit around a single statement or the statements of one message
   void begin(TransactionMode mode, boolean implicit);
+
+  /// Returns whether the transaction under way is bound to its snapshot by now.
+  boolean hasRead();
 
   /// The next transaction does again what has lost to another.
   void runsAgain();

@@ -34,7 +34,6 @@ public final class EngineTransaction {
   private final LayoutCache committed;
   private final TemporaryTables temporary;
   private final CatalogEdit edit;
-  private final List<Runnable> afterCommit = new ArrayList<>();
   private final StoredTables tables;
   private final Changes changes;
   private final List<Integer> drafts = new ArrayList<>();
@@ -83,9 +82,28 @@ public final class EngineTransaction {
     return mode;
   }
 
-  /// Nothing more may be written; what has been is committed.
-  void becomeReadOnly() {
-    mode = mode.onlyReading();
+  /// Says whether anything more may be written; what has been is committed in any case.
+  void readOnly(boolean readOnly) {
+    mode = mode.withReadOnly(readOnly);
+  }
+
+  void savepoint(String name) {
+    storage.savepoint(name);
+    edit.savepoint(name);
+    changes.savepoint(name);
+  }
+
+  void rollbackTo(String name) {
+    storage.rollbackTo(name);
+    edit.rollbackTo(name);
+    changes.rollbackTo(name);
+    catalogChanged();
+  }
+
+  void release(String name) {
+    storage.release(name);
+    edit.release(name);
+    changes.release(name);
   }
 
   /// A statement begins. If it has a snapshot of its own, the catalog must be the same there as in
@@ -219,14 +237,5 @@ public final class EngineTransaction {
   /// The catalog was changed: layouts are made anew.
   public void catalogChanged() {
     layouts = edit.snapshot() == committed.snapshot() ? committed : committed.over(edit.snapshot());
-  }
-
-  /// Runs something when the transaction has committed.
-  public void afterCommit(Runnable action) {
-    afterCommit.add(action);
-  }
-
-  List<Runnable> afterCommit() {
-    return List.copyOf(afterCommit);
   }
 }

@@ -254,19 +254,25 @@ final class StoredSession implements EngineSession {
 
   @Override
   public void begin(TransactionMode newMode, boolean isImplicit) {
-    if (transaction != null && !blank && !newMode.readsAs(mode)) {
+    if (hasRead() && !newMode.readsAs(mode)) {
       throw new SqlError(
           SqlState.ACTIVE_SQL_TRANSACTION,
           "what a transaction reads must be said before any query");
     }
+    beginAnewIfBlank();
     EngineTransaction now = transaction;
-    if (now != null && newMode.readOnly()) {
-      now.becomeReadOnly();
+    if (now != null) {
+      now.readOnly(newMode.readOnly());
     }
     mode = newMode;
     implicit = isImplicit;
     begun = true;
     cancelled = false;
+  }
+
+  @Override
+  public boolean hasRead() {
+    return transaction != null && !blank;
   }
 
   @Override
@@ -295,50 +301,41 @@ final class StoredSession implements EngineSession {
   @Override
   public void commit() {
     EngineTransaction now = transaction;
-    List<Runnable> after =
-        guarded(() -> {
-          try {
-            if (now == null) {
-              notifications().committing(null, mode.readOnly());
-              notifications().committed(0);
-              return List.of();
-            }
-            SessionContext context = last;
-            if (context != null) {
-              now.changes()
-                  .committing(
-                      new EvaluationContext(
-                          context, List.of(), Executor.withoutTables(), List.of()));
-            }
-            temporary.committing(now);
-            notifications().committing(now.storage(), now.mode().readOnly());
-            long at;
-            if (now.edit().changed()) {
-              SchemaChange making = change == null ? engine.schemaChange() : change;
-              change = making;
-              now.writeCatalog();
-              making.keepLeasesAway(now.age());
-              at = now.storage().commit(making.notAfter());
-            } else {
-              changesNoSchema();
-              now.passGates();
-              at = now.storage().commit();
-            }
-            temporary.committed(now);
-            notifications().committed(at);
-            engine.upkeep().changed(now.changes().counts());
-            return now.afterCommit();
-          } finally {
-            over();
-          }
-        });
-    // The transaction is over: what remains are steps of schema changes, each of its own.
-    for (Runnable action : after) {
-      guarded(() -> {
-        action.run();
+    guarded(() -> {
+      try {
+        if (now == null) {
+          notifications().committing(null, mode.readOnly());
+          notifications().committed(0);
+          return true;
+        }
+        SessionContext context = last;
+        if (context != null) {
+          now.changes()
+              .committing(
+                  new EvaluationContext(context, List.of(), Executor.withoutTables(), List.of()));
+        }
+        temporary.committing(now);
+        notifications().committing(now.storage(), now.mode().readOnly());
+        long at;
+        if (now.edit().changed()) {
+          SchemaChange making = change == null ? engine.schemaChange() : change;
+          change = making;
+          now.writeCatalog();
+          making.keepLeasesAway(now.age());
+          at = now.storage().commit(making.notAfter());
+        } else {
+          changesNoSchema();
+          now.passGates();
+          at = now.storage().commit();
+        }
+        temporary.committed(now);
+        notifications().committed(at);
+        engine.upkeep().changed(now.changes().counts());
         return true;
-      });
-    }
+      } finally {
+        over();
+      }
+    });
   }
 
   private void over() {
@@ -422,9 +419,7 @@ final class StoredSession implements EngineSession {
     guarded(() -> {
       EngineTransaction now = transaction();
       blank = false;
-      now.storage().savepoint(name);
-      now.edit().savepoint(name);
-      now.changes().savepoint(name);
+      now.savepoint(name);
       notifications().savepoint(name);
       return true;
     });
@@ -433,12 +428,8 @@ final class StoredSession implements EngineSession {
   @Override
   public void rollbackTo(String name) {
     guarded(() -> {
-      EngineTransaction now = transaction();
-      now.storage().rollbackTo(name);
-      now.edit().rollbackTo(name);
-      now.changes().rollbackTo(name);
+      transaction().rollbackTo(name);
       notifications().rollbackTo(name);
-      now.catalogChanged();
       return true;
     });
   }
@@ -446,8 +437,7 @@ final class StoredSession implements EngineSession {
   @Override
   public void release(String name) {
     guarded(() -> {
-      transaction().storage().release(name);
-      transaction().changes().release(name);
+      transaction().release(name);
       notifications().release(name);
       return true;
     });

@@ -4,15 +4,14 @@ import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageTransaction.RangePart;
 import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
 import io.halcyon.sql.storage.StorageTransaction.ScanPage;
 import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,7 @@ final class TemporaryRows {
 
   private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Change> undo = new ArrayList<>();
-  private final Map<String, Integer> savepoints = new HashMap<>();
+  private final Savepoints<Integer> savepoints = new Savepoints<>();
   private final long bytesMax;
   private long bytes;
 
@@ -109,11 +108,15 @@ final class TemporaryRows {
   }
 
   void savepoint(String name) {
-    savepoints.put(name, undo.size());
+    savepoints.add(name, undo.size());
   }
 
   void rollbackTo(String name) {
-    undoTo(savepoints.getOrDefault(name, 0));
+    undoTo(savepoints.backTo(name));
+  }
+
+  void release(String name) {
+    savepoints.release(name);
   }
 
   private void undoTo(int size) {

@@ -82,8 +82,14 @@ final class TemporaryTransaction extends ForwardingTransaction {
 
   @Override
   public void rollbackTo(String name) {
-    rows.rollbackTo(name);
     inner.rollbackTo(name);
+    rows.rollbackTo(name);
+  }
+
+  @Override
+  public void release(String name) {
+    inner.release(name);
+    rows.release(name);
   }
 
   @Override

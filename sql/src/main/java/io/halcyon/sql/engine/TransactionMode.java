@@ -51,7 +51,7 @@ public record TransactionMode(
         Isolation.SERIALIZABLE, readOnly, deferrable, asOfMicros, lockTimeoutMillis);
   }
 
-  TransactionMode onlyReading() {
-    return new TransactionMode(isolation, true, deferrable, asOfMicros, lockTimeoutMillis);
+  TransactionMode withReadOnly(boolean only) {
+    return new TransactionMode(isolation, only, deferrable, asOfMicros, lockTimeoutMillis);
   }
 }

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,7 @@ public final class SessionNotifications implements AutoCloseable {
   // Of the transaction under way.
   private final LinkedHashSet<Notification> notified = new LinkedHashSet<>();
   private final List<Change> changes = new ArrayList<>();
-  private final List<Savepoint> savepoints = new ArrayList<>();
+  private final Savepoints<Savepoint> savepoints = new Savepoints<>();
   private long bytes;
 
   // Of the commit under way.
@@ -52,7 +53,7 @@ public final class SessionNotifications implements AutoCloseable {
   /// @param channel null for all
   private record Change(@Nullable String channel, boolean listens) {}
 
-  private record Savepoint(String name, int notified, int changes) {}
+  private record Savepoint(int notified, int changes) {}
 
   /// @param bytesMax most that one transaction may notify
   public SessionNotifications(Storage storage, NotificationFeed feed, long bytesMax) {
@@ -123,16 +124,11 @@ public final class SessionNotifications implements AutoCloseable {
   }
 
   public void savepoint(String name) {
-    savepoints.add(new Savepoint(name, notified.size(), changes.size()));
+    savepoints.add(name, new Savepoint(notified.size(), changes.size()));
   }
 
   public void rollbackTo(String name) {
-    int last = find(name);
-    if (last < 0) {
-      return;
-    }
-    Savepoint kept = savepoints.get(last);
-    savepoints.subList(last + 1, savepoints.size()).clear();
+    Savepoint kept = savepoints.backTo(name);
     while (notified.size() > kept.notified()) {
       bytes -= notified.removeLast().bytes();
     }
@@ -140,18 +136,7 @@ public final class SessionNotifications implements AutoCloseable {
   }
 
   public void release(String name) {
-    int last = find(name);
-    if (last >= 0) {
-      savepoints.subList(last, savepoints.size()).clear();
-    }
-  }
-
-  private int find(String name) {
-    int last = savepoints.size() - 1;
-    while (last >= 0 && !savepoints.get(last).name().equals(name)) {
-      last--;
-    }
-    return last;
+    savepoints.release(name);
   }
 
   /// The transaction is about to commit: what it notifies becomes part of it, if it may write.

@@ -7,6 +7,10 @@ import java.util.List;
 
 /// Properties of transactions as statements and settings name them. Stateless.
 final class Modes {
+  private static final String ISOLATION = "transaction_isolation";
+  private static final String READ_ONLY = "transaction_read_only";
+  private static final String DEFERRABLE = "transaction_deferrable";
+
   private Modes() {}
 
   static TransactionMode with(TransactionMode base, List<Mode> modes) {
@@ -30,18 +34,50 @@ final class Modes {
   }
 
   static TransactionMode ofSettings(Settings settings) {
-    Isolation isolation =
-        switch (settings.get("default_transaction_isolation")) {
-          case "repeatable read" -> Isolation.SNAPSHOT;
-          case "read committed", "read uncommitted" -> Isolation.READ_COMMITTED;
-          default -> Isolation.SERIALIZABLE;
-        };
     return new TransactionMode(
-        isolation,
+        isolation(settings.get("default_transaction_isolation")),
         settings.get("default_transaction_read_only").equals("on"),
         settings.get("default_transaction_deferrable").equals("on"),
         null,
         0);
+  }
+
+  private static Isolation isolation(String text) {
+    return switch (text) {
+      case "repeatable read" -> Isolation.SNAPSHOT;
+      case "read committed", "read uncommitted" -> Isolation.READ_COMMITTED;
+      default -> Isolation.SERIALIZABLE;
+    };
+  }
+
+  /// Returns whether a setting is a property of the transaction under way.
+  static boolean isProperty(String name) {
+    return name.equalsIgnoreCase(ISOLATION)
+        || name.equalsIgnoreCase(READ_ONLY)
+        || name.equalsIgnoreCase(DEFERRABLE);
+  }
+
+  /// Returns the value of such a setting.
+  static String property(TransactionMode mode, String name) {
+    if (name.equalsIgnoreCase(ISOLATION)) {
+      return switch (mode.isolation()) {
+        case SERIALIZABLE -> "serializable";
+        case SNAPSHOT -> "repeatable read";
+        case READ_COMMITTED -> "read committed";
+      };
+    }
+    boolean on = name.equalsIgnoreCase(READ_ONLY) ? mode.readOnly() : mode.deferrable();
+    return on ? "on" : "off";
+  }
+
+  /// Returns a mode with another value of such a setting, which has been checked.
+  static TransactionMode withProperty(TransactionMode base, String name, String value) {
+    return new TransactionMode(
+        name.equalsIgnoreCase(ISOLATION) ? isolation(value) : base.isolation(),
+        name.equalsIgnoreCase(READ_ONLY) ? value.equals("on") : base.readOnly(),
+        name.equalsIgnoreCase(DEFERRABLE) ? value.equals("on") : base.deferrable(),
+        base.asOfMicros(),
+        base.lockTimeoutMillis());
   }
 
   /// Makes properties those of later transactions.

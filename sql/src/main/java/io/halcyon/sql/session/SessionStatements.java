@@ -21,7 +21,6 @@ import io.halcyon.sql.value.VectorBuilder;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +134,10 @@ final class SessionStatements {
   private void set(SessionStatement.Set set) {
     Settings settings = session.settings();
     String name = set.name();
+    if (Modes.isProperty(name)) {
+      // It holds for the rest of the message.
+      session.beginImplicit();
+    }
     boolean changed;
     if (set.values().isEmpty()) {
       changed =
@@ -229,7 +232,7 @@ final class SessionStatements {
         rows.add(List.of(entry.getKey(), entry.getValue(), ""));
       }
     } else {
-      rows.add(List.of(value(name)));
+      rows.add(List.of(session.settings().get(name)));
     }
     List<OutputColumn> columns = columns(show);
     List<Vector> vectors = new ArrayList<>();
@@ -243,22 +246,6 @@ final class SessionStatements {
     client().columns(columns);
     client().rows(columns, new Batch(rows.size(), vectors));
     client().done("SHOW");
-  }
-
-  private String value(String name) {
-    boolean inBlock = session.state() == SqlSession.State.BLOCK;
-    return switch (name.toLowerCase(Locale.ROOT)) {
-      case "transaction_isolation" ->
-          switch (inBlock
-              ? session.mode().isolation()
-              : Modes.ofSettings(session.settings()).isolation()) {
-            case SERIALIZABLE -> "serializable";
-            case SNAPSHOT -> "repeatable read";
-            case READ_COMMITTED -> "read committed";
-          };
-      case "transaction_read_only" -> inBlock && session.mode().readOnly() ? "on" : "off";
-      default -> session.settings().get(name);
-    };
   }
 
   private void prepare(SessionStatement.Prepare prepare) {

@@ -1,7 +1,9 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.Savepoints;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of one session, as `SET` and `SHOW` know them. A setting is known because it is
@@ -94,6 +97,7 @@ public final class Settings {
       "synchronize_seqscans", "on",
       "synchronous_commit", "on",
       "TimeZone", "UTC",
+      "transaction_deferrable", "off",
       "transaction_isolation", "serializable",
       "transaction_read_only", "off",
       "work_mem", "4MB",
@@ -106,16 +110,18 @@ public final class Settings {
 
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private SortedMap<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private boolean inTransaction;
+  // Null between transactions.
+  private @Nullable TransactionMode mode;
+  private Consumer<TransactionMode> changeMode = _ -> {};
   // Null until the transaction changes anything, which few do.
   private @Nullable SortedMap<String, String> beforeTransaction;
   private @Nullable ParsedSettings parsed;
   private final Map<String, String> beforeLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  private final List<Savepoint> savepoints = new ArrayList<>();
+  private final Savepoints<Savepoint> savepoints = new Savepoints<>();
 
   private record Savepoint(
-      String name, Map<String, String> values, Map<String, String> beforeLocal) {}
+      Map<String, String> values, Map<String, String> beforeLocal, TransactionMode mode) {}
 
   public Settings(String user, Map<String, String> asked) {
     initial.putAll(DEFAULTS);
@@ -139,7 +145,20 @@ public final class Settings {
   }
 
   @Nullable String find(String name) {
-    return values.get(name);
+    return Modes.isProperty(name) ? Modes.property(mode(), name) : values.get(name);
+  }
+
+  /// Returns how the transaction under way is run, or else how the next one would be.
+  TransactionMode mode() {
+    return mode == null ? Modes.ofSettings(this) : mode;
+  }
+
+  /// Makes the transaction under way one of another kind.
+  ///
+  /// @throws SqlError if it is too late for that
+  void mode(TransactionMode wanted) {
+    changeMode.accept(wanted);
+    mode = wanted;
   }
 
   /// Returns those that every statement needs.
@@ -152,7 +171,7 @@ public final class Settings {
 
   /// Returns the values to whoever is about to change them.
   private Map<String, String> changing() {
-    if (inTransaction && beforeTransaction == null) {
+    if (mode != null && beforeTransaction == null) {
       beforeTransaction = new TreeMap<>(values);
     }
     parsed = null;
@@ -161,6 +180,12 @@ public final class Settings {
 
   /// Returns whether the setting has another value now.
   private boolean put(String name, String value) {
+    if (Modes.isProperty(name)) {
+      if (mode != null) {
+        mode(Modes.withProperty(mode, name, value));
+      }
+      return false;
+    }
     beforeLocal.remove(name);
     return !value.equals(changing().put(name, value));
   }
@@ -168,16 +193,20 @@ public final class Settings {
   /// Returns all settings with what is known of them.
   List<SessionServices.Setting> list() {
     List<SessionServices.Setting> list = new ArrayList<>();
-    values.forEach((name, value) -> {
-      boolean fixed = READ_ONLY.contains(name.toLowerCase(Locale.ROOT));
-      list.add(new SessionServices.Setting(name, value, initial.getOrDefault(name, value), fixed));
-    });
+    all()
+        .forEach((name, value) -> {
+          boolean fixed = READ_ONLY.contains(name.toLowerCase(Locale.ROOT));
+          list.add(
+              new SessionServices.Setting(name, value, initial.getOrDefault(name, value), fixed));
+        });
     return list;
   }
 
   /// Returns all settings.
   Map<String, String> all() {
-    return new LinkedHashMap<>(values);
+    Map<String, String> all = new LinkedHashMap<>(values);
+    all.replaceAll((name, _) -> get(name));
+    return all;
   }
 
   private static SqlError unknown(String name) {
@@ -199,10 +228,11 @@ public final class Settings {
       throw new SqlError(
           SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"%s\" cannot be changed".formatted(name));
     }
-    boolean ownRole = text.equals("none") || text.equals(values.get("session_authorization"));
-    if (name.equalsIgnoreCase("role") && !ownRole) {
-      throw new SqlError(
-          SqlState.INVALID_PARAMETER_VALUE, "role \"%s\" does not exist".formatted(text));
+    boolean ofUser = name.equalsIgnoreCase("session_authorization");
+    boolean another = !text.equals(initial.get("session_authorization"));
+    if (another && (ofUser || (name.equalsIgnoreCase("role") && !text.equals("none")))) {
+      throw SqlError.unsupported("acting as another role")
+          .withHint("Connect as \"%s\".".formatted(text));
     }
     String value = checked(name.toLowerCase(Locale.ROOT), text);
     return put(name, value);
@@ -236,35 +266,31 @@ public final class Settings {
   }
 
   /// A transaction begins.
-  void begin() {
-    inTransaction = true;
+  ///
+  /// @param change is asked before its mode is changed, and may refuse by an {@link SqlError}
+  void begin(TransactionMode first, Consumer<TransactionMode> change) {
+    mode = first;
+    changeMode = change;
     beforeTransaction = null;
     beforeLocal.clear();
   }
 
   void savepoint(String name) {
-    savepoints.add(new Savepoint(name, Map.copyOf(values), Map.copyOf(beforeLocal)));
+    savepoints.add(name, new Savepoint(Map.copyOf(values), Map.copyOf(beforeLocal), mode()));
   }
 
   /// Undoes what was set since a savepoint that there is.
   void rollbackTo(String name) {
-    Savepoint then = backTo(name);
+    Savepoint then = savepoints.backTo(name);
     changing().replaceAll((setting, _) -> then.values().getOrDefault(setting, ""));
     beforeLocal.clear();
     beforeLocal.putAll(then.beforeLocal());
+    mode = then.mode();
   }
 
   /// Forgets a savepoint that there is, and all later ones.
   void release(String name) {
-    var _ = backTo(name);
-    savepoints.removeLast();
-  }
-
-  private Savepoint backTo(String name) {
-    while (!savepoints.getLast().name().equals(name)) {
-      savepoints.removeLast();
-    }
-    return savepoints.getLast();
+    savepoints.release(name);
   }
 
   /// A transaction ends.
@@ -275,7 +301,7 @@ public final class Settings {
     } else if (!beforeLocal.isEmpty()) {
       changing().putAll(beforeLocal);
     }
-    inTransaction = false;
+    mode = null;
     savepoints.clear();
     beforeTransaction = null;
     beforeLocal.clear();
@@ -296,6 +322,7 @@ public final class Settings {
           "escape_string_warning",
           "quote_all_identifiers",
           "synchronize_seqscans",
+          "transaction_deferrable",
           "transaction_read_only" ->
           truth(name, text);
       case "default_transaction_isolation", "transaction_isolation" -> isolation(name, text);

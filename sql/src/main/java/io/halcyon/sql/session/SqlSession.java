@@ -62,7 +62,6 @@ public final class SqlSession implements AutoCloseable {
   private final Map<String, Cursor> cursors = new LinkedHashMap<>();
   private volatile boolean late;
   private State state = State.IDLE;
-  private TransactionMode mode = TransactionMode.DEFAULT;
   private long transactionMicros;
   private long statementMicros;
 
@@ -361,9 +360,8 @@ public final class SqlSession implements AutoCloseable {
   }
 
   void begin(TransactionMode wanted, boolean implicit) {
-    mode = wanted;
     engine.begin(wanted, implicit);
-    settings.begin();
+    settings.begin(wanted, this::changeAtEngine);
     state = implicit ? State.IMPLICIT : State.BLOCK;
   }
 
@@ -376,6 +374,7 @@ public final class SqlSession implements AutoCloseable {
   void rollbackTo(String name) {
     engine.rollbackTo(name);
     settings.rollbackTo(name);
+    engine.begin(mode(), false);
   }
 
   void release(String name) {
@@ -398,7 +397,6 @@ public final class SqlSession implements AutoCloseable {
     cursors.clear();
     settings.end(committed);
     state = State.IDLE;
-    mode = TransactionMode.DEFAULT;
   }
 
   void requireSound() {
@@ -414,13 +412,21 @@ public final class SqlSession implements AutoCloseable {
   }
 
   TransactionMode mode() {
-    return mode;
+    return settings.mode();
   }
 
-  /// Makes the transaction under way one of another kind; nothing has been read or written in it.
+  /// Makes the transaction under way one of another kind.
   void change(TransactionMode wanted) {
+    settings.mode(wanted);
+  }
+
+  private void changeAtEngine(TransactionMode wanted) {
+    if (mode().readOnly() && !wanted.readOnly() && engine.hasRead()) {
+      throw new SqlError(
+          SqlState.ACTIVE_SQL_TRANSACTION,
+          "transaction read-write mode must be set before any query");
+    }
     engine.begin(wanted, state == State.IMPLICIT);
-    mode = wanted;
   }
 
   /// Makes the implicit transaction, or the failed one, a block.

@@ -110,16 +110,20 @@ final class TransactionStatements {
   }
 
   private void setModes(TransactionStatement.SetModes set) {
+    session.requireSound();
     if (set.session()) {
       Modes.remember(session.settings(), set.modes());
-    } else if (session.state() == State.BLOCK) {
-      session.change(Modes.with(session.mode(), set.modes()));
     } else {
-      client.notice(
-          "WARNING",
-          new SqlError(
-              SqlState.NO_ACTIVE_SQL_TRANSACTION,
-              "SET TRANSACTION can only be used in transaction blocks"));
+      if (session.state() != State.BLOCK) {
+        client.notice(
+            "WARNING",
+            new SqlError(
+                SqlState.NO_ACTIVE_SQL_TRANSACTION,
+                "SET TRANSACTION can only be used in transaction blocks"));
+      }
+      // Outside a block it holds for the rest of the message.
+      session.beginImplicit();
+      session.change(Modes.with(session.mode(), set.modes()));
     }
     client.done("SET");
   }

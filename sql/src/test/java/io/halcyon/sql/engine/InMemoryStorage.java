@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -9,9 +10,7 @@ import io.halcyon.sql.table.FragmentRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,7 +74,7 @@ final class InMemoryStorage implements Storage {
   private final class InMemoryTransaction implements StorageTransaction {
     private final NavigableMap<byte[], byte[]> base = new TreeMap<>(committed);
     private NavigableMap<byte[], byte[]> now = new TreeMap<>(base);
-    private final Map<String, NavigableMap<byte[], byte[]>> savepoints = new HashMap<>();
+    private final Savepoints<NavigableMap<byte[], byte[]>> savepoints = new Savepoints<>();
     // Some may be younger than the snapshot.
     private final List<byte[]> deleted = new ArrayList<>();
 
@@ -209,17 +208,17 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public void savepoint(String name) {
-      savepoints.put(name, new TreeMap<>(now));
+      savepoints.add(name, new TreeMap<>(now));
     }
 
     @Override
     public void rollbackTo(String name) {
-      now = new TreeMap<>(savepoints.get(name));
+      now = new TreeMap<>(savepoints.backTo(name));
     }
 
     @Override
     public void release(String name) {
-      savepoints.remove(name);
+      savepoints.release(name);
     }
 
     @Override

@@ -47,12 +47,62 @@ class SessionSettingsTest {
       strings = {
         "select 1; begin read only",
         "table t; begin read only",
-        "begin; table t; set transaction read only"
+        "begin; table t; set transaction read only",
+        "begin; set transaction_read_only = on",
+        "begin; table t; set local transaction_read_only = on",
+        "begin; select set_config('transaction_read_only', 'on', true)",
+        "begin; savepoint a; set transaction read only; savepoint b; rollback to b"
       })
   void readOnlyIsHeededAfterAQuery(String message) {
     sql.run("create table t (a int)");
     sql.run(message);
     assertThatThrownBy(() -> sql.run("insert into t values (1)"))
         .hasMessageContaining("read-only transaction");
+  }
+
+  @Test
+  void readOnlyIsHeededWithinAMessageAndEndsWithIt() {
+    sql.run("create table t (a int)");
+    assertThatThrownBy(() -> sql.run("set transaction read only; insert into t values (1)"))
+        .hasMessageContaining("read-only transaction");
+    sql.run("set transaction_read_only = on");
+    assertThat(sql.run("insert into t values (1) returning a")).containsExactly("1");
+  }
+
+  @Test
+  void readOnlyIsUndoneWithItsSavepoint() {
+    sql.run("create table t (a int)");
+    sql.run("begin; savepoint a; set transaction read only; rollback to a");
+    assertThat(sql.run("insert into t values (1); commit; table t")).containsExactly("1");
+  }
+
+  @Test
+  void whoHasReadStaysReadOnly() {
+    sql.run("create table t (a int)");
+    sql.run("begin read only; table t");
+    assertThatThrownBy(() -> sql.run("set transaction read write"))
+        .hasMessageContaining("must be set before any query");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "begin isolation level repeatable read, repeatable read",
+    "begin; set transaction_isolation = 'read committed', read committed",
+    "set default_transaction_isolation = 'read committed', read committed",
+    "begin isolation level read committed; commit, serializable"
+  })
+  void theIsolationThatIsToldIsTheTransactions(String message, String isolation) {
+    sql.run(message);
+    assertThat(sql.run("show transaction_isolation")).containsExactly(isolation);
+    assertThat(sql.run("select current_setting('transaction_isolation')"))
+        .containsExactly(isolation);
+    assertThat(sql.run("select setting from pg_settings where name = 'transaction_isolation'"))
+        .containsExactly(isolation);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"set session authorization alice", "set role alice"})
+  void nobodyIsToldThatTheyAreAnotherUserNow(String statement) {
+    assertThatThrownBy(() -> sql.run(statement)).hasMessageContaining("not supported");
   }
 }

@@ -1,0 +1,48 @@
+package io.halcyon.sql.storage;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// What some part of a transaction was at each of its savepoints, by PostgreSQL's rules: a name
+/// means the last savepoint that has it, and hides earlier ones until that is gone.
+///
+/// Not thread-safe.
+///
+/// @param <T> what is kept for a savepoint
+public final class Savepoints<T> {
+  private record Saved<T>(String name, T state) {}
+
+  private final List<Saved<T>> stack = new ArrayList<>();
+
+  /// Makes a savepoint.
+  public void add(String name, T state) {
+    stack.add(new Saved<>(name, state));
+  }
+
+  /// Returns what was kept for a savepoint, which stays; later ones are gone.
+  ///
+  /// @throws IllegalStateException if there is none of that name: the transaction's storage refuses
+  ///   such a name, and must be asked first
+  public T backTo(String name) {
+    for (int at = stack.size() - 1; at >= 0; at--) {
+      if (stack.get(at).name().equals(name)) {
+        stack.subList(at + 1, stack.size()).clear();
+        return stack.getLast().state();
+      }
+    }
+    throw new IllegalStateException("no savepoint " + name);
+  }
+
+  /// Forgets a savepoint and all later ones.
+  ///
+  /// @throws IllegalStateException as {@link #backTo}
+  public void release(String name) {
+    var _ = backTo(name);
+    stack.removeLast();
+  }
+
+  /// Forgets all.
+  public void clear() {
+    stack.clear();
+  }
+}
