@@ -8,7 +8,6 @@ import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /// proposes them. While entries are in flight writes collect, so that a busy shard fills its
 /// entries and a lone write leaves at once; no timer, unless {@link Gathering} is configured.
 ///
-/// Evaluation is done by one thread at a time (a turn); {@link #submit} and {@link #kick} are
-/// called by any thread and never block.
+/// Evaluation is done by one thread at a time ({@link Turns}); {@link #submit} and {@link #kick}
+/// are called by any thread and never block.
 final class Proposer {
   private static final Logger log = LoggerFactory.getLogger(Proposer.class);
 
@@ -32,7 +31,7 @@ final class Proposer {
   private final Admittance admittance;
   private final ConcurrentLinkedQueue<PendingWrite> queue = new ConcurrentLinkedQueue<>();
   private final Backlog backlog;
-  private final AtomicInteger kicks = new AtomicInteger();
+  private final Turns turns;
   // Owned by the turn.
   private final EntryWriter writer = new EntryWriter();
   private final ArrayDeque<PendingWrite> deferred = new ArrayDeque<>();
@@ -52,6 +51,7 @@ final class Proposer {
     this.serving = serving;
     this.config = config;
     this.evaluation = evaluation;
+    this.turns = new Turns(evaluation, serving::nowNanos, this::step);
     this.backlog = new Backlog(replica.shard(), config);
     this.admittance = replica.admittance();
     this.rulings = new Rulings(replica, serving, admittance);
@@ -98,16 +98,15 @@ final class Proposer {
 
   /// Sees to it that a turn runs after this call, on another thread.
   void kick() {
-    if (kicks.getAndIncrement() == 0) {
-      evaluation.pool().execute(this::turns);
-    }
+    turns.kick();
   }
 
   /// The same, on the calling thread if there is not much to do. The caller holds no lock.
   void kickHere() {
-    if (kicks.getAndIncrement() == 0) {
-      boolean few = backlog.ops() <= TURN_OPS_ON_CALLER;
-      (few ? evaluation.caller() : evaluation.pool()).execute(this::turns);
+    if (backlog.ops() <= TURN_OPS_ON_CALLER) {
+      turns.kickHere();
+    } else {
+      turns.kick();
     }
   }
 
@@ -115,22 +114,20 @@ final class Proposer {
     return backlog.ops();
   }
 
-  private void turns() {
-    int seen;
-    do {
-      seen = kicks.get();
-      try {
-        turn();
-      } catch (HalcyonException e) {
-        unusable(e.failure());
-      } catch (InvariantViolation e) {
-        replica.storeFailed(new Failure.Internal("invariant violated: " + e.getMessage()));
-      } catch (RuntimeException e) {
-        // The outermost loop of this thread's work: a bug stops the replica rather than its queue.
-        log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("evaluation failed");
-        replica.storeFailed(new Failure.Internal("evaluation failed: " + e));
-      }
-    } while (!kicks.compareAndSet(seen, 0));
+  /// Returns whether to go on.
+  private boolean step() {
+    try {
+      return evaluateSome();
+    } catch (HalcyonException e) {
+      unusable(e.failure());
+    } catch (InvariantViolation e) {
+      replica.storeFailed(new Failure.Internal("invariant violated: " + e.getMessage()));
+    } catch (RuntimeException e) {
+      // The outermost loop of this thread's work: a bug stops the replica rather than its queue.
+      log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("evaluation failed");
+      replica.storeFailed(new Failure.Internal("evaluation failed: " + e));
+    }
+    return false;
   }
 
   /// A store that is being closed or swapped is no fault: the term is over then.
@@ -142,21 +139,18 @@ final class Proposer {
     }
   }
 
-  private void turn() {
-    boolean more = true;
-    while (more) {
-      LeaderState leader = replica.leader();
-      endHostUnlessOf(leader);
-      if (leader == null) {
-        refuseAll(replica.notLeader());
-        return;
-      }
-      if (rulings.comeFirst(leader, writer, this::propose)) {
-        return;
-      }
-      ParticipantHost participant = host;
-      more = participant == null ? plain(leader) : participate(leader, participant);
+  private boolean evaluateSome() {
+    LeaderState leader = replica.leader();
+    endHostUnlessOf(leader);
+    if (leader == null) {
+      refuseAll(replica.notLeader());
+      return false;
     }
+    if (rulings.comeFirst(leader, writer, this::propose)) {
+      return false;
+    }
+    ParticipantHost participant = host;
+    return participant == null ? plain(leader) : participate(leader, participant);
   }
 
   /// Evaluates single operations; returns whether to go on.
@@ -191,7 +185,7 @@ final class Proposer {
         .log("the participant evaluates");
   }
 
-  /// Has the participant evaluate everything; returns whether to go on.
+  /// Has the participant evaluate what there is time for; returns whether to go on.
   private boolean participate(LeaderState leader, ParticipantHost participant) {
     InFlightEntry entry;
     while ((entry = landed.poll()) != null) {
@@ -203,14 +197,7 @@ final class Proposer {
       tickNanos = Long.MAX_VALUE;
       participant.tick();
     }
-    HostedCall call;
-    while ((call = asked.poll()) != null) {
-      if (participant.takes(call)) {
-        participant.ask(call);
-      } else {
-        HostedAnswers.fail(call, replica.notLeader());
-      }
-    }
+    hostAsked(participant);
     PendingWrite write;
     while ((write = next()) != null) {
       host(leader, participant, write);
@@ -226,13 +213,29 @@ final class Proposer {
       fill(leader, participant);
     }
     alarm(participant.quietMillis() * 1_000_000);
-    if (participant.idle()) {
+    if (asked.isEmpty() && participant.idle()) {
       leader.pending.appliedUnseen(serving.clock().now());
       endHost(replica.notLeader());
       replica.mayHoldIntents(false);
       leader.participating(false);
     }
     return !queue.isEmpty() || !asked.isEmpty() || !landed.isEmpty();
+  }
+
+  /// Hands the participant what was asked of it, as far as there is time.
+  private void hostAsked(ParticipantHost participant) {
+    do {
+      HostedCall call = asked.peek();
+      if (call == null || (call.mayTakeLong() && !turns.mayTakeLong())) {
+        return;
+      }
+      asked.remove();
+      if (participant.takes(call)) {
+        participant.ask(call);
+      } else {
+        HostedAnswers.fail(call, replica.notLeader());
+      }
+    } while (!turns.sliceIsOver());
   }
 
   /// Whoever waits does not wait for an entry that nobody waits for.
