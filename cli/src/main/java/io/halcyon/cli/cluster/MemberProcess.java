@@ -91,6 +91,8 @@ final class MemberProcess {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member, directory).toFile()));
     // What is meant for the commands must not reach the servers.
     builder.environment().remove("HALCYON_CONFIG");
+    // What the compilers have freed stays resident in each of glibc's arenas, eight for each core.
+    builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
     Process process = builder.start();
     return member.running(process.pid(), startMillis(process.toHandle()));
   }
