@@ -313,7 +313,7 @@ final class Duties implements AutoCloseable {
       return false;
     }
     long now = resources.clock().physical().monotonicNanos();
-    long term = replica.status().term();
+    long term = replica.leaderTerm();
     Lead lead =
         leads.merge(
             replica.shard(),

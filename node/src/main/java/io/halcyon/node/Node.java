@@ -162,10 +162,7 @@ public final class Node implements AutoCloseable {
     Node node = new Node(config, physical);
     var _ =
         node.pools.timer().scheduleAtFixedRate(node::extendBound, 500, 500, TimeUnit.MILLISECONDS);
-    var _ =
-        node.pools.timer().scheduleAtFixedRate(node.watches::tick, 100, 100, TimeUnit.MILLISECONDS);
-    var _ =
-        node.pools.timer().scheduleAtFixedRate(node.watches::hurry, 20, 20, TimeUnit.MILLISECONDS);
+    node.watches.driveBy(node.pools.timer());
     node.pools.background().execute(node::takePart);
     return node;
   }

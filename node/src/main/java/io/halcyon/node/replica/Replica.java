@@ -309,7 +309,7 @@ public final class Replica {
   /// Returns whether Raft has this replica lead, but it does not, because the outcome of an entry
   /// is uncertain, its term could not be opened, or it has stopped itself.
   public boolean distrusted() {
-    return leader == null && log().status().ready();
+    return leader == null && log().ready();
   }
 
   /// Returns the term in which this replica leads; 0 when it does not.

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /// The watches of a node's shards: hands applied entries to those that care, and drives them when
 /// the floor lets changes be shown.
@@ -17,6 +19,8 @@ import java.util.concurrent.Executor;
 /// Thread-safe.
 public final class Watches {
   private static final int WATCHES_PER_SHARD_MAX = 1_000;
+  private static final long TICK_MILLIS = 100;
+  private static final long HURRY_MILLIS = 20;
 
   private final Executor background;
   private final Map<ShardId, List<ShardWatch>> byShard = new ConcurrentHashMap<>();
@@ -62,14 +66,26 @@ public final class Watches {
     }
   }
 
-  /// Drives the watches that hold changes back until the shard's resolved timestamp has passed
-  /// them, which nobody says; called more often than {@link #tick}.
-  public void hurry() {
-    byShard.values().forEach(watches -> watches.forEach(ShardWatch::driveIfWaiting));
+  /// Drives the watches from now on, until the timer ends. Without any it hardly wakes.
+  public void driveBy(ScheduledExecutorService timer) {
+    driveBy(timer, 0);
   }
 
-  /// Drives every watch, so that it reports progress when nothing changes; called periodically.
-  public void tick() {
+  /// Nobody says when a shard's resolved timestamp has passed the changes that a watch holds back,
+  /// so those are looked at between the ticks.
+  private void driveBy(ScheduledExecutorService timer, long sinceTickMillis) {
+    long wait = byShard.values().stream().allMatch(List::isEmpty) ? TICK_MILLIS : HURRY_MILLIS;
+    long since = sinceTickMillis + wait >= TICK_MILLIS ? 0 : sinceTickMillis + wait;
+    var _ = timer.schedule(() -> driveBy(timer, since), wait, TimeUnit.MILLISECONDS);
+    if (sinceTickMillis == 0) {
+      tick();
+    } else {
+      byShard.values().forEach(watches -> watches.forEach(ShardWatch::driveIfWaiting));
+    }
+  }
+
+  /// Drives every watch, so that it reports progress when nothing changes.
+  void tick() {
     byShard.values().forEach(watches -> watches.forEach(ShardWatch::drive));
   }
 }

@@ -43,6 +43,11 @@ public interface ReplicatedLog extends AutoCloseable {
   /// request.
   LogStatus status();
 
+  /// Returns what {@link #status} says of readiness, without looking at files.
+  default boolean ready() {
+    return status().ready();
+  }
+
   /// Returns a moment of the process's monotonic clock at or after which no entry of another leader
   /// has arrived here, by append or by checkpoint; empty if that is not known.
   default OptionalLong lastArrivalNanos() {

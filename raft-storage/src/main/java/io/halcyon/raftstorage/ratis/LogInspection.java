@@ -45,9 +45,13 @@ final class LogInspection {
         running ? role(info) : Role.STOPPED,
         info.getCurrentTerm(),
         leader == null ? null : GroupNames.node(leader),
-        running && info.isLeaderReady(),
+        ready(info),
         progress(division, machine),
         membership(division));
+  }
+
+  static boolean ready(DivisionInfo info) {
+    return info.getLifeCycleState().isRunning() && info.isLeaderReady();
   }
 
   private static Role role(DivisionInfo info) {

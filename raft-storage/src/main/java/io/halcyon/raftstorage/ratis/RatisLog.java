@@ -99,6 +99,11 @@ final class RatisLog implements ReplicatedLog {
   }
 
   @Override
+  public boolean ready() {
+    return LogInspection.ready(division.getInfo());
+  }
+
+  @Override
   public OptionalLong lastArrivalNanos() {
     return host.transport().lastArrivalNanos(division.getMemberId().getGroupId());
   }

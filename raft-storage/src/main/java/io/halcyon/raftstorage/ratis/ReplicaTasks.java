@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -39,6 +40,9 @@ final class ReplicaTasks {
   private final AtomicBoolean flushing = new AtomicBoolean();
   private final AtomicBoolean fetching = new AtomicBoolean();
 
+  /// Until more than this is applied there is nothing to trim; -1 if there may be.
+  private volatile long trimmedAt = -1;
+
   /// @param fetched called when a checkpoint has been fetched, before it is used
   ReplicaTasks(HostThreads threads, CheckpointSource checkpoints, Runnable fetched) {
     this.threads = threads;
@@ -61,10 +65,12 @@ final class ReplicaTasks {
     try {
       ShardStore store = home.store();
       long applied = store.appliedIndex();
+      if (applied == trimmedAt) {
+        return;
+      }
       Path files = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
-      long last =
-          retention.purgeable(
-              LogSegments.closed(files), applied, LogInspection.neededIndex(division));
+      List<LogRetention.Segment> closed = LogSegments.closed(files);
+      long last = retention.purgeable(closed, applied, LogInspection.neededIndex(division));
       if (store.durableIndex() < last
           || applied - store.durableIndex() >= retention.flushEntries()) {
         store.flush();
@@ -73,6 +79,7 @@ final class ReplicaTasks {
         // Ratis reports a failure itself.
         var _ = division.getRaftLog().purge(Math.min(last, store.durableIndex()));
       }
+      trimmedAt = closed.isEmpty() ? applied : -1;
     } catch (HalcyonException | IOException | IllegalStateException e) {
       // A store that is being swapped or closed is tried again; of a disk the next write tells
       // more.
