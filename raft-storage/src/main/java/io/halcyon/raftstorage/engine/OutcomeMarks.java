@@ -43,12 +43,12 @@ final class OutcomeMarks {
 
   private static int slot(byte[] key, int at) {
     long session = (long) Layout.LONG.get(key, at + Layout.BUCKET_BYTES);
-    return (int) (session * GOLDEN_RATIO >>> (Long.SIZE - SLOT_BITS));
+    return (int) ((session * GOLDEN_RATIO) >>> (Long.SIZE - SLOT_BITS));
   }
 
   private static long rank(byte[] key, int at) {
     long bucket = (int) Layout.INT.get(key, at);
     long sequence = (long) Layout.LONG.get(key, at + Layout.BUCKET_BYTES + Long.BYTES);
-    return bucket << Integer.SIZE | (sequence & SEQUENCE_MAX);
+    return (bucket << Integer.SIZE) | (sequence & SEQUENCE_MAX);
   }
 }
