@@ -67,15 +67,26 @@ public final class StorageNumbers {
   /// Takes several numbers likewise.
   public static List<Integer> drafts(Storage storage, int count) {
     return storage.transact(transaction -> {
-      byte[] next = transaction.get(List.of(next())).getFirst();
-      int first = next == null ? FIRST : ByteBuffer.wrap(next).getInt();
-      transaction.put(
-          next(), ByteBuffer.allocate(Integer.BYTES).putInt(Math.addExact(first, count)).array());
+      int first = take(transaction, count);
       List<Integer> drafts = IntStream.range(first, first + count).boxed().toList();
       drafts.forEach(
           draft -> transaction.put(key(draft, 0), value(DRAFT, transaction.readTimestamp())));
       return drafts;
     });
+  }
+
+  /// Takes a number likewise, for a sequence's position: that is written apart from the transaction
+  /// which makes the sequence, and stays if that is rolled back.
+  public static int ofPosition(Storage storage) {
+    return storage.transact(transaction -> take(transaction, 1));
+  }
+
+  private static int take(StorageTransaction transaction, int count) {
+    byte[] next = transaction.get(List.of(next())).getFirst();
+    int first = next == null ? FIRST : ByteBuffer.wrap(next).getInt();
+    transaction.put(
+        next(), ByteBuffer.allocate(Integer.BYTES).putInt(Math.addExact(first, count)).array());
+    return first;
   }
 
   /// Keeps a draft for as long again as if it were new.

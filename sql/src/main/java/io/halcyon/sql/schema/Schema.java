@@ -16,6 +16,8 @@ import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.engine.EngineTransaction;
@@ -74,6 +76,14 @@ public final class Schema {
     return temporary
         ? storage.transact(apart -> CatalogStore.takeIds(apart, 1))
         : CatalogStore.takeIds(transaction.storage(), 1);
+  }
+
+  /// Returns a sequence that begins at a position of its own. An id would not do for that: it is
+  /// given again after a rollback, perhaps to a table.
+  ///
+  /// @param first null for its start value
+  SequenceDescriptor positioned(SequenceDescriptor sequence, @Nullable Long first) {
+    return sequence.restarted(StorageNumbers.ofPosition(storage), first);
   }
 
   /// Takes another number for the keys of a table.

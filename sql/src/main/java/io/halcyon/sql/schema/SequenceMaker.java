@@ -35,7 +35,7 @@ final class SequenceMaker {
       Values values = new SequenceOptions(typeOf(create.options())).values(create.options());
       SequenceDescriptor made =
           SequenceDescriptor.of(schema.newId(), place.id(), create.name().last(), values);
-      put(owned(made, create.options()));
+      put(schema.positioned(owned(made, create.options()), null));
     }
     return "CREATE SEQUENCE";
   }
@@ -123,7 +123,7 @@ final class SequenceMaker {
                   low ? "MINVALUE" : "MAXVALUE",
                   low ? sequence.min() : sequence.max()));
     }
-    return sequence.restarted(schema.newId(), from);
+    return schema.positioned(sequence, from);
   }
 
   /// Returns a table one of whose columns takes its values from a sequence of its own from now on.

@@ -252,7 +252,7 @@ final class TableMaker {
             : Objects.requireNonNull(schema.place(given, Persistence.PERMANENT, false)).id();
     SequenceDescriptor made =
         SequenceMaker.of(schema.newId(), where, name, type, options).ownedBy(tableId, columnId);
-    schema.transaction().edit().put(made);
+    schema.transaction().edit().put(schema.positioned(made, null));
     return "nextval(" + made.id() + "::pg_catalog.regclass)";
   }
 

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A savepoint hides an earlier one of the same name only for as long as it exists.
+/// What is rolled back leaves nothing behind. A savepoint hides an earlier one of the same name
+/// only for as long as it exists.
 class SavepointTest {
   private final SessionRunner sql = new SessionRunner();
 
@@ -31,5 +32,14 @@ class SavepointTest {
     sql.run("create " + kind + " t (a int)");
     sql.run("begin; savepoint a; insert into t values (1); savepoint a; release a");
     assertThat(sql.run("rollback to a; commit; table t")).isEmpty();
+  }
+
+  @Test
+  void aSequenceThatWasRolledBackLeavesNothingToLaterObjects() {
+    sql.run("begin; create sequence gone; select nextval('gone'); rollback");
+    sql.run("begin; create sequence s start 1000");
+    assertThat(sql.run("select nextval('s')")).containsExactly("1000");
+    sql.run("rollback; create table t (a int primary key, b text)");
+    assertThat(sql.run("table t")).isEmpty();
   }
 }
