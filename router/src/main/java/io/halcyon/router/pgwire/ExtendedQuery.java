@@ -59,6 +59,7 @@ final class ExtendedQuery {
     this.client = client;
     this.reader = reader;
     this.log = log;
+    session.sharePrepared(statements.keySet());
   }
 
   /// Returns the text of the statement that was last spoken of.
@@ -229,6 +230,7 @@ final class ExtendedQuery {
   }
 
   private void run(Portal portal, Prepared prepared, long most) {
+    session.requireSound();
     Cursor cursor = portal.cursor;
     if (cursor == null) {
       if (portal.over) {
@@ -280,7 +282,7 @@ final class ExtendedQuery {
     portals.clear();
   }
 
-  /// All is forgotten (`DISCARD ALL`, `DEALLOCATE ALL`).
+  /// A simple query takes the place of the unnamed statement and portal.
   void simpleQueryBegins() {
     close(portals.remove(""));
     statements.remove("");

@@ -47,6 +47,14 @@ final class StoredTransaction implements StorageTransaction {
   private boolean validating;
   private @Nullable Check reliedOn;
   private volatile @Nullable RunningScan atShards;
+  private volatile boolean cancelled;
+
+  // On the strand: who waits for the statement under way, and what that is.
+  private @Nullable CompletableFuture<Answer> waiter;
+  private @Nullable Statement underWay;
+
+  // On the strand: what is said as soon as a read has ended that nobody waits for any more.
+  private @Nullable Runnable next;
 
   StoredTransaction(Transactions transactions, TransactionDriver driver, BulkAccess bulk) {
     this.clock = transactions.clock();
@@ -318,17 +326,33 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public void cancel() {
+    cancelled = true;
     RunningScan scan = atShards;
     if (scan != null) {
       scan.cancel();
     }
-    driver
-        .strand()
-        .execute(() -> {
-          if (!coordinator.committing()) {
-            var _ = driver.end(rolledBack());
-          }
-        });
+    driver.strand().execute(this::stopWaiting);
+  }
+
+  /// A read is left to end by itself, so that the transaction can go on from a savepoint.
+  private void stopWaiting() {
+    if (!cancelled || underWay == null || waiter == null || coordinator.committing()) {
+      return;
+    }
+    if (phase(underWay) == Phase.READ && next == null) {
+      waiter.completeExceptionally(new HalcyonException(cancellation()));
+    } else {
+      var _ = driver.end(rolledBack());
+    }
+  }
+
+  @Override
+  public void resume() {
+    cancelled = false;
+  }
+
+  private static Failure cancellation() {
+    return new Failure.Unavailable("the statement was cancelled");
   }
 
   private static Failure rolledBack() {
@@ -358,24 +382,40 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   private void say(Statement statement, CompletableFuture<Answer> answered) {
-    Failure ended = driver.ended();
-    if (ended != null) {
-      answered.completeExceptionally(new HalcyonException(ended));
+    Failure refused = cancelled ? cancellation() : driver.ended();
+    if (refused != null) {
+      answered.completeExceptionally(new HalcyonException(refused));
       return;
     }
+    if (underWay != null) {
+      next = () -> say(statement, answered);
+      return;
+    }
+    underWay = statement;
+    waiter = answered;
     driver.say(
         statement,
         new TransactionDriver.Hearer() {
           @Override
           public void answered(Answer answer) {
+            heard();
             answered.complete(answer);
           }
 
           @Override
           public void refused(Failure failure) {
+            heard();
             answered.completeExceptionally(new HalcyonException(failure));
           }
         });
+  }
+
+  private void heard() {
+    underWay = null;
+    if (next != null) {
+      driver.strand().execute(next);
+      next = null;
+    }
   }
 
   private <A extends Answer> A expect(Answer answer, Class<A> type) {

@@ -80,6 +80,9 @@ public interface EngineSession extends AutoCloseable {
   /// Makes the statement under way fail with 57014, soon. Any thread.
   void cancel();
 
+  /// Another statement begins, which nobody has cancelled.
+  void resume();
+
   @Override
   void close();
 }

@@ -118,7 +118,8 @@ public final class EngineTransaction {
     }
   }
 
-  private boolean readsAnew() {
+  /// Returns whether each statement has a snapshot of its own.
+  boolean readsAnew() {
     return mode.isolation() == TransactionMode.Isolation.READ_COMMITTED
         && mode.asOfMicros() == null;
   }

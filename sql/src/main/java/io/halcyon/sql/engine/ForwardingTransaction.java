@@ -66,4 +66,9 @@ abstract class ForwardingTransaction implements StorageTransaction {
   public void cancel() {
     inner.cancel();
   }
+
+  @Override
+  public void resume() {
+    inner.resume();
+  }
 }

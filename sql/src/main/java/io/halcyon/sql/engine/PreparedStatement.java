@@ -78,6 +78,11 @@ record PreparedStatement(
         && Uses.of(query).isEmpty();
   }
 
+  /// Returns whether it is a query that changes nothing.
+  boolean onlyReads() {
+    return meaning instanceof OfQuery(_, var changes) && changes.isEmpty();
+  }
+
   boolean changesSchema() {
     return meaning instanceof OfSchema
         || meaning instanceof OfTableAs

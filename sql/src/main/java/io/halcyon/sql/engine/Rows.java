@@ -18,6 +18,16 @@ public interface Rows extends AutoCloseable {
   /// @param returned how many rows were handed to the client, for `SELECT`
   String tag(long returned);
 
+  /// Lets the rows outlast the commit of their transaction; they must be closed then.
+  default void hold() {
+    throw new IllegalStateException("these are not the rows of a whole statement");
+  }
+
+  /// Returns whether the rows have not ended with their transaction or savepoint, nor been closed.
+  default boolean isOpen() {
+    return true;
+  }
+
   @Override
   void close();
 }

@@ -157,11 +157,18 @@ final class StoredServices implements SessionServices {
   @Override
   public long nextValue(long oid) {
     SequenceDescriptor sequence = sequence(oid);
+    requireWritable("nextval()");
     requireUse(sequence);
     long value = engine.sequences().next(sequence);
     taken.put(sequence.id(), value);
     last = value;
     return value;
+  }
+
+  private void requireWritable(String function) {
+    if ("on".equals(above.setting("transaction_read_only"))) {
+      throw WriteAccess.refused(function);
+    }
   }
 
   private void requireUse(SequenceDescriptor sequence) {
@@ -207,6 +214,7 @@ final class StoredServices implements SessionServices {
   @Override
   public void setValue(long oid, long value, boolean called) {
     SequenceDescriptor sequence = sequence(oid);
+    requireWritable("setval()");
     Authority rights = authority;
     if (rights != null) {
       rights.require(Privilege.UPDATE, sequence.id());

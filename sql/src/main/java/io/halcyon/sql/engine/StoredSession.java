@@ -21,11 +21,9 @@ import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.type.SqlType;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +39,7 @@ final class StoredSession implements EngineSession {
   private volatile boolean cancelled;
   private final StoredServices services;
   private TemporaryTables temporary;
-  // Of statements whose rows are not closed yet.
-  private final Set<MemoryBudget> budgets = new HashSet<>();
+  private final OpenStatements open = new OpenStatements();
   private @Nullable SessionContext last;
   // Whether the transaction has seen or done nothing that a later snapshot would not have.
   private boolean blank;
@@ -119,6 +116,9 @@ final class StoredSession implements EngineSession {
       // What a change of the schema reads is validated in any case, and only so can it load rows.
       EngineTransaction now =
           transaction(implicit && given.changesSchema() ? mode.serializable() : mode);
+      if (now.readsAnew() || !given.onlyReads()) {
+        open.settle();
+      }
       now.statementBegins();
       SessionContext context = served(above, now);
       last = context;
@@ -134,8 +134,10 @@ final class StoredSession implements EngineSession {
       }
       Oversight log = above.services().oversight();
       statement.uses().forEach(use -> log.used(use.privilege().name(), use.relation(), true));
-      blank &= statement.isAlone();
-      return run(statement, parameters, now, context);
+      boolean alone = statement.isAlone();
+      blank &= alone;
+      MemoryBudget budget = engine.memory().statement(() -> cancelled);
+      return open.open(budget, !alone, () -> run(statement, parameters, now, context, budget));
     });
   }
 
@@ -153,32 +155,6 @@ final class StoredSession implements EngineSession {
   public boolean isCurrent(Prepared prepared, SessionContext context) {
     return guarded(
         () -> ((PreparedStatement) prepared).fits(transaction().snapshot(), context.searchPath()));
-  }
-
-  /// Runs a statement with memory of its own, which it holds until its rows are closed, or else
-  /// until the transaction ends.
-  private Rows run(
-      PreparedStatement statement,
-      @Nullable Object[] parameters,
-      EngineTransaction now,
-      SessionContext context) {
-    MemoryBudget budget = engine.memory().statement(() -> cancelled);
-    budgets.add(budget);
-    boolean opened = false;
-    try {
-      Rows rows = run(statement, parameters, now, context, budget);
-      opened = true;
-      return new HeldRows(rows, () -> ended(budget));
-    } finally {
-      if (!opened) {
-        ended(budget);
-      }
-    }
-  }
-
-  private void ended(MemoryBudget budget) {
-    budgets.remove(budget);
-    budget.close();
   }
 
   private Rows run(
@@ -246,6 +222,7 @@ final class StoredSession implements EngineSession {
     return guarded(() -> {
       EngineTransaction now = transaction();
       blank = false;
+      open.settle();
       SessionContext context = served(above, now);
       last = context;
       return new GuardedSink(this, TableSink.open(now, table, columns, context, engine.storage()));
@@ -303,9 +280,11 @@ final class StoredSession implements EngineSession {
     EngineTransaction now = transaction;
     guarded(() -> {
       try {
+        open.committing();
         if (now == null) {
           notifications().committing(null, mode.readOnly());
           notifications().committed(0);
+          open.committed();
           return true;
         }
         SessionContext context = last;
@@ -330,6 +309,7 @@ final class StoredSession implements EngineSession {
         }
         temporary.committed(now);
         notifications().committed(at);
+        open.committed();
         engine.upkeep().changed(now.changes().counts());
         return true;
       } finally {
@@ -343,7 +323,7 @@ final class StoredSession implements EngineSession {
     transaction = null;
     begun = false;
     again = false;
-    List.copyOf(budgets).forEach(this::ended);
+    open.ended();
     try {
       if (now != null) {
         now.storage().rollback();
@@ -421,6 +401,7 @@ final class StoredSession implements EngineSession {
       blank = false;
       now.savepoint(name);
       notifications().savepoint(name);
+      open.savepoint(name);
       return true;
     });
   }
@@ -430,6 +411,7 @@ final class StoredSession implements EngineSession {
     guarded(() -> {
       transaction().rollbackTo(name);
       notifications().rollbackTo(name);
+      open.rollbackTo(name);
       return true;
     });
   }
@@ -439,6 +421,7 @@ final class StoredSession implements EngineSession {
     guarded(() -> {
       transaction().release(name);
       notifications().release(name);
+      open.release(name);
       return true;
     });
   }
@@ -463,6 +446,15 @@ final class StoredSession implements EngineSession {
     EngineTransaction now = transaction;
     if (now != null) {
       now.storage().cancel();
+    }
+  }
+
+  @Override
+  public void resume() {
+    cancelled = false;
+    EngineTransaction now = transaction;
+    if (now != null) {
+      now.storage().resume();
     }
   }
 

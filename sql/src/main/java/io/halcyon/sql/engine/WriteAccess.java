@@ -14,10 +14,14 @@ final class WriteAccess {
   /// @throws SqlError if a transaction only reads
   static void require(EngineTransaction now, Statement statement) {
     if (now.mode().readOnly() || now.mode().asOfMicros() != null) {
-      throw new SqlError(
-          SqlState.READ_ONLY_SQL_TRANSACTION,
-          "cannot execute %s in a read-only transaction".formatted(command(statement)));
+      throw refused(command(statement));
     }
+  }
+
+  static SqlError refused(String what) {
+    return new SqlError(
+        SqlState.READ_ONLY_SQL_TRANSACTION,
+        "cannot execute %s in a read-only transaction".formatted(what));
   }
 
   private static String command(Statement statement) {

@@ -52,6 +52,15 @@ public final class Cursor implements AutoCloseable {
     return batch.select(kept, kept.length);
   }
 
+  /// Returns whether a row has been taken.
+  boolean hasBegun() {
+    return returned > 0;
+  }
+
+  boolean isOpen() {
+    return rows.isOpen();
+  }
+
   /// Returns the command tag of what has been returned.
   public String tag() {
     return rows.tag(returned);

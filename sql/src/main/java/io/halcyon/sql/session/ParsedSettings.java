@@ -17,7 +17,7 @@ record ParsedSettings(
     long statementTimeoutMillis) {
   static ParsedSettings of(Settings settings, String user) {
     return new ParsedSettings(
-        ZoneId.of(settings.get("TimeZone"), ZoneId.SHORT_IDS),
+        ZoneSetting.zone(settings.get("TimeZone")),
         SessionContext.DateOrder.valueOf(settings.get("DateStyle").split(", ")[1]),
         Integer.parseInt(settings.get("extra_float_digits")),
         path(settings.get("search_path"), user),

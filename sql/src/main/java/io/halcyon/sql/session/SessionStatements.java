@@ -6,19 +6,16 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
-import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.notify.SessionNotifications;
-import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,16 +44,10 @@ final class SessionStatements {
           show.name() == null
               ? List.of(text("name"), text("setting"), text("description"))
               : List.of(text(canonical(show.name())));
-      case SessionStatement.Fetch fetch when !fetch.move() -> {
-        Cursor cursor = session.cursors().get(fetch.cursor());
-        yield cursor == null ? List.of() : cursor.columns();
-      }
-      case SessionStatement.Execute execute -> {
-        Statement named = session.named().get(execute.name());
-        yield named == null || session.state() == SqlSession.State.FAILED
-            ? List.of()
-            : session.engine().prepare(named, List.of(), session.context()).columns();
-      }
+      case SessionStatement.Fetch fetch when !fetch.move() ->
+          session.cursors().columns(fetch.cursor());
+      case SessionStatement.Execute execute when session.state() != SqlSession.State.FAILED ->
+          session.named().columns(execute.name());
       default -> List.of();
     };
   }
@@ -79,12 +70,21 @@ final class SessionStatements {
       case SessionStatement.Set set -> set(set);
       case SessionStatement.Reset(_, String name) -> reset(name);
       case SessionStatement.Show show -> show(show);
-      case SessionStatement.Prepare prepare -> prepare(prepare);
-      case SessionStatement.Execute execute -> execute(execute);
-      case SessionStatement.Deallocate(_, String name) -> deallocate(name);
-      case SessionStatement.DeclareCursor declare -> declare(declare);
-      case SessionStatement.Fetch fetch -> fetch(fetch);
-      case SessionStatement.CloseCursor(_, String name) -> close(name);
+      case SessionStatement.Prepare prepare -> {
+        session.named().prepare(prepare);
+        client().done("PREPARE");
+      }
+      case SessionStatement.Execute _ -> throw new IllegalArgumentException("it is run as a query");
+      case SessionStatement.Deallocate(_, String name) -> {
+        session.named().deallocate(name);
+        client().done(name == null ? "DEALLOCATE ALL" : "DEALLOCATE");
+      }
+      case SessionStatement.DeclareCursor declare -> session.cursors().declare(declare, client());
+      case SessionStatement.Fetch fetch -> session.cursors().fetch(fetch, client());
+      case SessionStatement.CloseCursor(_, String name) -> {
+        session.cursors().close(name);
+        client().done(name == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR");
+      }
       case SessionStatement.Discard discard -> discard(discard);
       case SessionStatement.SetConstraints set -> setConstraints(set);
       case SessionStatement.SetFromCurrent set ->
@@ -211,7 +211,7 @@ final class SessionStatements {
           SqlState.INVALID_PARAMETER_VALUE,
           "invalid value for parameter \"TimeZone\": \"%s\"".formatted(literal.value()));
     }
-    return seconds == 0 ? "UTC" : ZoneOffset.ofTotalSeconds((int) seconds).getId();
+    return ZoneSetting.east((int) seconds);
   }
 
   private void reset(@Nullable String name) {
@@ -248,157 +248,6 @@ final class SessionStatements {
     client().done("SHOW");
   }
 
-  private void prepare(SessionStatement.Prepare prepare) {
-    if (!prepare.types().isEmpty()) {
-      throw SqlError.unsupported("PREPARE with types of parameters", prepare.at());
-    }
-    if (session.named().putIfAbsent(prepare.name(), prepare.statement()) != null) {
-      throw new SqlError(
-          SqlState.DUPLICATE_PREPARED_STATEMENT,
-          "prepared statement \"%s\" already exists".formatted(prepare.name()));
-    }
-    client().done("PREPARE");
-  }
-
-  private void execute(SessionStatement.Execute execute) {
-    Statement statement = session.named().get(execute.name());
-    if (statement == null) {
-      throw new SqlError(
-          SqlState.INVALID_SQL_STATEMENT_NAME,
-          "prepared statement \"%s\" does not exist".formatted(execute.name()));
-    }
-    session.beginImplicit();
-    Prepared prepared = session.engine().prepare(statement, List.of(), session.context());
-    if (prepared.parameters().size() != execute.arguments().size()) {
-      throw new SqlError(
-              SqlState.SYNTAX_ERROR,
-              "wrong number of parameters for prepared statement \"%s\"".formatted(execute.name()))
-          .withDetail(
-              "Expected %d parameters but got %d."
-                  .formatted(prepared.parameters().size(), execute.arguments().size()));
-    }
-    @Nullable Object[] parameters = new @Nullable Object[execute.arguments().size()];
-    for (int i = 0; i < parameters.length; i++) {
-      parameters[i] = argument(execute.arguments().get(i), prepared, i);
-    }
-    try (var rows = session.engine().execute(prepared, parameters, session.context())) {
-      long count = 0;
-      if (prepared.returnsRows()) {
-        client().columns(rows.columns());
-        for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-          client().rows(rows.columns(), batch);
-          count += batch.size();
-        }
-      }
-      client().done(rows.tag(count));
-    }
-  }
-
-  /// Works out an argument, by asking for it as a query would.
-  private @Nullable Object argument(Expression expression, Prepared prepared, int index) {
-    String type = prepared.parameters().get(index).displayName();
-    String sql = "SELECT CAST((" + Printer.print(expression) + ") AS " + type + ")";
-    return OwnQuery.run(session, sql).value();
-  }
-
-  private void deallocate(@Nullable String name) {
-    if (name == null) {
-      session.named().clear();
-      client().done("DEALLOCATE ALL");
-      return;
-    }
-    if (session.named().remove(name) == null) {
-      throw new SqlError(
-          SqlState.INVALID_SQL_STATEMENT_NAME,
-          "prepared statement \"%s\" does not exist".formatted(name));
-    }
-    client().done("DEALLOCATE");
-  }
-
-  private void declare(SessionStatement.DeclareCursor declare) {
-    if (declare.hold()) {
-      throw SqlError.unsupported("WITH HOLD", declare.at());
-    }
-    if (declare.options().contains("SCROLL") || declare.options().contains("BINARY")) {
-      throw SqlError.unsupported("a SCROLL or BINARY cursor", declare.at());
-    }
-    if (session.state() != SqlSession.State.BLOCK) {
-      throw new SqlError(
-          SqlState.NO_ACTIVE_SQL_TRANSACTION,
-          "DECLARE CURSOR can only be used in transaction blocks");
-    }
-    if (session.cursors().containsKey(declare.name())) {
-      throw new SqlError(
-          SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already exists".formatted(declare.name()));
-    }
-    if (declare.query().changesRows()) {
-      throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "DECLARE CURSOR must not contain data-modifying statements in WITH");
-    }
-    Prepared prepared = session.engine().prepare(declare.query(), List.of(), session.context());
-    session
-        .cursors()
-        .put(
-            declare.name(),
-            new Cursor(
-                session.engine().execute(prepared, new @Nullable Object[0], session.context())));
-    client().done("DECLARE CURSOR");
-  }
-
-  private void fetch(SessionStatement.Fetch fetch) {
-    Cursor cursor = session.cursors().get(fetch.cursor());
-    if (cursor == null) {
-      throw noCursor(fetch.cursor());
-    }
-    Integer given = fetch.count();
-    long most =
-        switch (fetch.direction()) {
-          case FORWARD -> given == null ? 1 : given;
-          case FORWARD_ALL -> Long.MAX_VALUE;
-          case RELATIVE -> given != null && given == 1 ? 1 : -1;
-          case BACKWARD, ABSOLUTE, BACKWARD_ALL -> -1;
-        };
-    if (most < 0) {
-      throw new SqlError(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "cursor can only scan forward")
-          .withHint("Only FETCH NEXT, FORWARD n and ALL are supported.");
-    }
-    if (!fetch.move()) {
-      client().columns(cursor.columns());
-    }
-    long count = 0;
-    while (count < most) {
-      Batch batch = cursor.next(most - count);
-      if (batch == null) {
-        break;
-      }
-      count += batch.size();
-      if (!fetch.move()) {
-        client().rows(cursor.columns(), batch);
-      }
-    }
-    client().done((fetch.move() ? "MOVE " : "FETCH ") + count);
-  }
-
-  private static SqlError noCursor(String name) {
-    return new SqlError(
-        SqlState.INVALID_CURSOR_NAME, "cursor \"%s\" does not exist".formatted(name));
-  }
-
-  private void close(@Nullable String name) {
-    if (name == null) {
-      session.cursors().values().forEach(Cursor::close);
-      session.cursors().clear();
-    } else {
-      Cursor cursor = session.cursors().remove(name);
-      if (cursor == null) {
-        throw noCursor(name);
-      }
-      cursor.close();
-    }
-    client().done(name == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR");
-  }
-
   private void discard(SessionStatement.Discard discard) {
     switch (discard.what()) {
       case "ALL" -> {
@@ -406,7 +255,9 @@ final class SessionStatements {
           throw new SqlError(
               SqlState.ACTIVE_SQL_TRANSACTION, "DISCARD ALL cannot run inside a transaction block");
         }
-        session.named().clear();
+        session.named().deallocate(null);
+        session.cursors().close(null);
+        session.engine().names().unlockAll();
         session.settings().resetAll();
         session.engine().dropTemporary();
         session.engine().notifications().unlistenAll();

@@ -4,8 +4,6 @@ import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Savepoints;
-import java.time.DateTimeException;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -307,7 +305,7 @@ public final class Settings {
     beforeLocal.clear();
   }
 
-  private static String checked(String name, String text) {
+  private String checked(String name, String text) {
     return switch (name) {
       case "client_encoding" -> encoding(text);
       case "datestyle" -> dateStyle(text);
@@ -351,8 +349,8 @@ public final class Settings {
     };
   }
 
-  private static String dateStyle(String text) {
-    String order = "MDY";
+  private String dateStyle(String text) {
+    String order = get("DateStyle").substring("ISO, ".length());
     for (String word : text.split(",")) {
       String plain = word.strip().toUpperCase(Locale.ROOT);
       switch (plain) {
@@ -370,11 +368,11 @@ public final class Settings {
   }
 
   private static String zone(String text) {
-    try {
-      return ZoneId.of(text, ZoneId.SHORT_IDS).getId().equals("Z") ? "UTC" : text;
-    } catch (DateTimeException e) {
+    String canonical = ZoneSetting.canonical(text);
+    if (canonical == null) {
       throw invalid("TimeZone", text);
     }
+    return canonical;
   }
 
   private static String only(String name, String text, String value) {

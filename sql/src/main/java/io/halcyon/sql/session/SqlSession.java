@@ -19,9 +19,8 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.type.SqlType;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -58,8 +57,8 @@ public final class SqlSession implements AutoCloseable {
   private final LongSupplier nowMicros;
   private final Timeouts timeouts;
   private final Runs runs;
-  private final Map<String, Statement> named = new LinkedHashMap<>();
-  private final Map<String, Cursor> cursors = new LinkedHashMap<>();
+  private final NamedStatements named;
+  private final CursorStatements cursors;
   private volatile boolean late;
   private State state = State.IDLE;
   private long transactionMicros;
@@ -78,6 +77,8 @@ public final class SqlSession implements AutoCloseable {
     this.nowMicros = nowMicros;
     this.timeouts = timeouts;
     this.runs = new Runs(this, timeouts);
+    this.named = new NamedStatements(this);
+    this.cursors = new CursorStatements(this);
   }
 
   public Identity identity() {
@@ -210,6 +211,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private void statementBegins() {
+    engine.resume();
     statementMicros = nowMicros.getAsLong();
     if (state == State.IDLE) {
       transactionMicros = statementMicros;
@@ -219,6 +221,10 @@ public final class SqlSession implements AutoCloseable {
   private void run(Statement statement, Client client, boolean alone, boolean last) {
     switch (statement) {
       case TransactionStatement control -> new TransactionStatements(this, client).run(control);
+      case SessionStatement.Execute execute -> {
+        requireSound();
+        runs.execute(() -> named.filled(execute), client, alone && state == State.IDLE, last);
+      }
       case SessionStatement ofSession -> {
         requireSound();
         new SessionStatements(this, client).run(ofSession);
@@ -234,7 +240,10 @@ public final class SqlSession implements AutoCloseable {
       case DataStatement.Copy copy -> {
         requireSound();
         beginImplicit();
-        String tag = new Copying(this, client).run(copy);
+        String tag;
+        try (var _ = watch()) {
+          tag = new Copying(this, client).run(copy);
+        }
         if (last) {
           endImplicit();
         }
@@ -375,6 +384,7 @@ public final class SqlSession implements AutoCloseable {
     engine.rollbackTo(name);
     settings.rollbackTo(name);
     engine.begin(mode(), false);
+    cursors.forgetClosed();
   }
 
   void release(String name) {
@@ -393,13 +403,13 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private void over(boolean committed) {
-    cursors.values().forEach(Cursor::close);
-    cursors.clear();
+    cursors.forgetClosed();
     settings.end(committed);
     state = State.IDLE;
   }
 
-  void requireSound() {
+  /// @throws SqlError if a statement of the block under way has failed
+  public void requireSound() {
     if (state == State.FAILED) {
       throw new SqlError(
           SqlState.IN_FAILED_SQL_TRANSACTION,
@@ -444,17 +454,24 @@ public final class SqlSession implements AutoCloseable {
     return engine;
   }
 
-  Map<String, Statement> named() {
+  /// Lets `DEALLOCATE` and `DISCARD ALL` remove the statements that the protocol has prepared.
+  ///
+  /// @param names a view of theirs; the unnamed one's is empty
+  public void sharePrepared(Set<String> names) {
+    named.share(names);
+  }
+
+  NamedStatements named() {
     return named;
   }
 
-  Map<String, Cursor> cursors() {
+  CursorStatements cursors() {
     return cursors;
   }
 
   @Override
   public void close() {
-    cursors.values().forEach(Cursor::close);
+    cursors.close(null);
     engine.close();
   }
 }

@@ -84,6 +84,9 @@ final class TransactionStatements {
   }
 
   private void end(boolean wantsCommit, boolean chain) {
+    if (chain) {
+      requireBlock((wantsCommit ? "COMMIT" : "ROLLBACK") + " AND CHAIN");
+    }
     TransactionMode was = session.mode();
     String tag = wantsCommit && session.state() != State.FAILED ? "COMMIT" : "ROLLBACK";
     switch (session.state()) {

@@ -85,8 +85,12 @@ public interface StorageTransaction {
   /// Returns the snapshot that is read; 0 before the first read.
   long readTimestamp();
 
-  /// Ends it without effect, and makes the call under way fail. Any thread.
+  /// Makes the call under way fail, and all that read, write or commit until {@link #resume}. One
+  /// that waits for a lock ends the transaction. Any thread.
   void cancel();
+
+  /// Takes calls again after {@link #cancel}.
+  default void resume() {}
 
   /// A range to read.
   ///

@@ -72,11 +72,11 @@ public final class TimeZones {
   }
 
   /// Returns the zone of a full name, in any case, or null.
-  static @Nullable ZoneId named(String name) {
+  public static @Nullable ZoneId named(String name) {
     return NAMES.get(name.toLowerCase(Locale.ROOT));
   }
 
-  /// Returns the zone that `AT TIME ZONE` or the setting `TimeZone` is given.
+  /// Returns the zone that `AT TIME ZONE` is given.
   public static ZoneId find(String name) {
     @Nullable Integer seconds = abbreviation(name.toLowerCase(Locale.ROOT));
     if (seconds != null) {
@@ -99,10 +99,10 @@ public final class TimeZones {
   }
 
   /// Returns the zone of letters and an offset west of Greenwich, as in `EST5`; null if it is none.
-  private static @Nullable ZoneId posix(String name) {
+  public static @Nullable ZoneId posix(String name) {
     java.util.regex.Matcher matcher =
         java.util.regex.Pattern.compile(
-                "(?:[A-Za-z]{3,}|<[A-Za-z0-9+-]+>)?([+-]?)(\\d{1,3})(?::(\\d{1,2}))?(?::(\\d{1,2}))?")
+                "(?:[A-Za-z]{3,}|<[A-Za-z0-9:+-]+>)?([+-]?)(\\d{1,3})(?::(\\d{1,2}))?(?::(\\d{1,2}))?")
             .matcher(name);
     if (!matcher.matches()) {
       return null;

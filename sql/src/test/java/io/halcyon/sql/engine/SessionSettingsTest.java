@@ -105,4 +105,53 @@ class SessionSettingsTest {
   void nobodyIsToldThatTheyAreAnotherUserNow(String statement) {
     assertThatThrownBy(() -> sql.run(statement)).hasMessageContaining("not supported");
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '"',
+      value = {
+        "'europe/berlin', Europe/Berlin, 02:00:00+02",
+        "'CET', CET, 02:00:00+02",
+        "'UTC+3', UTC+3, 21:00:00-03",
+        "'GMT-05:30', GMT-05:30, 05:30:00+05:30",
+        "'+02:00', +02:00, 22:00:00-02",
+        "-5, <-05>+05, 19:00:00-05",
+        "5.5, <+05:30>-05:30, 05:30:00+05:30",
+        "interval '02:00' hour to minute, <+02>-02, 02:00:00+02",
+        "'EST', EST, 19:00:00-05"
+      })
+  void timeZonesAreReadAsPostgresReadsThem(String said, String shown, String midnight) {
+    sql.run("set time zone " + said);
+    assertThat(sql.run("show timezone")).containsExactly(shown);
+    assertThat(sql.run("select '2020-07-01 00:00+00'::timestamptz").getFirst()).endsWith(midnight);
+  }
+
+  @Test
+  void aReadOnlyTransactionLeavesSequencesAlone() {
+    sql.run("create sequence s");
+    sql.run("set default_transaction_read_only = on");
+    assertThatThrownBy(() -> sql.run("select nextval('s')")).hasMessageContaining("read-only");
+    assertThatThrownBy(() -> sql.run("select setval('s', 9)")).hasMessageContaining("read-only");
+  }
+
+  @Test
+  void noTransactionIsChainedToNone() {
+    assertThatThrownBy(() -> sql.run("commit and chain"))
+        .hasMessageContaining("only be used in transaction blocks");
+  }
+
+  @Test
+  void aPreparedStatementHasTheTypesThatItNames() {
+    sql.run("prepare half (numeric) as select $1 / 2");
+    assertThat(sql.run("execute half(5)")).containsExactly("2.5000000000000000");
+    assertThatThrownBy(() -> sql.run("prepare bad as table nothing"))
+        .hasMessageContaining("does not exist");
+  }
+
+  @Test
+  void discardAllLetsGoOfAdvisoryLocks() {
+    sql.run("select pg_advisory_lock(1)");
+    sql.run("discard all");
+    assertThat(sql.run("select pg_advisory_unlock(1)")).containsExactly("f");
+  }
 }

@@ -7,6 +7,7 @@ import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -260,6 +261,75 @@ class SessionsIT {
       run(one, "select pg_sleep(0.01)");
       run(one, "set statement_timeout = '200ms'");
       fails(one, "select pg_sleep(600)", "57014");
+    }
+  }
+
+  @Test
+  void everyKindOfStatementEndsWithItsTimeout() throws Exception {
+    try (Connection one = connect()) {
+      run(one, "prepare nap as select pg_sleep(600)");
+      run(one, "set statement_timeout = '200ms'");
+      fails(one, "execute nap", "57014");
+      fails(one, "begin; declare c cursor for select pg_sleep(600); fetch c", "57014");
+    }
+  }
+
+  @Test
+  void aTransactionGoesOnFromItsSavepointAfterATimeout() throws Exception {
+    try (Connection one = connect()) {
+      run(one, "create table timed (a int primary key)");
+      run(one, "begin; insert into timed values (1)");
+      // The second keeps asking the shards.
+      for (String slow :
+          new String[] {
+            "select pg_sleep(600)",
+            "select count(*) from generate_series(1, 100000000) i,"
+                + " lateral (select a from timed where a < i limit 1) s"
+          }) {
+        run(one, "savepoint s; insert into timed values (2); set local statement_timeout = 200");
+        fails(one, slow, "57014");
+        run(one, "rollback to s");
+      }
+      run(one, "commit");
+      assertThat(ask(one, "select sum(a) from timed")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void rowsThatAreFetchedBitByBitAreThoseOfTheirStatementsSnapshot() throws Exception {
+    try (Connection one = connect();
+        Connection other = connect();
+        Statement query = one.createStatement()) {
+      run(one, "create table fetched (a int primary key, b int)");
+      run(one, "insert into fetched select i, 0 from generate_series(1, 3000) i");
+      one.setAutoCommit(false);
+      one.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+      query.setFetchSize(100);
+      int sum = 0;
+      try (ResultSet rows = query.executeQuery("select b from fetched order by a")) {
+        run(other, "update fetched set b = 1 where a = 2999");
+        assertThat(ask(one, "select b from fetched where a = 2999")).isEqualTo("1");
+        run(one, "update fetched set b = 1 where a = 3000");
+        while (rows.next()) {
+          sum += rows.getInt(1);
+        }
+      }
+      assertThat(sum).isZero();
+    }
+  }
+
+  /// Pools say so between two clients, and psycopg 3 names the protocol's statements in SQL.
+  @Test
+  void whatTheProtocolHasPreparedIsDeallocatedBySql() throws Exception {
+    String address = cluster.routerPostgresAddress();
+    try (Connection one =
+            DriverManager.getConnection(
+                "jdbc:postgresql://" + address + "/halcyon?user=test&prepareThreshold=1");
+        PreparedStatement prepared = one.prepareStatement("select 1")) {
+      prepared.execute();
+      fails(one, "prepare \"S_1\" as select 2", "42P05");
+      run(one, "discard all");
+      run(one, "prepare \"S_1\" as select 2");
     }
   }
 

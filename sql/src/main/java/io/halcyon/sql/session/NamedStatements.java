@@ -1,0 +1,107 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.engine.Prepared;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.type.SqlType;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The statements that a session has prepared by `PREPARE`. Owned by its thread.
+final class NamedStatements {
+  private record Named(Statement statement, List<SqlType> declared) {}
+
+  private final SqlSession session;
+  private final Map<String, Named> named = new HashMap<>();
+  private Set<String> ofProtocol = new HashSet<>();
+
+  NamedStatements(SqlSession session) {
+    this.session = session;
+  }
+
+  /// Takes the names of those that the protocol has prepared, to remove them from.
+  void share(Set<String> names) {
+    ofProtocol = names;
+  }
+
+  void prepare(SessionStatement.Prepare prepare) {
+    Named made = new Named(prepare.statement(), prepare.types().stream().map(this::type).toList());
+    var _ = prepared(made);
+    if (ofProtocol.contains(prepare.name()) || named.putIfAbsent(prepare.name(), made) != null) {
+      throw new SqlError(
+          SqlState.DUPLICATE_PREPARED_STATEMENT,
+          "prepared statement \"%s\" already exists".formatted(prepare.name()));
+    }
+  }
+
+  private SqlType type(TypeName name) {
+    Expression cast = new Expression.Cast(name.at(), new Expression.Null(name.at()), name);
+    Statement query = SqlSession.parse("SELECT " + Printer.print(cast)).statements().getFirst();
+    return prepared(new Named(query, List.of())).columns().getFirst().type();
+  }
+
+  private Prepared prepared(Named statement) {
+    return session.engine().prepare(statement.statement(), statement.declared(), session.context());
+  }
+
+  /// Returns the columns of what a statement returns; none if there is no such statement.
+  List<OutputColumn> columns(String name) {
+    Named statement = named.get(name);
+    return statement == null ? List.of() : prepared(statement).columns();
+  }
+
+  /// Returns what an `EXECUTE` is to run.
+  Runs.Filled filled(SessionStatement.Execute execute) {
+    Named statement = named.get(execute.name());
+    if (statement == null) {
+      throw unknown(execute.name());
+    }
+    Prepared prepared = prepared(statement);
+    if (prepared.parameters().size() != execute.arguments().size()) {
+      throw new SqlError(
+              SqlState.SYNTAX_ERROR,
+              "wrong number of parameters for prepared statement \"%s\"".formatted(execute.name()))
+          .withDetail(
+              "Expected %d parameters but got %d."
+                  .formatted(prepared.parameters().size(), execute.arguments().size()));
+    }
+    @Nullable Object[] parameters = new @Nullable Object[execute.arguments().size()];
+    for (int i = 0; i < parameters.length; i++) {
+      parameters[i] = argument(execute.arguments().get(i), prepared.parameters().get(i));
+    }
+    return new Runs.Filled(prepared, parameters, false);
+  }
+
+  /// Works out an argument, by asking for it as a query would.
+  private @Nullable Object argument(Expression expression, SqlType type) {
+    String sql = "SELECT CAST((" + Printer.print(expression) + ") AS " + type.displayName() + ")";
+    return OwnQuery.run(session, sql).value();
+  }
+
+  /// @param name null for all
+  void deallocate(@Nullable String name) {
+    if (name == null) {
+      named.clear();
+      // The protocol's unnamed statement may be the one that says so.
+      ofProtocol.removeIf(each -> !each.isEmpty());
+    } else if (named.remove(name) == null && !ofProtocol.remove(name)) {
+      throw unknown(name);
+    }
+  }
+
+  private static SqlError unknown(String name) {
+    return new SqlError(
+        SqlState.INVALID_SQL_STATEMENT_NAME,
+        "prepared statement \"%s\" does not exist".formatted(name));
+  }
+}
