@@ -8,8 +8,9 @@
 #   STEPS=put:128,get:128 ROUNDS=3 bench/compare.sh   # rounds alternate, the median is reported
 #
 # Environment: STEPS, ROUNDS (1), WARM_UP (10) and DURATION (20) in seconds, KEYS (100000), VALUE_BYTES
-# (100), NODES (3), ROUTERS (1), CLUSTER_FLAGS (more flags of `halcyon cluster start`), HALCYON (./halcyon),
-# BENCH_WORK, SYSTEMS ("halcyon etcd"; either alone is possible).
+# (100), NODES (3), ROUTERS (1; "inside" for one in the first node's process), CLUSTER_FLAGS (more flags of
+# `halcyon cluster start`), COMPILE (120: seconds of load for the JVMs' compilers before the first step),
+# HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon etcd"; either alone is possible).
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 halcyon=${HALCYON:-$here/../halcyon}
@@ -22,7 +23,15 @@ run=$work/run.$$.jsonl
 data=$work/cluster
 mkdir -p "$work"
 
+own=()
+
+stop_own() {
+  [ ${#own[@]} -eq 0 ] || { kill "${own[@]}" && wait "${own[@]}"; } || true
+  own=()
+}
+
 stop_all() {
+  stop_own
   "$here/peers/etcd.sh" stop || true
   [ -d "$data" ] && "$halcyon" cluster stop --data "$data" >/dev/null 2>&1 || true
 }
@@ -34,13 +43,44 @@ measure() { # system endpoints pids
     --duration "${DURATION:-20}" --out "$run"
 }
 
+measure_compiled() { # endpoints pids
+  local seconds=${COMPILE:-120}
+  [ "$seconds" -eq 0 ] ||
+    "$halcyon" bench kv --router "$1" --steps ycsb-a:32,put:128,ycsb-b:32 --keys "${KEYS:-100000}" \
+      --value-bytes "${VALUE_BYTES:-100}" --warm-up 0 --duration $((seconds / 3)) >&2
+  measure halcyon "$@"
+}
+
+# `cluster start` has routers of their own only; these nodes get the heap and the inlining that it gives its members.
+measure_inside() {
+  local n contacts=127.0.0.1:7410,127.0.0.1:7412,127.0.0.1:7414 router=(--with-router)
+  rm -rf "$work/inside"
+  mkdir "$work/inside"
+  for n in 0 1 2; do
+    HALCYON_JAVA_OPTS="-Xmx256m -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1200 -XX:FreqInlineSize=150 ${HALCYON_JAVA_OPTS:-}" \
+      "$halcyon" node "${router[@]}" --node.data="$work/inside/$n" --node.rpc-listen=127.0.0.1:$((7410 + 2 * n)) \
+      --node.peer-listen=127.0.0.1:$((7411 + 2 * n)) --node.http-listen=127.0.0.1:$((7481 + n)) \
+      --node.membership.join=$contacts --node.membership.bootstrap-nodes=3 --node.membership.shards=3 \
+      >"$work/inside/$n.log" 2>&1 &
+    own+=($!)
+    router=()
+  done
+  until curl -sf -o /dev/null http://127.0.0.1:7480/readyz; do kill -0 "${own[@]}"; sleep 1; done
+  measure_compiled 127.0.0.1:7400 "$(IFS=,; echo "${own[*]}")"
+  stop_own
+}
+
 measure_halcyon() {
+  if [ "${ROUTERS:-}" = inside ]; then
+    measure_inside
+    return
+  fi
   rm -rf "$data"
   # shellcheck disable=SC2086
   "$halcyon" cluster start --nodes "${NODES:-3}" --routers "${ROUTERS:-1}" --data "$data" ${CLUSTER_FLAGS:-} >&2
   local status
   status=$("$halcyon" cluster status --data "$data" -o json)
-  measure halcyon "$(field "$status" routers)" "$(field "$status" pids)"
+  measure_compiled "$(field "$status" routers)" "$(field "$status" pids)"
   "$halcyon" cluster stop --data "$data" >&2
 }
 
