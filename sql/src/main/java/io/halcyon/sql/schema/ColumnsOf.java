@@ -28,6 +28,15 @@ final class ColumnsOf {
 
   /// Returns their names, in the order in which they first come up.
   List<String> in(Expression expression) {
+    return names(overRows().bind(expression));
+  }
+
+  /// The same of what must be a condition.
+  List<String> inCondition(Expression condition) {
+    return names(overRows().condition(condition));
+  }
+
+  private RowExpressions overRows() {
     RelationDescriptor relation = table.relation("public");
     SessionContext session =
         new SessionContext(
@@ -40,7 +49,10 @@ final class ColumnsOf {
             "",
             List.of(),
             Randomness.seeded(1));
-    BoundExpression bound = RowExpressions.over(catalog, session, relation).condition(expression);
+    return RowExpressions.over(catalog, session, relation);
+  }
+
+  private static List<String> names(BoundExpression bound) {
     Set<String> found = new LinkedHashSet<>();
     collect(bound, found);
     return new ArrayList<>(found);

@@ -233,7 +233,7 @@ final class ConstraintMaker {
   }
 
   CheckDescriptor addCheck(Constraint constraint, Expression condition, boolean validated) {
-    List<String> columns = new ColumnsOf(table, schema.view()).in(condition);
+    List<String> columns = new ColumnsOf(table, schema.view()).inCondition(condition);
     String given = constraint.name();
     if (given != null && taken().contains(given)) {
       throw new SqlError(

@@ -30,6 +30,7 @@ import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `ALTER TABLE`.
@@ -185,19 +186,17 @@ final class TableAlterer {
     }
     for (ColumnDescriptor other : table.columns()) {
       String text = other.defaultText();
-      if (other.generated() == Generated.STORED && text != null) {
+      if (other.generated() == Generated.STORED && text != null && uses(table, text, column)) {
         throw SqlError.unsupported(
-            "to %s a column of a table with generated columns".formatted(doing));
+            "to %s column \"%s\", from which \"%s\" is generated,"
+                .formatted(doing, column.name(), other.name()));
       }
     }
     for (IndexDescriptor index : table.indexes()) {
-      boolean expressions =
-          index.predicate() != null
-              || index.parts().stream().anyMatch(part -> part.expression() != null);
-      if (expressions) {
+      if (uses(table, index, column)) {
         throw SqlError.unsupported(
-            "to %s a column of a table with an index on an expression or a condition"
-                .formatted(doing));
+            "to %s column \"%s\", which an expression of index \"%s\" looks at,"
+                .formatted(doing, column.name(), index.name()));
       }
     }
     if (usedByViews(table)) {
@@ -210,8 +209,15 @@ final class TableAlterer {
         .anyMatch(other -> other instanceof Relation view && view.uses().contains(table.id()));
   }
 
-  private boolean uses(TableDescriptor table, String condition, ColumnDescriptor column) {
-    return new ColumnsOf(table, schema.view()).in(Texts.parse(condition)).contains(column.name());
+  private boolean uses(TableDescriptor table, String expression, ColumnDescriptor column) {
+    return new ColumnsOf(table, schema.view()).in(Texts.parse(expression)).contains(column.name());
+  }
+
+  private boolean uses(TableDescriptor table, IndexDescriptor index, ColumnDescriptor column) {
+    return Stream.concat(
+            Stream.ofNullable(index.predicate()),
+            index.parts().stream().flatMap(part -> Stream.ofNullable(part.expression())))
+        .anyMatch(text -> uses(table, text, column));
   }
 
   private void dropColumn(TableDescriptor table, AlterAction.DropColumn drop) {
@@ -239,7 +245,9 @@ final class TableAlterer {
     }
     TableDescriptor changed = table;
     for (IndexDescriptor index : table.indexes()) {
-      if (index.columns().contains(column.id()) || index.include().contains(column.id())) {
+      if (index.columns().contains(column.id())
+          || index.include().contains(column.id())
+          || uses(table, index, column)) {
         new Dropper(schema).remove(changed, index);
         changed = schema.table(nameOf(table));
       }

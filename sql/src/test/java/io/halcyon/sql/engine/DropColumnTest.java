@@ -1,0 +1,60 @@
+package io.halcyon.sql.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Columns of a table whose indexes and columns have expressions.
+class DropColumnTest {
+  private static final String INDEXES =
+      "select indexname from pg_indexes where tablename = 't' order by 1";
+
+  private final SessionRunner sql = new SessionRunner();
+
+  @BeforeEach
+  void table() {
+    sql.run(
+        "create table t (id int primary key, other int, name text, gone bool, n int,"
+            + " twice int generated always as (2 * n) stored)");
+    sql.run("create unique index lowered on t (lower(name)) where not gone");
+    sql.run("insert into t values (1, 1, 'Ann', false, 1)");
+  }
+
+  @Test
+  void oneThatNothingLooksAtIsRenamedAndDropped() {
+    sql.run("alter table t rename other to spare");
+    sql.run("alter table t drop spare");
+
+    assertThat(sql.run("insert into t values (2, 'Bob', false, 4) returning twice"))
+        .containsExactly("8");
+    assertThatThrownBy(() -> sql.run("insert into t values (3, 'ANN', false, 0)"))
+        .hasMessageContaining("lowered");
+  }
+
+  @Test
+  void anIndexGoesWithAColumnThatItsConditionLooksAt() {
+    sql.run("alter table t drop gone");
+    assertThat(sql.run(INDEXES)).containsExactly("t_pkey");
+  }
+
+  @Test
+  void anIndexGoesWithAColumnThatItsExpressionLooksAt() {
+    sql.run("alter table t drop name");
+    assertThat(sql.run(INDEXES)).containsExactly("t_pkey");
+  }
+
+  @Test
+  void whatAnExpressionWouldMissIsRefused() {
+    assertThatThrownBy(() -> sql.run("alter table t drop n")).hasMessageContaining("twice");
+    assertThatThrownBy(() -> sql.run("alter table t rename name to called"))
+        .hasMessageContaining("lowered");
+  }
+
+  @Test
+  void aGeneratedColumnGoesBeforeWhatItIsMadeOf() {
+    sql.run("alter table t drop twice, drop n");
+    assertThat(sql.run("table t")).containsExactly("1,1,Ann,f");
+  }
+}
