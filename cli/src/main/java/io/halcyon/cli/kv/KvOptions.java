@@ -8,6 +8,7 @@ import io.halcyon.cli.output.Row;
 import io.halcyon.client.Entry;
 import io.halcyon.core.config.DurationText;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -27,9 +28,8 @@ final class KvOptions {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      defaultValue = "10s",
-      description = "How long to try, retries included (${DEFAULT-VALUE}).")
-  Duration timeout = Duration.ZERO;
+      description = "How long to try, retries included (10s; each batch of an import: 1m).")
+  private @Nullable Duration timeout;
 
   @Option(names = "--hex", description = "Keys and values are read and shown in hexadecimal.")
   boolean hex;
@@ -42,8 +42,13 @@ final class KvOptions {
   }
 
   Clients.Lease connect() {
+    return connect(Duration.ofSeconds(10));
+  }
+
+  /// @param usual the timeout where the command line names none
+  Clients.Lease connect(Duration usual) {
     try {
-      return context.clients().lease(shared::routers, timeout);
+      return context.clients().lease(shared::routers, timeout == null ? usual : timeout);
     } catch (IllegalArgumentException e) {
       throw wrong(String.valueOf(e.getMessage()));
     }

@@ -12,12 +12,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /// The commands against a real cluster, as the process would run them.
 @HalcyonTest(shards = 2)
@@ -135,6 +137,23 @@ class KvCommandsIT {
     assertThat(broken.code()).isEqualTo(1);
     assertThat(broken.err()).contains("line 2: not JSON").contains("--from-line 2");
     assertThat(halcyon("kv", "get", "broken/a").out()).isEqualTo("1");
+  }
+
+  @Test
+  void anImportIsMorePatientThanASingleCommandUnlessItIsTold() {
+    List<Duration> timeouts = new ArrayList<>();
+    Clients noting =
+        (_, timeout) -> {
+          timeouts.add(timeout);
+          return new Clients.Lease(cluster.client(), false);
+        };
+    var out = new ByteArrayOutputStream();
+    try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, out, false)) {
+      var context = new KvContext(terminal, noting);
+      new CommandLine(new ImportCommand(context)).execute("-");
+      new CommandLine(new ImportCommand(context)).execute("-", "--timeout=PT3S");
+    }
+    assertThat(timeouts).containsExactly(Duration.ofMinutes(1), Duration.ofSeconds(3));
   }
 
   @Test
