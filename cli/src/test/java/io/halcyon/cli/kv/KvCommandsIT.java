@@ -149,11 +149,12 @@ class KvCommandsIT {
         };
     var out = new ByteArrayOutputStream();
     try (Terminal terminal = Terminal.of(new ByteArrayInputStream(new byte[0]), out, out, false)) {
-      var context = new KvContext(terminal, noting);
-      new CommandLine(new ImportCommand(context)).execute("-");
-      new CommandLine(new ImportCommand(context)).execute("-", "--timeout=PT3S");
+      var line = new CommandLine(new ImportCommand(new KvContext(terminal, noting)));
+      line.setCaseInsensitiveEnumValuesAllowed(true);
+      assertThat(line.execute("-", "--timeout=PT3S")).isZero();
+      assertThat(line.execute("-")).isZero();
     }
-    assertThat(timeouts).containsExactly(Duration.ofMinutes(1), Duration.ofSeconds(3));
+    assertThat(timeouts).containsExactly(Duration.ofSeconds(3), Duration.ofMinutes(1));
   }
 
   @Test
