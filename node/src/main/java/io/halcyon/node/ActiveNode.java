@@ -162,7 +162,7 @@ final class ActiveNode implements AutoCloseable {
   private void adapt(ClusterState state) {
     if (!closed) {
       holdings.openNew(state);
-      holdings.dropUnwanted();
+      holdings.dropUnwanted(state);
       duties.stateChanged();
     }
   }

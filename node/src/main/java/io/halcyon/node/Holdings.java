@@ -115,11 +115,13 @@ final class Holdings {
 
   /// Returns whether the state gives this node a replica of a shard, now or soon.
   boolean wanted(ShardId shard) {
-    return resources
-        .view()
-        .shard(shard)
-        .filter(record -> gains(record) || hosts(record).contains(self))
-        .isPresent();
+    return wanted(resources.view().current(), shard);
+  }
+
+  private boolean wanted(ClusterState state, ShardId shard) {
+    return state.getShardsList().stream()
+        .filter(record -> record.getId() == shard.value())
+        .anyMatch(record -> gains(record) || hosts(record).contains(self));
   }
 
   /// Opens an empty replica that is on its way to this node; does nothing if it is open.
@@ -183,12 +185,12 @@ final class Holdings {
 
   /// Deletes the replicas that the cluster's state has given to others. Their groups have changed
   /// before the state has, so none of them is a member any more.
-  synchronized void dropUnwanted() {
-    if (resources.view().current().getVersion() == 0) {
-      return;
-    }
+  ///
+  /// @param saved a state that is on disk. With an older one the next start would open the replica
+  ///   again, as a voter that has forgotten its log
+  synchronized void dropUnwanted(ClusterState saved) {
     for (ShardId shard : resources.directory().held()) {
-      if (!wanted(shard)) {
+      if (!wanted(saved, shard) && !wanted(shard)) {
         drop(shard);
       }
     }

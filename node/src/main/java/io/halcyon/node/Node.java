@@ -288,20 +288,24 @@ public final class Node implements AutoCloseable {
     if (repairing.isPresent()) {
       return repairing.map(shard -> "the replica of shard " + shard + " is being brought back");
     }
-    return node.replicas().all().stream()
-        .filter(replica -> view.hosts(node.identity().node(), replica.shard()))
-        .flatMap(replica -> unready(replica).stream())
+    return view.current().getShardsList().stream()
+        .map(shard -> new ShardId(shard.getId()))
+        .filter(shard -> view.hosts(node.identity().node(), shard))
+        .flatMap(shard -> unready(shard, node.replicas().find(shard.value())).stream())
         .findFirst();
   }
 
-  /// The vote of a replica without any entry counts for nobody, as it may have lost them: whoever
-  /// stops the next node before it has some takes the shard's majority away.
-  private static Optional<String> unready(Replica replica) {
+  /// Whoever restarts nodes in turn stops the next one when this one is ready, and from then on its
+  /// replicas are needed for a majority.
+  private static Optional<String> unready(ShardId shard, @Nullable Replica replica) {
+    if (replica == null) {
+      return Optional.of("the replica of shard " + shard + " is not open yet");
+    }
     if (replica.leaderHint() == null) {
-      return Optional.of("shard " + replica.shard() + " has no leader");
+      return Optional.of("shard " + shard + " has no leader");
     }
     return replica.status().progress().lastIndex() == 0
-        ? Optional.of("the replica of shard " + replica.shard() + " has yet to get its log")
+        ? Optional.of("the replica of shard " + shard + " has yet to get its log")
         : Optional.empty();
   }
 

@@ -14,6 +14,7 @@ import io.halcyon.core.wire.OpKind;
 import io.halcyon.node.membership.MembershipConfig;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Rings;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
@@ -272,5 +273,25 @@ class NodeIT {
     assertThat(node(1).id()).isEmpty();
     close(1);
     start(1);
+  }
+
+  /// Whoever restarts nodes in turn goes on when this one is ready.
+  @Test
+  void aNodeIsNotReadyBeforeItHasOpenedTheReplicaOfANewShard() throws Exception {
+    for (int number = 1; number <= 3; number++) {
+      start(number);
+    }
+    awaitReady();
+    Node node = node(1);
+    synchronized (node.current().orElseThrow().holdings()) { // as if opening took long
+      ClusterState state = node.view().current();
+      node.view()
+          .offer(
+              state.toBuilder()
+                  .setVersion(state.getVersion() + 1_000)
+                  .addShards(state.getShards(1).toBuilder().setId(9).setFounded(true))
+                  .build());
+      assertThat(node.ready()).isFalse();
+    }
   }
 }

@@ -185,9 +185,15 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
     return this;
   }
 
+  /// Ratis does not count the vote of an empty log, which may be a lost one. So a group that was
+  /// founded without one of three would have no leader when that one and another are up. Here a
+  /// replica that has lost its log knows no members and votes for nobody (ADR-0040), so the answer
+  /// is passed on without its last entry, which Ratis counts.
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    return call(RaftCall.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+    RequestVoteReplyProto reply =
+        call(RaftCall.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+    return reply.getLastEntry().getTerm() > 0 ? reply : reply.toBuilder().clearLastEntry().build();
   }
 
   @Override

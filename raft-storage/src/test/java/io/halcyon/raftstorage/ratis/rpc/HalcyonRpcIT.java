@@ -96,6 +96,19 @@ class HalcyonRpcIT {
   }
 
   @Test
+  void aFounderThatHasNoEntryYetIsPartOfAMajority() throws Exception {
+    try (var cluster = RaftRpcCluster.foundedWithoutTheThird(directory)) {
+      RaftGroupId group = cluster.group(0);
+      cluster.write(group, "before");
+      awaitEverywhere(cluster, group, List.of("before"));
+      cluster.stop(cluster.awaitLeader(group));
+      cluster.start(new NodeId(3));
+      cluster.write(group, "after");
+      awaitEverywhere(cluster, group, List.of("before", "after"));
+    }
+  }
+
+  @Test
   void restartedFollowerCatchesUpWhileWritesGoOn() throws Exception {
     try (var cluster = new RaftRpcCluster(directory, 3, 1, false)) {
       RaftGroupId group = cluster.group(0);

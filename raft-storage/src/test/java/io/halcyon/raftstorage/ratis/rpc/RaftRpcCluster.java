@@ -107,6 +107,22 @@ final class RaftRpcCluster implements AutoCloseable {
       boolean purge,
       BiConsumer<NodeId, RaftProperties> otherwise)
       throws Exception {
+    this(directory, nodes, nodes, groupCount, purge, otherwise);
+  }
+
+  /// Returns one group of three, of which the third has never run.
+  static RaftRpcCluster foundedWithoutTheThird(Path directory) throws Exception {
+    return new RaftRpcCluster(directory, 3, 2, 1, false, (_, _) -> {});
+  }
+
+  private RaftRpcCluster(
+      Path directory,
+      int nodes,
+      int started,
+      int groupCount,
+      boolean purge,
+      BiConsumer<NodeId, RaftProperties> otherwise)
+      throws Exception {
     this.otherwise = otherwise;
     this.directory = directory;
     this.purge = purge;
@@ -116,7 +132,7 @@ final class RaftRpcCluster implements AutoCloseable {
     for (int i = 0; i < groupCount; i++) {
       groups.add(RaftGroupId.valueOf(new UUID(7, i + 1)));
     }
-    for (int i = 1; i <= nodes; i++) {
+    for (int i = 1; i <= started; i++) {
       start(new NodeId(i));
     }
   }
