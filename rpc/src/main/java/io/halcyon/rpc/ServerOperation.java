@@ -3,6 +3,7 @@ package io.halcyon.rpc;
 import io.halcyon.core.failure.Failure;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
 
 /// One operation that a stream has received, and its answer: the first one given counts. Answers
 /// from any thread; the fields that count it belong to the stream's event loop.
@@ -25,6 +26,9 @@ final class ServerOperation implements Responder {
 
   /// Whether it counts as in flight.
   boolean admitted;
+
+  /// Null unless it is a get whose answer may wait for others.
+  @Nullable Convoy convoy;
 
   private final ServerPipeline stream;
 

@@ -7,23 +7,28 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.wire.FrameReader;
 import io.halcyon.core.wire.FrameWriter;
 import io.halcyon.core.wire.MalformedFrameException;
+import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The server side of one batching stream.
 ///
 /// Answers come from any thread into a queue; the first one there schedules the drain at the tail
-/// of the event loop, and whatever has joined it by then leaves as one frame. While the peer does
-/// not read, nothing more is read from it.
+/// of the event loop, and whatever has joined it by then leaves as one frame, unless a {@link
+/// Convoy} is about to arrive. While the peer does not read, nothing more is read from it.
 ///
 /// Everything but the queue and the counters beside it belongs to the event loop.
 final class ServerPipeline extends ServerCall.Listener<byte[]> {
@@ -31,6 +36,9 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private static final int READY_BYTES = 256 * 1024;
   private static final int PREFETCH_FRAMES = 2;
   private static final int FRAME_MARGIN_BYTES = 1024;
+
+  /// So many answers are worth a frame, and their callers keep the processors busy meanwhile.
+  private static final int ANSWERS_ENOUGH = 32;
 
   private final FrameServerConfig config;
   private final EventLoop loop;
@@ -43,6 +51,9 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
   private final AtomicLong answeredBytes = new AtomicLong();
 
+  private final AtomicInteger answeredOps = new AtomicInteger();
+  private Convoy convoy = new Convoy();
+  private @Nullable ScheduledFuture<?> convoyEnd;
   private int openOps;
   private int inFlightOps;
   private long inFlightBytes;
@@ -83,6 +94,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       return;
     }
     Failure malformed = null;
+    Convoy gets = new Convoy();
     try {
       FrameReader reader = new FrameReader(frame);
       long hlc = reader.hlc();
@@ -91,13 +103,16 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
         pinged();
       }
       while (reader.hasNext()) {
-        accept(reader.nextRequest(), skewed);
+        accept(reader.nextRequest(), skewed, gets);
       }
     } catch (MalformedFrameException e) {
       log.atWarn().addKeyValue("problem", e.getMessage()).log("stream closed: malformed frame");
       malformed = new Failure.Invalid("malformed frame: " + e.getMessage());
     }
     handler.frameEnd();
+    if (gets.awaited()) {
+      convoy = gets;
+    }
     if (malformed != null) {
       end(Failures.status(malformed), Failures.trailers(malformed));
     }
@@ -112,7 +127,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     }
   }
 
-  private void accept(OpRequest request, boolean skewed) {
+  private void accept(OpRequest request, boolean skewed, Convoy gets) {
     openOps++;
     ServerOperation operation =
         new ServerOperation(this, request.id(), request.kind().writes(), request.bodyLength());
@@ -127,6 +142,10 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       inFlightOps++;
       inFlightBytes += request.bodyLength();
       operation.admitted = true;
+      if (request.kind() == OpKind.GET && config.convoyMax().isPositive()) {
+        gets.join();
+        operation.convoy = gets;
+      }
       handle(request, operation);
     }
   }
@@ -158,16 +177,40 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       operation.replace(overloaded("too many bytes of answers wait for this stream's reader"));
     }
     answeredBytes.addAndGet(operation.body().length);
+    answeredOps.incrementAndGet();
+    if (operation.convoy != null) {
+      operation.convoy.answered();
+    }
     answered.add(operation);
     if (flushScheduled.compareAndSet(false, true)) {
       execute(() -> {
         flushScheduled.set(false);
-        flush();
+        flushUnlessAwaiting();
       });
     }
   }
 
+  private void flushUnlessAwaiting() {
+    if (!convoy.awaited() || answeredOps.get() >= ANSWERS_ENOUGH) {
+      flush();
+    } else if (convoyEnd == null) {
+      Convoy late = convoy;
+      convoyEnd =
+          loop.schedule(() -> giveUp(late), config.convoyMax().toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /// Gets that hang, as their node does, delay other answers once.
+  private void giveUp(Convoy late) {
+    late.giveUp();
+    flush();
+  }
+
   private void flush() {
+    if (convoyEnd != null) {
+      convoyEnd.cancel(false);
+      convoyEnd = null;
+    }
     if (closed) {
       answered.clear();
       return;
@@ -188,6 +231,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       byte[] body = operation.body();
       writer.reply(operation.id, operation.failed(), body, 0, body.length);
       answeredBytes.addAndGet(-body.length);
+      answeredOps.decrementAndGet();
       openOps--;
       if (operation.admitted) {
         inFlightOps--;

@@ -180,7 +180,7 @@ class FrameConnectionIT {
 
   @Test
   void aStreamWithTooMuchInFlightIsAnsweredOverloaded() throws Exception {
-    FrameServerConfig config = new FrameServerConfig(1024, 16, 4, 1024 * 1024, 33);
+    FrameServerConfig config = new FrameServerConfig(1024, 16, 4, 1024 * 1024, 33, Duration.ZERO);
     LinkedBlockingQueue<Responder> held = new LinkedBlockingQueue<>();
     EchoServer server = server(config, 0, (request, responder) -> held.add(responder));
     FrameConnection connection = connection(server);

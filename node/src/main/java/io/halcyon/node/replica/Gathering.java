@@ -11,20 +11,27 @@ package io.halcyon.node.replica;
 /// - what it took longer than entries do at best: it has queued for processors or disks then, and
 ///   fewer entries are the cure.
 ///
+/// Beside reads, writers do not come back at once but by and by, and each entry saved is processor
+/// time for many reads. So while entries usually take half as long again as at best, those of a
+/// shard that is being read wait longer, and for many writers.
+///
 /// Whoever writes alone never waits, nor do few writers on idle machines. This is the idea of
 /// PostgreSQL's `commit_delay` and `commit_siblings`, after Helland et al., "Group Commit Timers
 /// and High Volume Transaction Systems" (1987), with both measured instead of configured.
 ///
-/// Owned by the proposer's turn; not thread-safe.
+/// Owned by the proposer's turn, but for {@link #read}.
 final class Gathering {
   /// From so many writers on, they wait for each other on idle machines, too.
   private static final int WRITERS_MANY = 8;
 
-  /// With each entry the most writers of late count this part less.
-  private static final int WRITERS_FADING = 8;
+  /// With each entry the most writers, and the times, of late count this part less.
+  private static final int FADING = 8;
 
   /// With each entry the best time of late grows by this part, in case the disk has become slower.
   private static final int BEST_FADING = 256;
+
+  /// Measured with 32 clients on two cores (ADR-0045): less gains less, more gains no more.
+  private static final int CONGESTION_WEIGHT = 5;
 
   private final long delayNanosMax;
   private final int entryOpsMax;
@@ -34,6 +41,15 @@ final class Gathering {
   private long bestNanos = Long.MAX_VALUE / 2;
   private long deadline;
 
+  /// How long entries have taken of late, on average.
+  private long usualNanos;
+
+  /// For how many writes the next entry waits.
+  private int expected;
+
+  /// Whether the shard has been read since the last entry landed.
+  private volatile boolean read;
+
   /// Whether an entry has been proposed whose end no turn has seen yet.
   private boolean underWay;
 
@@ -41,6 +57,13 @@ final class Gathering {
   Gathering(long delayNanosMax, int entryOpsMax) {
     this.delayNanosMax = delayNanosMax;
     this.entryOpsMax = entryOpsMax;
+  }
+
+  /// Takes note of a read; any thread.
+  void read() {
+    if (!read) {
+      read = true;
+    }
   }
 
   void proposed(int ops, long nowNanos) {
@@ -58,16 +81,21 @@ final class Gathering {
     underWay = false;
     long took = nowNanos - proposedAt;
     bestNanos = Math.min(took, bestNanos + bestNanos / BEST_FADING);
-    writers =
-        Math.max(
-            Math.min(proposedOps + queuedOps, entryOpsMax), writers - writers / WRITERS_FADING);
+    writers = Math.max(Math.min(proposedOps + queuedOps, entryOpsMax), writers - writers / FADING);
     long patience = Math.max(took - bestNanos, writers < WRITERS_MANY ? 0 : took / 2);
+    usualNanos += (took - usualNanos) / FADING;
+    expected = (int) writers - (int) writers / 8;
+    long congestion = CONGESTION_WEIGHT * (usualNanos - bestNanos - bestNanos / 2);
+    if (read && writers >= 2 && congestion > patience) {
+      patience = congestion;
+      expected = Math.max(expected, WRITERS_MANY);
+    }
+    read = false;
     deadline = nowNanos + Math.min(delayNanosMax, patience);
   }
 
   /// Returns for how long to wait before the next entry while nothing is under way; 0 not to.
   long waitNanos(int queuedOps, long nowNanos) {
-    int expected = (int) writers;
-    return queuedOps >= expected - expected / 8 ? 0 : Math.max(0, deadline - nowNanos);
+    return queuedOps >= expected ? 0 : Math.max(0, deadline - nowNanos);
   }
 }

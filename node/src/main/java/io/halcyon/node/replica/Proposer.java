@@ -110,6 +110,11 @@ final class Proposer {
     }
   }
 
+  /// Takes note that the shard is being read.
+  void read() {
+    gathering.read();
+  }
+
   int queued() {
     return backlog.ops();
   }

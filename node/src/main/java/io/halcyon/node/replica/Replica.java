@@ -160,6 +160,7 @@ public final class Replica {
 
   /// Answers a GET or READ_CALL. Ranges block on the store: call it on a pool for READ_CALL.
   public void read(OpRequest request, Reply reply) {
+    proposer.read();
     reads.read(request, reply, deadline(request.deadlineMillis()));
   }
 

@@ -25,7 +25,7 @@ public record ReplicaConfig(
   public static final ReplicaConfig DEFAULT =
       new ReplicaConfig(
           1,
-          Duration.ofMillis(5),
+          Duration.ofMillis(10),
           4096,
           1 << 20,
           32_768,

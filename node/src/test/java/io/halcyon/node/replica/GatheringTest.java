@@ -78,6 +78,35 @@ class GatheringTest {
     assertThat(gathering.waitNanos(20, now)).isEqualTo(5 * MILLI);
   }
 
+  private void entriesBesideReads(int ops, int behind, long millis) {
+    entry(1, 0, 1);
+    for (int i = 0; i < 30; i++) {
+      gathering.read();
+      entry(ops, behind, millis);
+    }
+  }
+
+  @Test
+  void besideReadsFewWritersWaitToBeManyWhileEntriesQueue() {
+    entriesBesideReads(2, 1, 4);
+    assertThat(gathering.waitNanos(7, now)).isEqualTo(5 * MILLI);
+    assertThat(gathering.waitNanos(8, now)).isZero();
+    entry(2, 1, 4);
+    assertThat(gathering.waitNanos(3, now)).as("nobody reads any more").isZero();
+  }
+
+  @Test
+  void readsOnIdleMachinesMakeNobodyWait() {
+    entriesBesideReads(2, 1, 1);
+    assertThat(gathering.waitNanos(1, now)).isZero();
+  }
+
+  @Test
+  void readsDoNotMakeALoneWriterWait() {
+    entriesBesideReads(1, 0, 4);
+    assertThat(gathering.waitNanos(1, now)).isZero();
+  }
+
   @Test
   void aFullEntryNeverWaits() {
     entry(100, 100, 4);

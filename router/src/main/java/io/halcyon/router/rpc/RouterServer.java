@@ -25,6 +25,9 @@ import java.time.Duration;
 
 /// The router's gRPC server: Kv on the event loops, Admin on virtual threads, health, reflection.
 public final class RouterServer implements AutoCloseable {
+  /// Longer than a round trip to the nodes of a data centre, and short beside a write.
+  private static final Duration CONVOY_MAX = Duration.ofMillis(1);
+
   /// What is served.
   public record Services(
       KvFront front,
@@ -54,7 +57,8 @@ public final class RouterServer implements AutoCloseable {
   /// @throws IOException if the address cannot be bound
   public static RouterServer start(RpcServerConfig config, EventLoops loops, Services services)
       throws IOException {
-    FrameServer frames = new FrameServer(FrameServerConfig.DEFAULT, loops);
+    FrameServer frames =
+        new FrameServer(FrameServerConfig.DEFAULT.withConvoyMax(CONVOY_MAX), loops);
     Access access = services.access();
     KvService kv = new KvService(services.front(), services.watches(), access);
     RpcServer server =
