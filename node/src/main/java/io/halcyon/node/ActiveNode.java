@@ -319,6 +319,10 @@ final class ActiveNode implements AutoCloseable {
     return current;
   }
 
+  boolean leaseOverdue() {
+    return Optional.ofNullable(systemLeader).filter(SystemLeader::overdue).isPresent();
+  }
+
   SystemLeaderCalls systemLeaderCalls() {
     return systemLeaderCalls;
   }

@@ -48,6 +48,7 @@ final class Duties implements AutoCloseable {
   /// For a question that was lost with its connection, and for a head start, which is longer.
   private static final Duration REMIND = Duration.ofMillis(100);
 
+  private static final int REMINDERS_PER_LOOK = 5;
   private static final Duration EXPIRE = Duration.ofSeconds(1);
   private static final Duration COLLECT = Duration.ofSeconds(30);
   private static final Duration BALANCE = Duration.ofSeconds(1);
@@ -76,6 +77,7 @@ final class Duties implements AutoCloseable {
   private final TokenMover tokenMover;
   private final LoadBalancer loadBalancer;
   private @Nullable ScheduledFuture<?> renewal;
+  private long reminders; // owned by the timer
   private boolean closed;
 
   Duties(ActiveNode node, NodeResources resources) {
@@ -118,7 +120,13 @@ final class Duties implements AutoCloseable {
   /// Begins the duties; each sees for itself whether there is something to do.
   synchronized void start() {
     renewWithTheOthers();
-    each(REMIND, node::exchangeClocks);
+    Runnable declaring = alone(() -> leadsSystem() && leasesNeedALook(), this::declareDown);
+    each(
+        REMIND,
+        () -> {
+          node.exchangeClocks();
+          declaring.run();
+        });
     alone(EXPIRE, this::expire);
     alone(COLLECT, this::collect);
     each(BALANCE, balancing);
@@ -128,8 +136,6 @@ final class Duties implements AutoCloseable {
     if (loadAfter.isPositive()) {
       alone(loadAfter.dividedBy(8), this::leadsSystem, loadBalancer::round);
     }
-    alone(
-        resources.config().liveness().lease().dividedBy(10), this::leadsSystem, this::declareDown);
   }
 
   /// Renews the lease when the others do, by clocks that agree more or less: then one entry of the
@@ -186,6 +192,11 @@ final class Duties implements AutoCloseable {
   private boolean leadsSystem() {
     Replica system = node.replicas().find(ShardId.SYSTEM.value());
     return system != null && system.leading();
+  }
+
+  /// Beside leases that run out, there are new members and the pace of all to be looked at.
+  private boolean leasesNeedALook() {
+    return ++reminders % REMINDERS_PER_LOOK == 0 || node.leaseOverdue();
   }
 
   private void declareDown() {

@@ -61,6 +61,11 @@ public final class SystemLeader {
     authority.leadershipLost();
   }
 
+  /// Returns whether {@link #declareDown} should be called at once; never blocks.
+  public boolean overdue() {
+    return authority.overdue(clock.physical().monotonicNanos());
+  }
+
   /// Declares down every node whose lease has surely run out; called periodically.
   ///
   /// @param dead a guess which members will not renew

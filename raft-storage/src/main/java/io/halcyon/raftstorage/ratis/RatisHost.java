@@ -216,7 +216,9 @@ public final class RatisHost implements AutoCloseable {
       if (!reply.isSuccess()) {
         throw new CompletionException(reply.getException());
       }
-      var log = new RatisLog(shard, this, machine, server.getDivision(group));
+      RaftServer.Division division = server.getDivision(group);
+      CommitSignal.takeOver(division);
+      var log = new RatisLog(shard, this, machine, division);
       refuseGap(shard, log.machine());
       logs.put(shard, log);
       return log;

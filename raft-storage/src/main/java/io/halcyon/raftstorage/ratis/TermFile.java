@@ -2,7 +2,6 @@ package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.file.DurableFiles;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,17 +48,7 @@ final class TermFile implements RaftStorageMetadataFile {
       RaftStorage storage, LongSupplier lastEntryTerm, Consumer<IOException> failed)
       throws IOException {
     var own = new TermFile(storage, lastEntryTerm, failed);
-    ((AtomicReference<Object>) field(field(storage, "metaFile"), "ref")).set(own);
-  }
-
-  private static Object field(Object owner, String name) {
-    try {
-      Field field = owner.getClass().getDeclaredField(name);
-      field.setAccessible(true);
-      return field.get(owner);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this is not the Ratis that Halcyon was built for", e);
-    }
+    ((AtomicReference<Object>) Internals.get(Internals.get(storage, "metaFile"), "ref")).set(own);
   }
 
   /// Returns whether the file in a log's directory is there and tells no term and vote.

@@ -104,6 +104,13 @@ public final class LeaseAuthority {
     return true;
   }
 
+  /// Returns whether a lease that is known here has run out, or none has been looked at in this
+  /// term: otherwise {@link #expired} can wait. Cheap.
+  public synchronized boolean overdue(long nowNanos) {
+    return leading
+        && (!looked || renewedAtNanos.values().stream().anyMatch(at -> nowNanos - at >= waitNanos));
+  }
+
   /// Returns those of `members` (joining ones too) that may be declared down. From now on their
   /// requests are refused, since the declaration may already be on its way; they are returned again
   /// until they are no longer among the members.

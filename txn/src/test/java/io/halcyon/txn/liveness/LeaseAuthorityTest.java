@@ -35,6 +35,17 @@ class LeaseAuthorityTest {
   }
 
   @Test
+  void somebodyIsOverdueAfterAnElectionAndAsSoonAsALeaseHasRunOut() {
+    assertThat(authority.overdue(1_000)).isFalse();
+    authority.leadershipGained(1_000, 1_000);
+    assertThat(authority.overdue(1_000)).isTrue();
+    assertThat(expired(BOTH, 1_001)).isEmpty();
+    assertThat(authority.renewed(FIRST, 1_050)).isTrue();
+    assertThat(authority.overdue(1_109)).isFalse();
+    assertThat(authority.overdue(1_110)).isTrue();
+  }
+
+  @Test
   void whoIsBeingDeclaredDownIsNotRenewed() {
     authority.leadershipGained(1_000, 1_000);
     assertThat(expired(BOTH, 1_110)).contains(FIRST);

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,11 +18,17 @@ import org.slf4j.LoggerFactory;
 
 /// Drives the log appenders of all groups towards one node, on that node's event loop.
 ///
-/// One tick for all of them, so that the heartbeats of all groups fall due together and leave in
-/// one frame; likewise one timer for their rounds. The tick runs only while there are appenders.
+/// One tick for all of them, and every fourth is a *beat*, at which the heartbeats of all groups
+/// leave in one frame; likewise one timer for their rounds. The tick runs only while there are
+/// appenders, and at the same instants towards all nodes, which wakes their loop once.
 final class FollowerLoop {
   private static final Logger log = LoggerFactory.getLogger(FollowerLoop.class);
+
+  /// After so many ticks a heartbeat is due.
+  private static final int TICKS_PER_BEAT = 4;
+
   private final BooleanSupplier connected;
+  private final PhysicalClock clock;
   private final ScheduledExecutorService loop;
   private final long tickMillis;
   private final long roundNanos;
@@ -30,8 +37,13 @@ final class FollowerLoop {
   private @Nullable ScheduledFuture<?> tick;
 
   FollowerLoop(
-      BooleanSupplier connected, ScheduledExecutorService loop, long tickMillis, Duration round) {
+      BooleanSupplier connected,
+      PhysicalClock clock,
+      ScheduledExecutorService loop,
+      long tickMillis,
+      Duration round) {
     this.connected = connected;
+    this.clock = clock;
     this.loop = loop;
     this.tickMillis = tickMillis;
     this.roundNanos = round.toNanos();
@@ -39,10 +51,6 @@ final class FollowerLoop {
 
   boolean isConnected() {
     return connected.getAsBoolean();
-  }
-
-  long tickMillis() {
-    return tickMillis;
   }
 
   /// Any thread.
@@ -90,16 +98,23 @@ final class FollowerLoop {
 
   private void startTicking() {
     if (tick == null && !appenders.isEmpty()) {
-      tick = loop.scheduleWithFixedDelay(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS);
+      scheduleTick();
     }
   }
 
-  private void tick() {
-    if (appenders.isEmpty() && tick != null) {
-      tick.cancel(false);
-      tick = null;
-      return;
-    }
-    appenders.forEach(PipelinedLogAppender::onTick);
+  private void scheduleTick() {
+    long period = TimeUnit.MILLISECONDS.toNanos(tickMillis);
+    long now = clock.monotonicNanos();
+    long number = Math.floorDiv(now + period / 2, period) + 1;
+    tick = loop.schedule(() -> tick(number), number * period - now, TimeUnit.NANOSECONDS);
+  }
+
+  private void tick(long number) {
+    tick = null;
+    startTicking();
+    boolean beat = number % TICKS_PER_BEAT == 0;
+    // Each takes what falls due before the next of its kind; a quarter of a tick is not worth it.
+    long slackMillis = (beat ? TICKS_PER_BEAT : 1) * tickMillis - tickMillis / 4;
+    appenders.forEach(appender -> appender.onTick(slackMillis));
   }
 }

@@ -119,6 +119,7 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
         node ->
             new FollowerLoop(
                 () -> transport.connected(node).isPresent(),
+                transport.clock(),
                 transport.eventLoop(node),
                 tickMillis,
                 config.round()));

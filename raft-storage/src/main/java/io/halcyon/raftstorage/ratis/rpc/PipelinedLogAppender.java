@@ -155,15 +155,15 @@ final class PipelinedLogAppender extends LogAppenderBase {
     advance(0);
   }
 
-  void onTick() {
+  /// @param slackMillis heartbeats that fall due so soon go now, together with the others'
+  void onTick(long slackMillis) {
     if (!isRunning()) {
       return;
     }
     getLeaderState().checkHealth(getFollower());
     Joiners.check(this);
     pause.tick();
-    // Heartbeats that would fall due before the next tick go now, together with the others'.
-    advance(loop.tickMillis());
+    advance(slackMillis);
   }
 
   void onConnected() {

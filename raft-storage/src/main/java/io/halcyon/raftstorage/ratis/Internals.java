@@ -1,0 +1,46 @@
+package io.halcyon.raftstorage.ratis;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+
+/// Reaches what Ratis does not make public (ADR-0040). Each method throws a `LinkageError` if its
+/// member is not there.
+final class Internals {
+  private Internals() {}
+
+  static Object get(Object owner, String field) {
+    try {
+      return field(owner, field).get(owner);
+    } catch (ReflectiveOperationException e) {
+      throw foreign(e);
+    }
+  }
+
+  static void set(Object owner, String field, Object value) {
+    try {
+      field(owner, field).set(owner, value);
+    } catch (ReflectiveOperationException e) {
+      throw foreign(e);
+    }
+  }
+
+  static Object call(Object owner, String getter) {
+    try {
+      Method method = owner.getClass().getDeclaredMethod(getter);
+      method.setAccessible(true);
+      return method.invoke(owner);
+    } catch (ReflectiveOperationException e) {
+      throw foreign(e);
+    }
+  }
+
+  private static Field field(Object owner, String name) throws NoSuchFieldException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+
+  private static LinkageError foreign(ReflectiveOperationException cause) {
+    return new LinkageError("this is not the Ratis that Halcyon was built for", cause);
+  }
+}
