@@ -40,9 +40,8 @@ import picocli.CommandLine.Parameters;
       "  zcat pairs.jsonl.gz | halcyon kv import -"
     })
 final class ImportCommand implements Callable<Integer> {
-  // A batch is a transaction. It waits behind the others, then perhaps for an election, and then
-  // for the intents of a dead router to be given up: together more than a single command's time.
-  private static final Duration BATCH_TIMEOUT = Duration.ofMinutes(1);
+  // A record waits behind thousands of others, and then perhaps for an election.
+  private static final Duration RECORD_TIMEOUT = Duration.ofMinutes(1);
 
   @Mixin private final KvOptions options;
   private final KvContext context;
@@ -96,7 +95,7 @@ final class ImportCommand implements Callable<Integer> {
       throw options.wrong("give either a FILE or --dataset");
     }
     Duration life = ttl == null ? Duration.ZERO : options.duration("--ttl", ttl);
-    try (var lease = options.connect(BATCH_TIMEOUT);
+    try (var lease = options.connect(RECORD_TIMEOUT);
         PairSource source = open();
         var progress = new Progress(context.terminal(), "records")) {
       var importer = new Importer(lease.client().async(), life, progress);

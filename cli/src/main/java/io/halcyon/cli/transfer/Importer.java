@@ -2,27 +2,28 @@ package io.halcyon.cli.transfer;
 
 import io.halcyon.cli.output.Progress;
 import io.halcyon.client.AsyncClient;
-import io.halcyon.client.BatchResult;
-import io.halcyon.client.Write;
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a source's pairs in batches, several under way at a time. Batches are acknowledged in
-/// order, so that everything before a reported line is in the cluster: an import that broke off
-/// goes on from there. Memory is bounded by the batches under way. Not thread-safe.
+/// Writes a source's pairs, many under way at a time. Each is a put of its own: the client, the
+/// router and the shards gather them, whereas a batch over several shards would be a transaction.
+///
+/// They are acknowledged in order, so that everything before a reported line is in the cluster: an
+/// import that broke off goes on from there. Of two pairs with one key the later one stays. Memory
+/// is bounded by the pairs under way. Not thread-safe.
 public final class Importer {
-  private static final int BATCH_PAIRS_MAX = 256;
-  private static final int BATCH_BYTES_MAX = 512 * 1024;
-  private static final int UNDER_WAY_MAX = 16;
+  private static final int UNDER_WAY_MAX = 2048;
+  private static final int UNDER_WAY_BYTES_MAX = 8 << 20;
 
   /// How an import ended.
   ///
@@ -31,13 +32,14 @@ public final class Importer {
   /// @param problem what went wrong there; null if nothing did
   public record Result(long pairs, long bytes, long failedLine, @Nullable String problem) {}
 
-  private record Sent(
-      long firstLine, int pairs, int bytes, CompletableFuture<BatchResult> answer) {}
+  private record Sent(long line, ByteBuffer key, int bytes, CompletableFuture<?> answer) {}
 
   private final AsyncClient client;
   private final Duration ttl;
   private final Progress progress;
   private final Deque<Sent> underWay = new ArrayDeque<>();
+  private final Set<ByteBuffer> keysUnderWay = new HashSet<>();
+  private long bytesUnderWay;
   private long pairs;
   private long bytes;
 
@@ -53,77 +55,62 @@ public final class Importer {
   /// @param fromLine records that begin before it are skipped
   /// @throws InterruptedException if the thread is interrupted; then the import has broken off
   public Result run(PairSource source, long fromLine) throws IOException, InterruptedException {
-    List<Write> batch = new ArrayList<>();
-    long batchLine = 0;
-    int batchBytes = 0;
-    String malformed = null;
-    long malformedLine = 0;
-    while (true) {
-      Pair pair;
-      try {
-        pair = source.next();
-      } catch (MalformedRecordException e) {
-        malformed = e.getMessage();
-        malformedLine = source.line();
-        pair = null;
-      }
-      if (pair != null && source.line() < fromLine) {
-        continue;
-      }
-      boolean full =
-          pair != null
-              && (batch.size() >= BATCH_PAIRS_MAX || batchBytes + pair.bytes() > BATCH_BYTES_MAX);
-      if (!batch.isEmpty() && (pair == null || full)) {
-        Result failed = send(batchLine, batch, batchBytes);
+    try {
+      for (Pair pair = source.next(); pair != null; pair = source.next()) {
+        Result failed = source.line() < fromLine ? null : send(source.line(), pair);
         if (failed != null) {
           return failed;
         }
-        batch = new ArrayList<>();
-        batchBytes = 0;
         progress.at(pairs, source.fraction());
       }
-      if (pair == null) {
-        break;
-      }
-      if (batch.isEmpty()) {
-        batchLine = source.line();
-      }
-      batch.add(Write.put(pair.key(), pair.value(), ttl));
-      batchBytes += pair.bytes();
+    } catch (MalformedRecordException e) {
+      return end(source.line(), e.getMessage());
     }
-    Result failed = settle(0);
-    return failed == null ? new Result(pairs, bytes, malformedLine, malformed) : failed;
+    return end(0, null);
   }
 
-  private @Nullable Result send(long line, List<Write> batch, int batchBytes)
-      throws InterruptedException {
-    underWay.add(new Sent(line, batch.size(), batchBytes, client.batch(batch)));
-    return settle(UNDER_WAY_MAX - 1);
+  private Result end(long line, @Nullable String problem) throws InterruptedException {
+    Result failed = settleWhile(() -> true);
+    return failed == null ? new Result(pairs, bytes, line, problem) : failed;
   }
 
-  /// Waits until at most `left` batches are under way.
-  private @Nullable Result settle(int left) throws InterruptedException {
-    while (underWay.size() > left) {
+  private @Nullable Result send(long line, Pair pair) throws InterruptedException {
+    ByteBuffer key = ByteBuffer.wrap(pair.key());
+    Result failed =
+        settleWhile(() ->
+            underWay.size() >= UNDER_WAY_MAX
+                || bytesUnderWay + pair.bytes() > UNDER_WAY_BYTES_MAX
+                || keysUnderWay.contains(key));
+    if (failed == null) {
+      underWay.add(new Sent(line, key, pair.bytes(), client.put(pair.key(), pair.value(), ttl)));
+      keysUnderWay.add(key);
+      bytesUnderWay += pair.bytes();
+    }
+    return failed;
+  }
+
+  /// Waits for the oldest pairs while there are some and a condition holds; returns null unless one
+  /// has failed.
+  private @Nullable Result settleWhile(BooleanSupplier condition) throws InterruptedException {
+    while (!underWay.isEmpty() && condition.getAsBoolean()) {
       Sent oldest = underWay.remove();
       try {
         oldest.answer().get();
-        pairs += oldest.pairs();
-        bytes += oldest.bytes();
       } catch (ExecutionException e) {
         underWay.forEach(later -> later.answer().cancel(false));
-        return new Result(pairs, bytes, oldest.firstLine(), message(e));
+        return new Result(pairs, bytes, oldest.line(), message(e));
       }
+      keysUnderWay.remove(oldest.key());
+      bytesUnderWay -= oldest.bytes();
+      pairs++;
+      bytes += oldest.bytes();
     }
     return null;
   }
 
   private static String message(ExecutionException failed) {
     return failed.getCause() instanceof HalcyonException halcyon
-        ? text(halcyon.failure())
+        ? halcyon.failure().message()
         : String.valueOf(failed.getCause());
-  }
-
-  private static String text(Failure failure) {
-    return failure.message();
   }
 }

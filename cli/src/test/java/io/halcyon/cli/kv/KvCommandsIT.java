@@ -140,6 +140,30 @@ class KvCommandsIT {
   }
 
   @Test
+  void ofRecordsWithOneKeyTheLastIsImported() throws IOException {
+    Path file = directory.resolve("twice.csv");
+    StringBuilder text = new StringBuilder("key,value\n");
+    for (int i = 0; i < 4_000; i++) {
+      text.append("twice/").append(i % 250).append(',').append(i / 250).append('\n');
+    }
+    Files.writeString(file, text);
+    assertThat(halcyon("kv", "import", file.toString()).code()).isZero();
+    assertThat(halcyon("kv", "scan", "twice/", "--limit", "250").out().lines().skip(1))
+        .hasSize(250)
+        .allMatch(line -> line.endsWith(" 15"));
+  }
+
+  @Test
+  void anImportNamesTheLineOfARecordThatIsRefused() throws IOException {
+    Path file = directory.resolve("refused.csv");
+    Files.writeString(file, "key,value\nrefused/a,1\n" + "k".repeat(9_000) + ",2\n");
+    Run refused = halcyon("kv", "import", file.toString());
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(refused.err()).contains("--from-line 3");
+    assertThat(halcyon("kv", "get", "refused/a").out()).isEqualTo("1");
+  }
+
+  @Test
   void anImportIsMorePatientThanASingleCommandUnlessItIsTold() {
     List<Duration> timeouts = new ArrayList<>();
     Clients noting =
