@@ -120,8 +120,10 @@ final class StoreOptions implements AutoCloseable {
       options.setTargetFileSizeBase(OUTCOME_FILE_BYTES);
     }
     if (outcomes || family == ColumnFamily.HISTORY) {
+      // The replicas of a shard flush equally often when it is the log that makes them.
+      int files = BUCKET_FILES + Randomness.unseeded().nextInt(BUCKET_FILES);
       options
-          .setLevel0FileNumCompactionTrigger(BUCKET_FILES)
+          .setLevel0FileNumCompactionTrigger(files)
           .setLevel0SlowdownWritesTrigger(3 * BUCKET_FILES)
           .setLevel0StopWritesTrigger(5 * BUCKET_FILES);
     }
