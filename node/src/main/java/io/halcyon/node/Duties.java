@@ -19,6 +19,7 @@ import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.raftstorage.engine.Expired;
 import io.halcyon.raftstorage.log.LogStatus;
+import io.halcyon.txn.liveness.Vitality;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -201,14 +202,20 @@ final class Duties implements AutoCloseable {
 
   private void declareDown() {
     node.systemShard().orElseThrow().seed(resources.view().current());
-    node.systemLeader().declareDown(this::seemsDead);
+    node.systemLeader().declareDown(this::vitality);
     node.systemLeader().judgePace();
   }
 
-  /// A guess: a process that was killed has closed its connections.
-  private boolean seemsDead(Incarnation member) {
-    return !member.node().equals(node.identity().node())
-        && node.transport().connected(member.node()).isEmpty();
+  /// A process that was killed has closed its connections. One that stops being heard is silent
+  /// before its lease has run out.
+  private Vitality vitality(Incarnation member) {
+    if (!member.node().equals(node.identity().node())
+        && node.transport().connected(member.node()).isEmpty()) {
+      return Vitality.DEAD;
+    }
+    long lately = resources.config().liveness().lease().toMillis() * 2 / 3;
+    long since = HlcTimestamp.packMillis(resources.clock().physical().millis() - lately);
+    return node.floor().heardSince(member, since) ? Vitality.HEARD : Vitality.SILENT;
   }
 
   /// Installs the first ring's ownership in a shard that has none (rule R1). What a shard owns

@@ -139,6 +139,11 @@ public final class FloorKeeper {
     return stuck ? floor.lagging(waiting) : Set.of();
   }
 
+  /// Returns whether a member's clock is known to have reached a timestamp.
+  public boolean heardSince(Incarnation member, long timestamp) {
+    return floor.has(member) && !floor.lagging(timestamp).contains(member);
+  }
+
   /// Returns how many answers are held back.
   public int waiting() {
     synchronized (waiters) {

@@ -18,10 +18,11 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.txn.liveness.LeaseAuthority;
+import io.halcyon.txn.liveness.Vitality;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -67,9 +68,7 @@ public final class SystemLeader {
   }
 
   /// Declares down every node whose lease has surely run out; called periodically.
-  ///
-  /// @param dead a guess which members will not renew
-  public void declareDown(Predicate<Incarnation> dead) {
+  public void declareDown(Function<Incarnation, Vitality> vitality) {
     Optional<ClusterState> state = shard.applied();
     if (state.isEmpty()) {
       return;
@@ -78,7 +77,8 @@ public final class SystemLeader {
     // What has expired is judged in one term and must be declared in the same: in a later one the
     // members may have renewed their leases elsewhere meanwhile.
     long term = shard.term();
-    List<Incarnation> expired = authority.expired(members, dead, clock.physical().monotonicNanos());
+    List<Incarnation> expired =
+        authority.expired(members, vitality, clock.physical().monotonicNanos());
     if (expired.isEmpty()) {
       return;
     }

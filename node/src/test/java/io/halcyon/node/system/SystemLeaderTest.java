@@ -18,6 +18,7 @@ import io.halcyon.proto.internal.v1.RenewLeaseRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
+import io.halcyon.txn.liveness.Vitality;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -118,7 +119,7 @@ class SystemLeaderTest {
 
   private void declareDown() {
     shard.call(() -> {
-      leader.declareDown(_ -> false);
+      leader.declareDown(_ -> Vitality.SILENT);
       return true;
     });
   }

@@ -5,6 +5,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.testkit.simulation.LogEntry.Effect;
 import io.halcyon.testkit.simulation.LogEntry.Payload;
 import io.halcyon.txn.liveness.LeaseAuthority;
+import io.halcyon.txn.liveness.Vitality;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -156,7 +157,9 @@ final class SystemReplica implements RaftMember.Listener {
     members.values().stream()
         .filter(member -> member.status() != Status.DOWN)
         .forEach(member -> standing.add(member.incarnation()));
-    List<Incarnation> expired = authority.expired(standing, this::seemsDead, now());
+    List<Incarnation> expired =
+        authority.expired(
+            standing, member -> seemsDead(member) ? Vitality.DEAD : Vitality.SILENT, now());
     if (!expired.isEmpty()) {
       long looked = term;
       boolean restamped = world.weak(Weakening.EVALUATED_IN_TERM_OF_PROPOSAL);

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /// Rule C3 at the system shard's leader: which members' leases have surely run out, so that they
 /// may be declared down.
@@ -44,6 +44,8 @@ import java.util.function.Predicate;
 ///
 /// Thread-safe.
 public final class LeaseAuthority {
+  private static final int LEASES_IF_HEARD = 3;
+
   private final long waitNanos;
   private final Map<Incarnation, Long> renewedAtNanos = new HashMap<>();
   private final Set<Incarnation> declaring = new HashSet<>();
@@ -115,10 +117,11 @@ public final class LeaseAuthority {
   /// requests are refused, since the declaration may already be on its way; they are returned again
   /// until they are no longer among the members.
   ///
-  /// @param dead a guess which members will not renew; the others are given a full lease from the
-  ///   election to find the new leader. Safe whatever it says
+  /// @param vitality members that are not dead are given a full lease from the election to find the
+  ///   new leader, and those that are heard several: they are most likely short of processors,
+  ///   which joining again would only make worse. Safe whatever it says
   public synchronized List<Incarnation> expired(
-      Collection<Incarnation> members, Predicate<Incarnation> dead, long nowNanos) {
+      Collection<Incarnation> members, Function<Incarnation, Vitality> vitality, long nowNanos) {
     declaring.retainAll(members);
     if (!leading) {
       return List.of();
@@ -130,9 +133,15 @@ public final class LeaseAuthority {
     List<Incarnation> expired = new ArrayList<>();
     for (Incarnation member : members) {
       long since = renewedAtNanos.getOrDefault(member, unknownSince);
-      boolean silent = nowNanos - since >= waitNanos && nowNanos - grantedNanos >= waitNanos;
-      boolean hadTime = nowNanos - electedNanos >= waitNanos || dead.test(member);
-      if ((silent && hadTime) || declaring.contains(member)) {
+      boolean over = nowNanos - since >= waitNanos && nowNanos - grantedNanos >= waitNanos;
+      boolean hadTime =
+          switch (vitality.apply(member)) {
+            case DEAD -> true;
+            case SILENT -> nowNanos - electedNanos >= waitNanos;
+            case HEARD ->
+                Math.min(nowNanos - since, nowNanos - electedNanos) >= LEASES_IF_HEARD * waitNanos;
+          };
+      if ((over && hadTime) || declaring.contains(member)) {
         declaring.add(member);
         expired.add(member);
       }
