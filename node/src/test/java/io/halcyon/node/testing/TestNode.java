@@ -9,7 +9,6 @@ import io.halcyon.core.testing.FakeClock;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.Evaluation;
 import io.halcyon.node.replica.Replica;
-import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.node.replica.Serving;
 import io.halcyon.raftstorage.engine.ShardStore;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One node of a {@link TestShard}.
 public final class TestNode implements AutoCloseable {
-  private static final long TIMER_NANOS = ReplicaConfig.DEFAULT.gatheringMax().toNanos() + 1;
+  private static final long TIMER_NANOS = 10_000_000;
 
   private record Timer(long atNanos, Runnable task) {}
 

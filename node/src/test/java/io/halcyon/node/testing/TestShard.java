@@ -23,6 +23,7 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txnwire.TxnCodec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -80,7 +81,7 @@ public final class TestShard implements AutoCloseable {
     ReplicaConfig usual = ReplicaConfig.DEFAULT;
     return new ReplicaConfig(
         entries,
-        usual.gatheringMax(),
+        Duration.ofMillis(5), // short enough to pass by itself: see TestNode.later
         usual.entryOpsMax(),
         usual.entryBytesMax(),
         usual.queuedOpsMax(),
