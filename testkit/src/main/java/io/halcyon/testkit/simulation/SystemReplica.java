@@ -34,6 +34,7 @@ final class SystemReplica implements RaftMember.Listener {
   private long term;
   private boolean ready;
   private long arrivedNanos;
+  private long electedNanos;
 
   SystemReplica(World world, NodeProcess node, RaftMember raft) {
     this.world = world;
@@ -72,7 +73,8 @@ final class SystemReplica implements RaftMember.Listener {
     long now = now();
     boolean waits = !world.weak(Weakening.NO_WAIT_AFTER_ELECTION);
     long longAgo = now - world.settings().leaseNanos() - world.settings().marginNanos();
-    authority.leadershipGained(waits ? arrivedNanos : longAgo, waits ? now : longAgo);
+    electedNanos = waits ? now : longAgo;
+    authority.leadershipGained(waits ? arrivedNanos : longAgo, electedNanos);
     raft.propose(new Payload(term, 0, new Effect.Nothing()), null);
   }
 
@@ -157,9 +159,7 @@ final class SystemReplica implements RaftMember.Listener {
     members.values().stream()
         .filter(member -> member.status() != Status.DOWN)
         .forEach(member -> standing.add(member.incarnation()));
-    List<Incarnation> expired =
-        authority.expired(
-            standing, member -> seemsDead(member) ? Vitality.DEAD : Vitality.SILENT, now());
+    List<Incarnation> expired = authority.expired(standing, this::vitality, now());
     if (!expired.isEmpty()) {
       long looked = term;
       boolean restamped = world.weak(Weakening.EVALUATED_IN_TERM_OF_PROPOSAL);
@@ -168,9 +168,13 @@ final class SystemReplica implements RaftMember.Listener {
     }
   }
 
-  /// A guess, often wrong: what a broken connection says about its other end.
-  private boolean seemsDead(Incarnation member) {
-    return world.scheduler().between(0, 4) < Scheduler.MILLI;
+  /// A guess, often wrong: what a broken connection says about its other end. It matters for a
+  /// lease after the election, and is drawn only then: each draw changes what a seed replays.
+  private Vitality vitality(Incarnation member) {
+    long wait = world.settings().leaseNanos() + world.settings().marginNanos();
+    return now() - electedNanos < wait && world.scheduler().between(0, 4) < Scheduler.MILLI
+        ? Vitality.DEAD
+        : Vitality.SILENT;
   }
 
   private void propose(Effect effect, Runnable applied) {
