@@ -6,10 +6,8 @@ import io.halcyon.core.failure.HalcyonException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
@@ -32,13 +30,12 @@ public final class Importer {
   /// @param problem what went wrong there; null if nothing did
   public record Result(long pairs, long bytes, long failedLine, @Nullable String problem) {}
 
-  private record Sent(long line, ByteBuffer key, int bytes, CompletableFuture<?> answer) {}
+  private record Sent(long line, int bytes, CompletableFuture<?> answer) {}
 
   private final AsyncClient client;
   private final Duration ttl;
   private final Progress progress;
-  private final Deque<Sent> underWay = new ArrayDeque<>();
-  private final Set<ByteBuffer> keysUnderWay = new HashSet<>();
+  private final SequencedMap<ByteBuffer, Sent> underWay = new LinkedHashMap<>();
   private long bytesUnderWay;
   private long pairs;
   private long bytes;
@@ -80,10 +77,9 @@ public final class Importer {
         settleWhile(() ->
             underWay.size() >= UNDER_WAY_MAX
                 || bytesUnderWay + pair.bytes() > UNDER_WAY_BYTES_MAX
-                || keysUnderWay.contains(key));
+                || underWay.containsKey(key));
     if (failed == null) {
-      underWay.add(new Sent(line, key, pair.bytes(), client.put(pair.key(), pair.value(), ttl)));
-      keysUnderWay.add(key);
+      underWay.put(key, new Sent(line, pair.bytes(), client.put(pair.key(), pair.value(), ttl)));
       bytesUnderWay += pair.bytes();
     }
     return failed;
@@ -93,14 +89,13 @@ public final class Importer {
   /// has failed.
   private @Nullable Result settleWhile(BooleanSupplier condition) throws InterruptedException {
     while (!underWay.isEmpty() && condition.getAsBoolean()) {
-      Sent oldest = underWay.remove();
+      Sent oldest = underWay.pollFirstEntry().getValue();
       try {
         oldest.answer().get();
       } catch (ExecutionException e) {
-        underWay.forEach(later -> later.answer().cancel(false));
+        underWay.values().forEach(later -> later.answer().cancel(false));
         return new Result(pairs, bytes, oldest.line(), message(e));
       }
-      keysUnderWay.remove(oldest.key());
       bytesUnderWay -= oldest.bytes();
       pairs++;
       bytes += oldest.bytes();

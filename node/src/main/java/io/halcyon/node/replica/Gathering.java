@@ -30,7 +30,7 @@ final class Gathering {
   /// With each entry the best time of late grows by this part, in case the disk has become slower.
   private static final int BEST_FADING = 256;
 
-  /// Measured with 32 clients on two cores (ADR-0045): less gains less, more gains no more.
+  /// One of several weights that did about equally well with 32 clients on two cores (ADR-0045).
   private static final int CONGESTION_WEIGHT = 5;
 
   private final long delayNanosMax;

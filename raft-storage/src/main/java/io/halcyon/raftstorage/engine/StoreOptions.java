@@ -120,7 +120,7 @@ final class StoreOptions implements AutoCloseable {
       options.setTargetFileSizeBase(OUTCOME_FILE_BYTES);
     }
     if (outcomes || family == ColumnFamily.HISTORY) {
-      // The replicas of a shard flush equally often when it is the log that makes them.
+      // With the same number, all replicas of a cluster under even load compact at about one time.
       int files = BUCKET_FILES + Randomness.unseeded().nextInt(BUCKET_FILES);
       options
           .setLevel0FileNumCompactionTrigger(files)

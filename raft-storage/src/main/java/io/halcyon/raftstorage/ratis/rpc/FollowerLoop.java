@@ -97,12 +97,9 @@ final class FollowerLoop {
   }
 
   private void startTicking() {
-    if (tick == null && !appenders.isEmpty()) {
-      scheduleTick();
+    if (tick != null || appenders.isEmpty()) {
+      return;
     }
-  }
-
-  private void scheduleTick() {
     long period = TimeUnit.MILLISECONDS.toNanos(tickMillis);
     long now = clock.monotonicNanos();
     long number = Math.floorDiv(now + period / 2, period) + 1;
