@@ -20,7 +20,7 @@ import java.util.function.Function;
 /// | an attempt ends with | what is done |
 /// |---|---|
 /// | committed | the result of the attempt that committed |
-/// | `MustRestart` | restart in the same session, after a pause |
+/// | `MustRestart` | restart in the same session; but for the first time, after a pause |
 /// | lost for good, overloaded, router lost before the commit | begin again, at another router if it is lost |
 /// | commit ambiguous | ask for the status until it is told; if undecided begin again, which cannot take effect twice |
 /// | any other failure or exception | roll back, throw |
@@ -69,7 +69,7 @@ final class TransactRun<T> {
         case Ending.Done<T> done -> {
           return done.result();
         }
-        case Ending.Lost<T> lost -> pauseOrGiveUp(lost.why());
+        case Ending.Lost<T> lost -> pauseOrGiveUp(lost.why(), nextPauseNanos());
       }
     }
   }
@@ -98,7 +98,8 @@ final class TransactRun<T> {
             || !(lost.why() instanceof Failure.MustRestart restart)) {
           return attempt;
         }
-        pauseOrGiveUp(restart);
+        // The second attempt locks what the first has lost, and may hold those locks already.
+        pauseOrGiveUp(restart, attempts == 1 ? 0 : nextPauseNanos());
         try {
           txn.restart();
         } catch (HalcyonException e) {
@@ -217,8 +218,12 @@ final class TransactRun<T> {
     router = (router + 1) % session.transactions().routers();
   }
 
-  private void pauseOrGiveUp(Failure last) {
-    long pause = session.jittered(session.retry().pauseNanos(pauses++));
+  private long nextPauseNanos() {
+    return session.jittered(session.retry().pauseNanos(pauses++));
+  }
+
+  private void pauseOrGiveUp(Failure last, long nanos) {
+    long pause = nanos;
     if (last instanceof Failure.Overloaded overloaded) {
       pause += overloaded.retryAfter().toNanos();
     }

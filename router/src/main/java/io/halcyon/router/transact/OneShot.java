@@ -235,7 +235,8 @@ final class OneShot {
       reply.failed(CANCELLED);
       return;
     }
-    long pause = transactions.backoff().nanos(restarts);
+    // The second attempt locks what the first has lost, and may hold those locks already.
+    long pause = restarts == 0 ? 0 : transactions.backoff().nanos(restarts - 1);
     restarts++;
     if (!LoopTimer.after(transactions.timers(), pause, () -> strand.execute(this::again))) {
       Failure stopping = new Failure.Unavailable("the router is shutting down");

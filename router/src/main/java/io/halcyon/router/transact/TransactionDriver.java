@@ -55,6 +55,7 @@ final class TransactionDriver {
   private final Coordinator coordinator;
   private final Origin origin;
   private final CommitWatch watch;
+  private final Contender contender;
   private final long number;
   private final long bornMillis;
   private long saidMillis;
@@ -76,6 +77,7 @@ final class TransactionDriver {
     this.coordinator = coordinator;
     this.origin = origin;
     this.watch = new CommitWatch(transactions.events(), transactions.conflicts());
+    this.contender = new Contender(transactions, strand, coordinator);
     this.number = transactions.nextNumber();
     this.bornMillis = transactions.millis();
     this.saidMillis = bornMillis;
@@ -125,7 +127,17 @@ final class TransactionDriver {
     if (statement instanceof Statement.Restart) {
       transactions.free(bufferedBytes);
       bufferedBytes = 0;
+      contender.queue(() -> perform(statement));
+      return;
     }
+    Latches.Rival rival = statement instanceof Statement.Commit ? contender.rival() : null;
+    if (rival != null) {
+      input(new Input.Outrun(rival.key(), rival.txn()));
+    }
+    perform(statement);
+  }
+
+  private void perform(Statement statement) {
     routing.statement();
     watch.said(statement);
     input(new Input.Said(statement));
@@ -166,6 +178,7 @@ final class TransactionDriver {
   void tick() {
     if (!gone) {
       input(new Input.Tick());
+      contender.tick();
     }
   }
 
@@ -184,6 +197,9 @@ final class TransactionDriver {
       return;
     }
     if (told != null) {
+      if (told instanceof Answer.MustRestart || coordinator.over()) {
+        contender.leave();
+      }
       tell(told);
     }
     if (coordinator.finished()) {
@@ -314,6 +330,7 @@ final class TransactionDriver {
     waiting = null;
     Failure why = new Failure.Internal("the transaction broke: " + cause.getMessage());
     ended = why;
+    contender.leave();
     leave();
     if (hearer == null) {
       return;

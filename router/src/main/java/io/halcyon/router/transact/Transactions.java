@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// One timer serves all; it runs only while there are transactions. Thread-safe; never blocks but
 /// in {@link #awaitEnd}.
 public final class Transactions {
-  /// How often time passes for each transaction: for heartbeats and limits of a second and more.
   /// Writes may take one part of so many of the heap.
   private static final int HEAP_PART = 4;
 
+  /// How often time passes for each transaction: for heartbeats and limits of a second and more.
   private static final Duration TICK = Duration.ofMillis(100);
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(50);
@@ -57,6 +57,7 @@ public final class Transactions {
   private final TransactionEvents events;
   private final Recent<Conflict> conflicts;
   private final Backoff backoff;
+  private final Latches latches = new Latches();
   private final long names = Randomness.identity();
   private final AtomicLong numbers = new AtomicLong();
   private final long bufferedBytesMax;
@@ -253,6 +254,10 @@ public final class Transactions {
 
   TransactionsConfig config() {
     return config;
+  }
+
+  Latches latches() {
+    return latches;
   }
 
   Backoff backoff() {

@@ -117,7 +117,8 @@ public record TransactionsConfig(
         base.restMillis(),
         base.pieceKeysMax(),
         base.pieceBytesMax(),
-        base.movesMax());
+        base.movesMax(),
+        base.locksInOrderMax());
   }
 
   private static long limited(long wanted, Duration most) {

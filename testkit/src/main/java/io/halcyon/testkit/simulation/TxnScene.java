@@ -64,8 +64,9 @@ final class TxnScene {
     long lifetime = forgets ? 1_200 : 3_000;
     // A push that waits first is evaluated again at a tick, where it is not told from a read.
     long patience = weak(TxnWeakening.PUSH_WITHOUT_BOUND) ? 0 : 4;
+    // With two shards, first attempts must lock at once for both ways of locking to be tried.
     return new CoordinatorConfig(
-        1_000, 1 << 20, 100, 50, 60, patience, 0, 800, lifetime, 8, 3, 1_000, 12);
+        1_000, 1 << 20, 100, 50, 60, patience, 0, 800, lifetime, 8, 3, 1_000, 12, 1);
   }
 
   /// Returns how long a router takes before it sends what ends a transaction: the time in which

@@ -233,6 +233,21 @@ final class Attempt {
     return byShard;
   }
 
+  /// Returns the keys that are written only if nobody else has since they were read.
+  List<Key> basedWrites() {
+    return writes.keys().stream().filter(key -> basis(key) != Write.BLIND).toList();
+  }
+
+  /// Returns whether it may hold locks, between statements. One that has prepared and lost has let
+  /// go of those at the shards that it writes.
+  boolean mayHoldLocks(Routing routing) {
+    Set<ShardId> shards = new HashSet<>(lockShards);
+    if (preparing) {
+      writes.keys().forEach(key -> shards.remove(routing.shardOf(key)));
+    }
+    return !shards.isEmpty();
+  }
+
   private long basis(Key key) {
     Long locked = reads.lockedAt(key);
     return switch (isolation) {

@@ -85,6 +85,7 @@ public final class Coordinator {
       case Input.Answered answered ->
           desk.calls().answered(turn, answered.call(), answered.response());
       case Input.Undelivered undelivered -> desk.calls().undelivered(turn, undelivered.call());
+      case Input.Outrun outrun -> outrun(outrun);
       case Input.Tick _ -> tick(turn);
     }
     return turn.effects();
@@ -151,6 +152,15 @@ public final class Coordinator {
     return desk.attempt().writes().anyIn(span);
   }
 
+  /// Returns the keys that the attempt has read and written, which the next one would lock. None if
+  /// it has written more than `writesMax`, or may hold locks: then others may be waiting for it.
+  public List<Key> contested(int writesMax) {
+    Attempt attempt = desk.attempt();
+    return attempt.writes().count() > writesMax || attempt.mayHoldLocks(desk.routing())
+        ? List.of()
+        : attempt.basedWrites();
+  }
+
   /// Returns how many keys are locked.
   public int locks() {
     return desk.attempt().reads().locks();
@@ -164,6 +174,17 @@ public final class Coordinator {
   /// Returns on which key it waits; null if it does not.
   public @Nullable Key waitsOn() {
     return desk.waitsFor().isEmpty() ? null : desk.waitsOn();
+  }
+
+  private void outrun(Input.Outrun outrun) {
+    Attempt attempt = desk.attempt();
+    boolean mayRestart = attempt.restarts() < desk.config().restartsMax();
+    if (mayRestart && !desk.busy() && attempt.doomed() == null) {
+      // Where the request is decided must not depend on whether it has lost here or at a shard.
+      Key first = attempt.writes().first();
+      attempt.anchoredAt(first == null ? outrun.key() : first);
+      attempt.doom(Conflict.of(Conflict.Kind.WRITE_CHANGED, outrun.by(), outrun.key(), 0));
+    }
   }
 
   private void said(Turn turn, Statement statement) {

@@ -17,6 +17,8 @@ package io.halcyon.txn.coordinator;
 /// @param pieceBytesMax bytes of one prepare message, unless one write is larger
 /// @param movesMax how often a commit timestamp that readers pushed is moved before the transaction
 ///   restarts
+/// @param locksInOrderMax a statement that locks by at most so many messages sends one after the
+///   other, a round trip each, and cannot deadlock with its like; more are sent at once
 public record CoordinatorConfig(
     int writesMax,
     long writeBytesMax,
@@ -30,10 +32,24 @@ public record CoordinatorConfig(
     long restMillis,
     int pieceKeysMax,
     long pieceBytesMax,
-    int movesMax) {
+    int movesMax,
+    int locksInOrderMax) {
   public static final CoordinatorConfig DEFAULT =
       new CoordinatorConfig(
-          100_000, 256L << 20, 10_000, 10, 1_000, 10, 0, 60_000, 300_000, 10, 1_000, 1 << 20, 16);
+          100_000,
+          256L << 20,
+          10_000,
+          10,
+          1_000,
+          10,
+          0,
+          60_000,
+          300_000,
+          10,
+          1_000,
+          1 << 20,
+          16,
+          4);
 
   public CoordinatorConfig {
     if (writesMax <= 0 || writeBytesMax <= 0 || readSpansMax <= 0 || pieceKeysMax <= 0) {

@@ -1,6 +1,8 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnRef;
 
 /// What the shell tells a coordinator.
 public sealed interface Input {
@@ -11,6 +13,11 @@ public sealed interface Input {
 
   /// No answer will come: refused, lost or timed out. It may have been evaluated.
   record Undelivered(long call) implements Input {}
+
+  /// Another transaction, which has lost before, is about to write a key that this attempt has read
+  /// and written. The attempt loses without asking any shard, unless it is at work or may not
+  /// restart.
+  record Outrun(Key key, TxnRef by) implements Input {}
 
   record Tick() implements Input {}
 }

@@ -3,6 +3,7 @@ package io.halcyon.txn.coordinator;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
@@ -63,9 +64,10 @@ final class LockTask {
       pieces.addAll(Pieces.of(keys, Pieces::size, desk.config().pieceBytesMax()));
     });
     open = pieces.size();
-    if (desk.attempt().restarts() > 0) {
-      // It has lost before: taken one after the other, in the same order by all, locks make no
-      // cycles.
+    boolean few = lock.policy() == WaitPolicy.WAIT && open <= desk.config().locksInOrderMax();
+    if (few || desk.attempt().restarts() > 0) {
+      // Taken one after the other, in the same order by all, locks make no cycles. That is worth a
+      // few round trips, and any number to one who has lost before.
       pieces.sort(Comparator.comparingInt(keys -> desk.routing().shardOf(keys.getFirst()).value()));
       later.addAll(pieces);
       send(turn, later.remove());
