@@ -13,7 +13,8 @@
 # Environment: STEPS (of "one-shard across one-shot contended stepwise contended-lock"), ROUNDS (1), CLIENTS
 # (32), WARM_UP (45; the JVMs need it) and DURATION (20) in seconds for Halcyon, PEER_WARM_UP (10), ACCOUNTS
 # (100000), CONTENDED (10), NODES (3), ROUTERS (1), SHARDS (3), CLUSTER_FLAGS (more flags of `halcyon cluster
-# start`), HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres"; either alone is possible).
+# start`), COMPILE (150: seconds of load for the JVMs' compilers before the first step), HALCYON (./halcyon),
+# BENCH_WORK, SYSTEMS ("halcyon postgres"; either alone is possible).
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 halcyon=${HALCYON:-$here/../halcyon}
@@ -57,6 +58,9 @@ measure_halcyon() {
     --data "$data" ${CLUSTER_FLAGS:-} >&2
   local status step more
   status=$("$halcyon" cluster status --data "$data" -o json)
+  [ "${COMPILE:-150}" -eq 0 ] ||
+    "$halcyon" bench transfer --endpoints "$(field "$status" routers)" --accounts "${ACCOUNTS:-100000}" \
+      --clients "${CLIENTS:-32}" --warm-up 0 --duration "${COMPILE:-150}" >&2
   for step in $steps; do
     more=(--label "halcyon, ${SHARDS:-3} shards")
     [ "$step" != one-shard ] || more=(--label "halcyon, 1 shard" --anchor-hash-tag t)
