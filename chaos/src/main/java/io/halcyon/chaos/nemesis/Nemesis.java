@@ -180,7 +180,9 @@ public final class Nemesis {
       }
       case Fault.Reshard reshard -> {
         cluster.awaitReady(patience);
-        CompletableFuture<Void> change = CompletableFuture.runAsync(operator::changeShards);
+        // Not in the common pool: the kill below needs that to hear of the process's end.
+        CompletableFuture<Void> change =
+            CompletableFuture.runAsync(operator::changeShards, Thread::startVirtualThread);
         elapse(reshard.after());
         kill(List.of(reshard.killed()), reshard.down());
         finished(change);

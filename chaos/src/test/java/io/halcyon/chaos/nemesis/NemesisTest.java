@@ -1,6 +1,7 @@
 package io.halcyon.chaos.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.halcyon.chaos.agent.Machine;
 import io.halcyon.chaos.cluster.ClusterDriver;
@@ -14,6 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +103,47 @@ class NemesisTest {
     assertThat(deeds(new Fault.KillLeader(5, BLINK))).containsExactly("kill n2", "start n2");
   }
 
+  @Test
+  void aNodeIsBackWhileShardsStillChangeSinceTheChangeMayWaitForIt() throws InterruptedException {
+    CountDownLatch adding = new CountDownLatch(1);
+    CountDownLatch back = new CountDownLatch(1);
+    Recording cluster =
+        new Recording(directory) {
+          @Override
+          public void kill(ServerId server) {
+            await(adding);
+            // The JDK tells of the end of a process in the common pool: one thread, on two cores.
+            CountDownLatch told = new CountDownLatch(1);
+            ForkJoinPool.commonPool().execute(told::countDown);
+            await(told);
+          }
+
+          @Override
+          public void start(ServerId server) {
+            back.countDown();
+          }
+
+          @Override
+          public String operate(String... command) {
+            if (List.of(command).contains("add")) {
+              adding.countDown();
+              await(back);
+            }
+            return back.getCount() == 0 ? "{\"shard\":\"s4\"}" : "";
+          }
+        };
+
+    new Nemesis(cluster, Duration.ofMinutes(2))
+        .inflict(new Fault.Reshard(ServerId.node(1), BLINK, BLINK));
+
+    assertThat(back.getCount()).isZero();
+  }
+
+  private static void await(CountDownLatch latch) {
+    assertThatCode(() -> assertThat(latch.await(20, TimeUnit.SECONDS)).isTrue())
+        .doesNotThrowAnyException();
+  }
+
   private List<String> deeds(Fault fault) throws InterruptedException {
     Recording cluster = new Recording(directory);
     new Nemesis(cluster, Duration.ofMinutes(2)).inflict(fault);
@@ -106,7 +151,7 @@ class NemesisTest {
   }
 
   /// Two nodes and a router that only note what is done to them.
-  private static final class Recording implements ClusterDriver {
+  private static class Recording implements ClusterDriver {
     private final List<String> deeds = new ArrayList<>();
     private final Path directory;
 

@@ -14,7 +14,6 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
-import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.MoveVnode;
 import io.halcyon.proto.v1.RemoveShard;
@@ -146,7 +145,8 @@ final class ShardCommand implements Runnable {
       try (var admin = options.connect();
           var progress = new Progress(terminal, "virtual nodes moved")) {
         ChangeRingResponse begun = admin.changeRing(request.setId(Randomness.identity()).build());
-        boolean settled = !noWait && await(admin, begun.getStateVersion(), progress);
+        RingReport last = noWait ? null : await(admin, begun.getStateVersion(), progress);
+        boolean settled = last != null && isDone(last, begun.getStateVersion());
         progress.clear();
         Row row =
             Row.of("vnodes", begun.getVnodes())
@@ -158,20 +158,23 @@ final class ShardCommand implements Runnable {
                 (begun.getShard() == 0 ? "" : "s" + begun.getShard() + " added; ")
                     + "virtual nodes "
                     + (settled ? "moved: " : "on their way: ")
-                    + begun.getVnodes());
+                    + begun.getVnodes()
+                    + (settled || last == null ? "" : "\nthe time is up; " + last));
         return settled || noWait ? 0 : 1;
       }
     }
 
-    private boolean await(AdminConnection admin, long version, Progress progress) {
+    private static boolean isDone(RingReport report, long version) {
+      return report.settled() && report.state().getVersion() >= version;
+    }
+
+    /// Returns how far it is when it is done or the time is up.
+    private RingReport await(AdminConnection admin, long version, Progress progress) {
       while (true) {
-        ClusterState state = admin.cluster().getState();
-        RingReport report = RingReport.of(state, SystemClock.INSTANCE.millis());
-        if (report.settled() && state.getVersion() >= version) {
-          return true;
-        }
-        if (progress.elapsed().compareTo(patience) >= 0) {
-          return false;
+        RingReport report =
+            RingReport.of(admin.cluster().getState(), SystemClock.INSTANCE.millis());
+        if (isDone(report, version) || progress.elapsed().compareTo(patience) >= 0) {
+          return report;
         }
         progress.at(report.total() - report.left(), report.done());
         pause();
