@@ -1,6 +1,7 @@
 package io.halcyon.router.transact;
 
 import io.halcyon.txn.coordinator.Coordinator;
+import io.halcyon.txn.coordinator.Input;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 import java.util.List;
@@ -33,7 +34,7 @@ final class Contender {
 
   /// Returns who is trying again for a key that a first attempt is about to commit; null if nobody.
   /// The shards would refuse that commit too, but perhaps only after others have prepared it.
-  Latches.@Nullable Rival rival() {
+  Input.@Nullable Outrun rival() {
     return latches.inUse() && coordinator.restarts() == 0
         ? latches.rival(coordinator.contested(KEYS_MAX))
         : null;
@@ -58,7 +59,7 @@ final class Contender {
   }
 
   /// Ends the wait, if there is one, and goes on with what follows it.
-  void waitNoMore() {
+  private void waitNoMore() {
     Runnable then = restart;
     if (then != null) {
       restart = null;

@@ -1,6 +1,7 @@
 package io.halcyon.router.transact;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.txn.coordinator.Input;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 import java.util.ArrayList;
@@ -41,9 +42,6 @@ final class Latches {
       this.granted = granted;
     }
   }
-
-  /// A transaction that is trying again for a key.
-  record Rival(Key key, TxnRef txn) {}
 
   private static final class Latch {
     private final SequencedSet<Claim> queue = new LinkedHashSet<>();
@@ -98,13 +96,13 @@ final class Latches {
   }
 
   /// Returns who has one of the keys, or has it kept; null if nobody has.
-  @Nullable Rival rival(List<Key> keys) {
+  Input.@Nullable Outrun rival(List<Key> keys) {
     synchronized (lock) {
       for (Key key : keys) {
         Latch latch = latches.get(key);
         Claim owner = latch == null ? null : latch.owner();
         if (owner != null) {
-          return new Rival(key, owner.txn);
+          return new Input.Outrun(key, owner.txn);
         }
       }
       return null;

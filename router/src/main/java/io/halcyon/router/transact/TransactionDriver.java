@@ -130,9 +130,9 @@ final class TransactionDriver {
       contender.queue(() -> perform(statement));
       return;
     }
-    Latches.Rival rival = statement instanceof Statement.Commit ? contender.rival() : null;
+    Input.Outrun rival = statement instanceof Statement.Commit ? contender.rival() : null;
     if (rival != null) {
-      input(new Input.Outrun(rival.key(), rival.txn()));
+      input(rival);
     }
     perform(statement);
   }
