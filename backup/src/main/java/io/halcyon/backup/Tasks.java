@@ -43,7 +43,10 @@ public final class Tasks {
     }
   }
 
-  private static <T> T await(Future<T> future, Runnable look)
+  /// Returns what came of a task, or throws what it threw.
+  ///
+  /// @param look is called now and then, on this thread
+  public static <T> T await(Future<T> future, Runnable look)
       throws IOException, InterruptedException {
     while (true) {
       try {

@@ -1,6 +1,6 @@
 package io.halcyon.backup;
 
-/// Hears how far something has come, on the thread that runs it, about ten times a second.
+/// Hears how far something has come, on the thread that runs it, several times a second.
 @FunctionalInterface
 public interface Watcher {
   /// @param records done so far

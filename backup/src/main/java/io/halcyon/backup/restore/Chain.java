@@ -1,56 +1,31 @@
 package io.halcyon.backup.restore;
 
 import io.halcyon.backup.BackupException;
-import io.halcyon.backup.Tasks;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 
 /// A full backup and the incremental ones that add to it, oldest first.
 public record Chain(List<Link> links) {
   private static final int LINKS_MAX = 10_000;
 
-  private static final int FILES_AT_ONCE = 4;
-
   /// One backup of the chain.
   public record Link(BackupDirectory directory, Manifest manifest) {
-    /// Does something with each file that is needed, a few at a time, those of different shards
-    /// side by side.
-    ///
-    /// @param look is called now and then, on this thread
-    void each(Predicate<DataFile> needed, FileWork work, Runnable look)
-        throws IOException, InterruptedException {
-      Map<Integer, Integer> ofShard = new HashMap<>();
-      NavigableMap<Integer, List<Callable<Boolean>>> turns = new TreeMap<>();
-      for (DataFile file : manifest.files()) {
-        if (needed.test(file)) {
-          turns
-              .computeIfAbsent(ofShard.merge(file.shard(), 1, Integer::sum), _ -> new ArrayList<>())
-              .add(() -> {
-                work.run(file);
-                return true;
-              });
-        }
-      }
-      var _ =
-          Tasks.run(turns.values().stream().flatMap(List::stream).toList(), FILES_AT_ONCE, look);
+    /// Returns the files that are needed: those of each shard, in key order.
+    List<List<DataFile>> byShard(Predicate<DataFile> needed) {
+      Map<Integer, List<DataFile>> shards = new TreeMap<>();
+      manifest.files().stream()
+          .filter(needed)
+          .forEach(file -> shards.computeIfAbsent(file.shard(), _ -> new ArrayList<>()).add(file));
+      return List.copyOf(shards.values());
     }
-  }
-
-  /// What is done with a file.
-  @FunctionalInterface
-  interface FileWork {
-    void run(DataFile file) throws IOException, InterruptedException;
   }
 
   public Chain {

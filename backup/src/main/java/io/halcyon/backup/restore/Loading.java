@@ -14,10 +14,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Loads the records of a file in batches, a few at a time. Used by one thread.
+/// Loads records in batches, a few at a time. Used by one thread.
 final class Loading implements AutoCloseable {
-  private static final int BATCH_BYTES = 1 << 20;
-  private static final int UNDER_WAY_MAX = 3;
+  /// A batch is spread over all shards. With one more record it must fit into a message.
+  private static final int BATCH_BYTES = 2 << 20;
+
+  private static final int UNDER_WAY_MAX = 4;
 
   private final BackupConnection connection;
   private final boolean full;
@@ -34,15 +36,18 @@ final class Loading implements AutoCloseable {
     this.full = full;
   }
 
-  /// Takes a record if it is wanted; waits while too much is under way.
-  void add(RecordReader record, Wanted wanted) throws InterruptedException {
+  /// Takes a record if it is wanted; waits while too much is under way. Returns whether it has
+  /// filled a batch.
+  boolean add(RecordReader record, Wanted wanted) throws InterruptedException {
     if (record.isSql() != sql) {
       flush();
       sql = record.isSql();
     }
-    if (wanted.copy(record, batch) && batch.size() >= BATCH_BYTES) {
+    boolean filled = wanted.copy(record, batch) && batch.size() >= BATCH_BYTES;
+    if (filled) {
       flush();
     }
+    return filled;
   }
 
   private void flush() throws InterruptedException {

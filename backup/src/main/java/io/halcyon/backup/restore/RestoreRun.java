@@ -5,20 +5,19 @@ import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.Watcher;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
-import io.halcyon.backup.format.RecordFileReader;
 import io.halcyon.backup.rpc.BackupConnection;
 import io.halcyon.core.backup.RecordReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Gatherers;
 
 /// Restores a backup, with all that it adds to, into a cluster.
 ///
 /// Nothing is written before every file that is needed has been read and found whole. Then the
-/// backups are written one after the other, oldest first, the files of each side by side. Tables
-/// are written where nobody sees them, and appear at the end, all at once. Key-value pairs appear
-/// as they are written; a restore of them that was interrupted is run again, with `overwrite`.
+/// backups are written one after the other, oldest first, each in key order. Tables are written
+/// where nobody sees them, and appear at the end, all at once. Key-value pairs appear as they are
+/// written; a restore of them that was interrupted is run again, with `overwrite`.
 ///
 /// Used by one thread.
 public final class RestoreRun {
@@ -42,11 +41,16 @@ public final class RestoreRun {
   /// @param written records, deletions included
   public record Result(long timestamp, long written) {}
 
+  /// Each takes some megabytes of memory while it is read.
+  private static final int SHARDS_MERGED_MAX = 16;
+
+  private static final int RECORDS_UNTOLD_MAX = 100_000;
+
   private final BackupConnection connection;
   private final Request request;
   private final Watcher watcher;
-  private final AtomicLong read = new AtomicLong();
-  private final AtomicLong written = new AtomicLong();
+  private long read;
+  private long written;
 
   public RestoreRun(BackupConnection connection, Request request, Watcher watcher) {
     this.connection = connection;
@@ -84,36 +88,32 @@ public final class RestoreRun {
     } else {
       load(chain, new Wanted(pairs, Map.of()));
     }
-    return new Result(chain.newest().timestamp(), written.get());
+    return new Result(chain.newest().timestamp(), written);
   }
 
   private void load(Chain chain, Wanted wanted) throws IOException, InterruptedException {
     var _ = new Verification(chain, wanted::meets, watcher).run();
     double all = Math.max(1, chain.records());
+    // What a later backup has of a key replaces what an earlier one has.
     for (Chain.Link link : chain.links()) {
-      // What a later backup has of a key replaces what an earlier one has.
-      link.each(
-          wanted::meets,
-          file -> load(link, file, wanted),
-          () -> {
-            long done = read.get();
-            watcher.at(done, done / all);
-          });
+      List<List<DataFile>> shards = link.byShard(wanted::meets);
+      for (var some : shards.stream().gather(Gatherers.windowFixed(SHARDS_MERGED_MAX)).toList()) {
+        load(link, some, wanted, all);
+      }
     }
   }
 
-  private void load(Chain.Link link, DataFile file, Wanted wanted)
+  private void load(Chain.Link link, List<List<DataFile>> shards, Wanted wanted, double all)
       throws IOException, InterruptedException {
-    try (RecordFileReader reader = RecordFileReader.open(link.directory(), file);
+    try (MergedRecords records = new MergedRecords(link.directory(), shards);
         Loading loading = new Loading(connection, link.manifest().base() == null)) {
-      for (byte[] block = reader.block(); block.length > 0; block = reader.block()) {
-        RecordReader record = new RecordReader(block);
-        while (record.next()) {
-          read.incrementAndGet();
-          loading.add(record, wanted);
+      for (RecordReader record = records.next(); record != null; record = records.next()) {
+        read++;
+        if (loading.add(record, wanted) || read % RECORDS_UNTOLD_MAX == 0) {
+          watcher.at(read, read / all);
         }
       }
-      written.addAndGet(loading.finish());
+      written += loading.finish();
     }
   }
 }

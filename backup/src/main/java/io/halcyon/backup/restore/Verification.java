@@ -1,14 +1,20 @@
 package io.halcyon.backup.restore;
 
+import io.halcyon.backup.Tasks;
 import io.halcyon.backup.Watcher;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.RecordFileReader;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /// Reads every byte of files of a chain, and compares it with what was written. Used by one thread.
 public final class Verification {
+  private static final int FILES_AT_ONCE = 4;
+
   private final Chain chain;
   private final Predicate<DataFile> needed;
   private final Watcher watcher;
@@ -26,15 +32,23 @@ public final class Verification {
   /// @throws io.halcyon.backup.BackupException if anything is damaged or missing; names the file
   public long run() throws IOException, InterruptedException {
     double all = Math.max(1, chain.records());
+    List<Callable<Boolean>> reads = new ArrayList<>();
     for (Chain.Link link : chain.links()) {
-      link.each(
-          needed,
-          file -> read(link, file),
-          () -> {
-            long done = records.get();
-            watcher.at(done, done / all);
-          });
+      for (DataFile file : link.manifest().files().stream().filter(needed).toList()) {
+        reads.add(() -> {
+          read(link, file);
+          return true;
+        });
+      }
     }
+    var _ =
+        Tasks.run(
+            reads,
+            FILES_AT_ONCE,
+            () -> {
+              long done = records.get();
+              watcher.at(done, done / all);
+            });
     return records.get();
   }
 

@@ -51,7 +51,10 @@ import picocli.CommandLine.Spec;
       "  halcyon admin shard move-vnode --key user42 --to s2"
     })
 final class ShardCommand implements Runnable {
-  private static final long POLL_MILLIS = 300;
+  /// Each look asks every node how it is: the longer a move takes, the less often.
+  private static final long POLL_MILLIS_MIN = 200;
+
+  private static final long POLL_MILLIS_MAX = 2_000;
 
   @Spec
   @SuppressWarnings("NullAway.Init") // set by picocli
@@ -177,13 +180,13 @@ final class ShardCommand implements Runnable {
           return report;
         }
         progress.at(report.total() - report.left(), report.done());
-        pause();
+        pause(Math.clamp(progress.elapsed().toMillis() / 10, POLL_MILLIS_MIN, POLL_MILLIS_MAX));
       }
     }
 
-    private static void pause() {
+    private static void pause(long millis) {
       try {
-        new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new HalcyonException(new Failure.Unavailable("interrupted; the move goes on"));

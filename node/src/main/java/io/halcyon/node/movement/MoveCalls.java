@@ -9,6 +9,8 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /// Asks shards for steps of a movement. Thread-safe; calls block.
@@ -19,12 +21,21 @@ final class MoveCalls {
     this.peers = peers;
   }
 
+  /// What a node has answered, and its address.
+  record Answer(MoveTokensResponse response, String address) {}
+
   /// Asks a shard's leader, whoever that is.
   MoveTokensResponse leader(ClusterState state, int shard, MoveTokensRequest.Builder request) {
+    return findLeader(state, shard, request).response();
+  }
+
+  /// The same, and says who it is.
+  Answer findLeader(ClusterState state, int shard, MoveTokensRequest.Builder request) {
     HalcyonException last = null;
     for (NodeRecord host : hosts(state, shard)) {
       try {
-        return peers.moveTokens(host.getRpcAddress(), request.setShard(shard).build());
+        String address = host.getRpcAddress();
+        return new Answer(peers.moveTokens(address, request.setShard(shard).build()), address);
       } catch (HalcyonException e) {
         if (!(e.failure() instanceof Failure.NotLeader)) {
           // It may have been begun, and must not be done twice.
@@ -36,11 +47,15 @@ final class MoveCalls {
     throw last == null ? nobody(shard) : last;
   }
 
-  /// Asks a replica of a shard, whichever is there, the least preferred leader first; returns its
-  /// address.
-  String anybody(ClusterState state, int shard, MoveTokensRequest.Builder request) {
+  /// Asks a replica of a shard, whichever is there; returns its address.
+  ///
+  /// @param preferred address of the node to ask first; then come the least preferred leaders
+  String anybody(
+      ClusterState state, int shard, String preferred, MoveTokensRequest.Builder request) {
+    List<NodeRecord> hosts = new ArrayList<>(hosts(state, shard).reversed());
+    hosts.sort(Comparator.comparing(host -> !host.getRpcAddress().equals(preferred)));
     HalcyonException last = null;
-    for (NodeRecord host : hosts(state, shard).reversed()) {
+    for (NodeRecord host : hosts) {
       try {
         var _ = peers.moveTokens(host.getRpcAddress(), request.setShard(shard).build());
         return host.getRpcAddress();

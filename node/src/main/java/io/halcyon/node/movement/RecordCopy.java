@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.TokenSet;
-import io.halcyon.node.membership.Peers;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
@@ -34,16 +33,22 @@ final class RecordCopy {
   private static final Executor READER = task -> Thread.ofVirtual().start(task);
 
   private final Replica leader;
-  private final Peers peers;
+  private final Source source;
   private final MoveTokensRequest request;
   private final Session session;
   private final TokenSet tokens;
   private final Deque<CompletableFuture<Boolean>> writes = new ArrayDeque<>();
 
+  /// The replica that is read.
+  @FunctionalInterface
+  interface Source {
+    MoveTokensResponse read(MoveTokensRequest request);
+  }
+
   RecordCopy(
-      Replica leader, Peers peers, MoveTokensRequest request, Session session, TokenSet tokens) {
+      Replica leader, Source source, MoveTokensRequest request, Session session, TokenSet tokens) {
     this.leader = leader;
-    this.peers = peers;
+    this.source = source;
     this.request = request;
     this.session = session;
     this.tokens = tokens;
@@ -86,7 +91,7 @@ final class RecordCopy {
             .build();
     for (int tries = 1; ; tries++) {
       try {
-        return peers.moveTokens(request.getSourceAddress(), read);
+        return source.read(read);
       } catch (HalcyonException e) {
         // A follower is a moment behind its leader; what has been lost track of stays lost.
         if (!(e.failure() instanceof Failure.Overloaded f) || tries == PATIENCE) {

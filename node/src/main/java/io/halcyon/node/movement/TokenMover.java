@@ -115,6 +115,10 @@ public final class TokenMover {
   private final class Run {
     private final Movement movement;
     private ClusterState state;
+
+    /// The address of the target's leader: if its node has the source, too, it reads there.
+    private String copier = "";
+
     private String source = "";
     private ByteString cursor = ByteString.EMPTY;
     private boolean scanned;
@@ -149,7 +153,13 @@ public final class TokenMover {
           scanned = false;
           rounds = 0;
           bytes = 0;
-          yield target(MoveTokensRequest.Step.ADMIT, admit.session()).getOwned();
+          MoveCalls.Answer admitted =
+              calls.findLeader(
+                  state,
+                  state.getTokenMove().getTo(),
+                  request(MoveTokensRequest.Step.ADMIT, admit.session()));
+          copier = admitted.address();
+          yield admitted.response().getOwned();
         }
         case Step.ClearTarget clear -> clear(state.getTokenMove().getTo(), clear.session());
         case Step.Follow _ -> {
@@ -157,6 +167,7 @@ public final class TokenMover {
               calls.anybody(
                   state,
                   state.getTokenMove().getFrom(),
+                  copier,
                   request(MoveTokensRequest.Step.FOLLOW, movement.record().session()));
           yield true;
         }
@@ -255,10 +266,6 @@ public final class TokenMover {
         request.addFirsts(tokens.first(i)).addLasts(tokens.last(i));
       }
       return request;
-    }
-
-    private MoveTokensResponse target(MoveTokensRequest.Step step, Session session) {
-      return calls.leader(state, state.getTokenMove().getTo(), request(step, session));
     }
 
     private MoveTerms own(io.halcyon.proto.v1.RingRecord ring) {

@@ -24,9 +24,12 @@ public final class TokenSteps {
   private static final int CLEAR_PAGES = 64;
 
   private final Peers peers;
+  private final String address;
   private final Map<ShardId, Followed> followed = new ConcurrentHashMap<>();
 
-  public TokenSteps(Peers peers) {
+  /// @param address at which others call this node
+  public TokenSteps(Peers peers, String address) {
+    this.address = address;
     this.peers = peers;
   }
 
@@ -50,7 +53,9 @@ public final class TokenSteps {
       }
       case ADMIT -> done(leading(replica).tenancy().admit(session, tokens));
       case CLEAR -> clear(leading(replica), request, session, tokens);
-      case COPY -> new RecordCopy(leading(replica), peers, request, session, tokens).run();
+      case COPY ->
+          new RecordCopy(leading(replica), source(request, session), request, session, tokens)
+              .run();
       case OWN -> {
         Tenancy.Terms terms = leading(replica).tenancy().own(request.getRing());
         yield MoveTokensResponse.newBuilder()
@@ -84,6 +89,14 @@ public final class TokenSteps {
         source.end();
       }
     });
+  }
+
+  /// Returns the replica that is followed: if it is here, its records need no network.
+  private RecordCopy.Source source(MoveTokensRequest copy, Session session) {
+    Followed here = followed.get(new ShardId(copy.getSource()));
+    return here != null && copy.getSourceAddress().equals(address)
+        ? read -> here.read(read, session)
+        : read -> peers.moveTokens(copy.getSourceAddress(), read);
   }
 
   private static MoveTokensResponse done(boolean owned) {

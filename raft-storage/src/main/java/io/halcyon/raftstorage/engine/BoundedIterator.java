@@ -18,6 +18,9 @@ import org.rocksdb.Snapshot;
 final class BoundedIterator implements AutoCloseable {
   private static final int INITIAL_KEY_BYTES = 128;
 
+  /// Else each block of 8 KiB is a call of the system.
+  private static final int READ_AHEAD_BYTES = 128 << 10;
+
   private final Database database;
   private final List<AutoCloseable> owned = new ArrayList<>(4);
   private final RocksIterator iterator;
@@ -54,7 +57,7 @@ final class BoundedIterator implements AutoCloseable {
     this.database = database;
     ReadOptions options = own(new ReadOptions().setVerifyChecksums(true));
     if (caching == Caching.PASS) {
-      options.setFillCache(false);
+      options.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
     }
     if (snapshot != null) {
       options.setSnapshot(snapshot);

@@ -1,0 +1,4 @@
+@NullMarked
+package io.halcyon.backup.restore;
+
+import org.jspecify.annotations.NullMarked;
