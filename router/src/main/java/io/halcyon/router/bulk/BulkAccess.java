@@ -11,6 +11,7 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardDropRequest;
 import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.proto.v1.RequestId;
+import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.shardmap.ShardMap;
@@ -57,12 +58,12 @@ public final class BulkAccess {
   }
 
   /// Has the shards of a range evaluate a fragment.
-  public RunningScan scan(Range range, byte[] fragment) {
+  public RunningScan scan(Range range, byte[] fragment, TrafficMeter meter) {
     ShardMap map = calls.map();
     byte[] part = range.part();
     List<Integer> shards =
         part == null ? map.ringShards() : List.of(map.ownerOf(Tokens.of(part, 0, part.length)));
-    return new RunningScan(calls, map.epoch(), shards, range, fragment);
+    return new RunningScan(calls, map.epoch(), shards, range, fragment, meter);
   }
 
   /// Removes all keys of a range on all shards.

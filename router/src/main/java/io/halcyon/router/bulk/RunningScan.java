@@ -11,6 +11,7 @@ import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.SqlFailure;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
+import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -36,6 +37,7 @@ public final class RunningScan implements ShardScan {
   private final ByteString end;
   private final long readAt;
   private final ByteString fragment;
+  private final TrafficMeter meter;
   private final BlockingQueue<Answered> answers = new LinkedBlockingQueue<>();
   private int open;
 
@@ -56,7 +58,13 @@ public final class RunningScan implements ShardScan {
   }
 
   RunningScan(
-      ShardCalls calls, long epoch, List<Integer> shards, BulkAccess.Range range, byte[] fragment) {
+      ShardCalls calls,
+      long epoch,
+      List<Integer> shards,
+      BulkAccess.Range range,
+      byte[] fragment,
+      TrafficMeter meter) {
+    this.meter = meter;
     this.calls = calls;
     this.epoch = epoch;
     this.end = ByteString.copyFrom(range.end());
@@ -76,6 +84,7 @@ public final class RunningScan implements ShardScan {
                     .setFragment(fragment))
             .build();
     open++;
+    meter.asked(part.shard);
     CompletableFuture<CallResult> answer = calls.ask(OpKind.READ_CALL, call, part.shard, epoch);
     var _ =
         answer.whenComplete((result, failure) -> answers.add(new Answered(part, result, failure)));
@@ -99,10 +108,12 @@ public final class RunningScan implements ShardScan {
       }
       Part part = answered.part;
       if (page.getBlockingCount() > 0) {
+        meter.inVain();
         unblock(part, page);
         ask(part);
         continue;
       }
+      meter.received(page.getOutput().size());
       if (!page.getResume().isEmpty()) {
         part.start = page.getResume();
         ask(part);

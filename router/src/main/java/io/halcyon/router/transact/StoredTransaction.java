@@ -4,14 +4,17 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Tokens;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
+import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -31,6 +34,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction of SQL: says its statements to the driver on its strand, and waits for what they
@@ -48,6 +53,7 @@ final class StoredTransaction implements StorageTransaction {
   private @Nullable Check reliedOn;
   private volatile @Nullable RunningScan atShards;
   private volatile boolean cancelled;
+  private @Nullable TrafficMeter meter;
 
   // On the strand: who waits for the statement under way, and what that is.
   private @Nullable CompletableFuture<Answer> waiter;
@@ -164,9 +170,7 @@ final class StoredTransaction implements StorageTransaction {
   public @Nullable ShardScan scanAtShards(
       byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
     Span span = new Span(new Key(start), new Key(end));
-    CompletableFuture<Boolean> own = new CompletableFuture<>();
-    driver.strand().execute(() -> own.complete(coordinator.writesIn(span)));
-    if (await(own)) {
+    if (onStrand(() -> coordinator.writesIn(span))) {
       return null;
     }
     colocated(span, part);
@@ -178,7 +182,7 @@ final class StoredTransaction implements StorageTransaction {
             Answer.Rows.class);
     readTimestamp = rows.readAt();
     BulkAccess.Range range = new BulkAccess.Range(start, end, part, readTimestamp);
-    RunningScan scan = bulk.scan(range, fragment);
+    RunningScan scan = bulk.scan(range, fragment, meter == null ? new TrafficMeter() : meter);
     atShards = scan;
     return scan;
   }
@@ -309,14 +313,23 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public void rollback() {
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    driver
-        .strand()
-        .execute(() -> {
-          var _ = driver.end(rolledBack());
-          ended.complete(null);
-        });
-    await(ended);
+    var _ = onStrand(() -> driver.end(rolledBack()));
+  }
+
+  @Override
+  public Supplier<Traffic> meter() {
+    TrafficMeter begun = new TrafficMeter();
+    meter = begun;
+    driver.strand().execute(() -> driver.meter(begun));
+    return () ->
+        begun.read(
+            onStrand(coordinator::shardsWritten).stream()
+                .map(ShardId::value)
+                .collect(Collectors.toSet()));
+  }
+
+  private <T> T onStrand(Supplier<T> task) {
+    return await(CompletableFuture.supplyAsync(task, driver.strand()::execute));
   }
 
   @Override

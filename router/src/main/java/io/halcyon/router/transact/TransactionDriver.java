@@ -2,6 +2,7 @@ package io.halcyon.router.transact;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Effect;
@@ -64,6 +65,7 @@ final class TransactionDriver {
   // Why the transaction was ended from outside.
   private @Nullable Failure ended;
   private boolean gone;
+  private @Nullable TrafficMeter meter;
 
   TransactionDriver(
       Transactions transactions,
@@ -143,6 +145,11 @@ final class TransactionDriver {
     input(new Input.Said(statement));
   }
 
+  /// Has reads and locks counted from now on.
+  void meter(TrafficMeter by) {
+    meter = by;
+  }
+
   /// All keys that there may be in a span have one token.
   void colocated(Span span, long token) {
     routing.colocated(span, token);
@@ -210,28 +217,30 @@ final class TransactionDriver {
 
   private void send(Effect.Send send) {
     watch.sent(send.request(), nanos());
+    ShardCalls.Reply reply =
+        new ShardCalls.Reply() {
+          @Override
+          public void answered(Response response) {
+            strand.execute(() -> {
+              if (!gone) {
+                watch.answered(send.request(), response, nanos());
+                input(new Input.Answered(send.call(), response));
+              }
+            });
+          }
+
+          @Override
+          public void failed(Failure failure) {
+            strand.execute(() -> failedCall(send, failure));
+          }
+        };
     transactions
         .calls()
         .send(
             send.shard(),
             routing.epoch(send.request()),
             send.request(),
-            new ShardCalls.Reply() {
-              @Override
-              public void answered(Response response) {
-                strand.execute(() -> {
-                  if (!gone) {
-                    watch.answered(send.request(), response, nanos());
-                    input(new Input.Answered(send.call(), response));
-                  }
-                });
-              }
-
-              @Override
-              public void failed(Failure failure) {
-                strand.execute(() -> failedCall(send, failure));
-              }
-            });
+            meter == null ? reply : MeteredCalls.counted(send, reply, meter));
   }
 
   private void failedCall(Effect.Send send, Failure failure) {

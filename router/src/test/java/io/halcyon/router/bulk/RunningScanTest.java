@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -20,7 +21,10 @@ class RunningScanTest {
       byte[] start = {StoredKey.SQL};
       byte[] end = {StoredKey.SQL + 1};
       try (RunningScan scan =
-          access.scan(new BulkAccess.Range(start, end, null, harness.cluster.now()), new byte[0])) {
+          access.scan(
+              new BulkAccess.Range(start, end, null, harness.cluster.now()),
+              new byte[0],
+              new TrafficMeter())) {
         assertThatThrownBy(scan::next)
             .asInstanceOf(InstanceOfAssertFactories.type(SqlError.class))
             .extracting(SqlError::sqlState)

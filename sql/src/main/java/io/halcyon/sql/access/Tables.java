@@ -49,4 +49,12 @@ public interface Tables {
       TableAccess access, AccessPath path, GroupStates groups, EvaluationContext context) {
     return open(access, path, context);
   }
+
+  /// Like {@link #open}; rows that are not among the first by a ranking may be left out.
+  ///
+  /// @param ranking over columns that the access returns, by their indexes in the relation
+  default BatchSource openRanked(
+      TableAccess access, AccessPath path, Ranking ranking, EvaluationContext context) {
+    return open(access, path, context);
+  }
 }

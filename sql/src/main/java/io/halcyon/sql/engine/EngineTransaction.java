@@ -59,7 +59,7 @@ public final class EngineTransaction {
     this.temporary = temporary;
     this.edit = new CatalogEdit(committed.snapshot());
     this.layouts = committed;
-    this.tables = new StoredTables(storage, this::layout, statistics);
+    this.tables = new StoredTables(storage, this::layout, statistics, this::mayLock);
     this.changes =
         new Changes(
             storage,
@@ -67,6 +67,10 @@ public final class EngineTransaction {
             this::layout,
             tables,
             mode.isolation() == TransactionMode.Isolation.SERIALIZABLE);
+  }
+
+  private void mayLock(LockStrength strength) {
+    WriteAccess.require(mode(), "SELECT FOR " + strength);
   }
 
   public StorageTransaction storage() {

@@ -9,9 +9,11 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.plan.PlanNode;
 import io.halcyon.sql.plan.PlanRecorder;
+import io.halcyon.sql.storage.Traffic;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /// Runs one `EXPLAIN`: opens what is explained and, with `ANALYZE`, runs it, effects included.
 final class ExplainRunner {
@@ -37,6 +39,7 @@ final class ExplainRunner {
   }
 
   Rows run(PreparedStatement explained, Explainer.Options options) {
+    Supplier<Traffic> traffic = transaction.storage().meter();
     Explainer.Measured measured =
         switch (explained.meaning()) {
           case PreparedStatement.OfQuery(var query, var changes) -> {
@@ -64,7 +67,9 @@ final class ExplainRunner {
               throw SqlError.unsupported("EXPLAIN of this statement");
         };
     return Outcome.of(
-        "EXPLAIN", options.columns(), List.of(Explainer.rows(recorder.root(), options, measured)));
+        "EXPLAIN",
+        options.columns(),
+        List.of(Explainer.rows(recorder.root(), options, measured, traffic.get())));
   }
 
   private Explainer.Measured query(

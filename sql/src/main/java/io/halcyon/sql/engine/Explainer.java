@@ -11,6 +11,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.plan.PlanNode;
+import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -119,10 +120,10 @@ final class Explainer {
   record Measured(long planningNanos, long executionNanos) {}
 
   /// Returns a plan as rows.
-  static Batch rows(PlanNode root, Options options, Measured measured) {
+  static Batch rows(PlanNode root, Options options, Measured measured, Traffic traffic) {
     List<@Nullable Object[]> rows = new ArrayList<>();
     if (options.json()) {
-      rows.add(new @Nullable Object[] {json(root, options, measured)});
+      rows.add(new @Nullable Object[] {json(root, options, measured, traffic)});
     } else {
       List<String> lines = new ArrayList<>();
       for (PlanNode node : root.inputs()) {
@@ -132,11 +133,25 @@ final class Explainer {
         lines.add(time("Planning Time: %.3f ms", measured.planningNanos()));
         if (options.analyze()) {
           lines.add(time("Execution Time: %.3f ms", measured.executionNanos()));
+          lines.add("Distribution: " + distribution(traffic));
+          lines.add(
+              "Shard Requests: %d  Retries: %d  Bytes: %d"
+                  .formatted(traffic.requests(), traffic.retries(), traffic.bytes()));
         }
       }
       lines.forEach(line -> rows.add(new @Nullable Object[] {line}));
     }
     return Batches.of(rows, options.columns());
+  }
+
+  private static String distribution(Traffic traffic) {
+    String shards =
+        switch (traffic.shards()) {
+          case 0 -> "none";
+          case 1 -> "single-shard";
+          default -> "fan-out " + traffic.shards();
+        };
+    return traffic.shardsWritten() > 1 ? shards + ", 2PC over " + traffic.shardsWritten() : shards;
   }
 
   private static String time(String format, long nanos) {
@@ -185,7 +200,7 @@ final class Explainer {
     return " (actual %srows=%d loops=%d)".formatted(time, perLoop(node.rows(), node), node.loops());
   }
 
-  private static String json(PlanNode root, Options options, Measured measured) {
+  private static String json(PlanNode root, Options options, Measured measured, Traffic traffic) {
     ObjectNode whole = JSON.createObjectNode();
     List<PlanNode> tops = root.inputs();
     if (!tops.isEmpty()) {
@@ -195,6 +210,11 @@ final class Explainer {
       whole.put("Planning Time", measured.planningNanos() / NANOS);
       if (options.analyze()) {
         whole.put("Execution Time", measured.executionNanos() / NANOS);
+        whole.put("Distribution", distribution(traffic));
+        whole.put("Shards", traffic.shards());
+        whole.put("Shard Requests", traffic.requests());
+        whole.put("Retries", traffic.retries());
+        whole.put("Bytes", traffic.bytes());
       }
     }
     ArrayNode all = JSON.createArrayNode().add(whole);

@@ -1,7 +1,9 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.Traffic;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /// A transaction over another one: what is not overridden is passed on as it is. Owned by one
 /// thread at a time, except {@link #cancel}.
@@ -60,6 +62,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   @Override
   public long readTimestamp() {
     return inner.readTimestamp();
+  }
+
+  @Override
+  public Supplier<Traffic> meter() {
+    return inner.meter();
   }
 
   @Override

@@ -202,6 +202,12 @@ final class StoredServices implements SessionServices {
   }
 
   @Override
+  public void forgetSequenceValues() {
+    taken.clear();
+    last = null;
+  }
+
+  @Override
   public long lastValue() {
     Long value = last;
     if (value == null) {

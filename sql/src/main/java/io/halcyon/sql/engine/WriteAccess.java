@@ -13,8 +13,13 @@ final class WriteAccess {
 
   /// @throws SqlError if a transaction only reads
   static void require(EngineTransaction now, Statement statement) {
-    if (now.mode().readOnly() || now.mode().asOfMicros() != null) {
-      throw refused(command(statement));
+    require(now.mode(), command(statement));
+  }
+
+  /// The same for what is called `what` in the error.
+  static void require(TransactionMode mode, String what) {
+    if (mode.readOnly() || mode.asOfMicros() != null) {
+      throw refused(what);
     }
   }
 

@@ -25,6 +25,11 @@ public record EvaluationContext(
     /// @param around the rows that the subquery may look at
     IntFunction<List<@Nullable Object[]>> rows(
         Subquery subquery, Batch around, EvaluationContext context);
+
+    /// Returns whether a subquery has the same rows for all rows around it, and has been run.
+    default boolean hasAnswered(Subquery subquery) {
+      return false;
+    }
   }
 
   /// Returns the context for a query within an expression, evaluated for one row.

@@ -21,20 +21,26 @@ record QuantifiedNode(
     boolean all,
     @Nullable Members members)
     implements Node {
+  private static final int SHARED_ROWS_MIN = 16;
+
   @Override
+  @SuppressWarnings("ReferenceEquality") // equal arrays are not worth finding out
   public Vector evaluate(Batch batch, EvaluationContext context) {
     Vector lefts = left.evaluate(batch, context);
     Vector arrays = array.evaluate(batch, context);
     VectorBuilder result = new VectorBuilder(Carrier.BOOLEAN, batch.size());
+    // A table of its members is worth making of a short array, too, if many rows have the same.
+    boolean shared =
+        batch.size() >= SHARED_ROWS_MIN && arrays.get(0) == arrays.get(batch.size() - 1);
     for (int row = 0; row < batch.size(); row++) {
       @Nullable Object value = arrays.get(row);
-      result.add(value == null ? null : row((SqlArray) value, lefts, row, context));
+      result.add(value == null ? null : row((SqlArray) value, lefts, row, shared, context));
     }
     return result.build();
   }
 
   private @Nullable Boolean row(
-      SqlArray elements, Vector lefts, int row, EvaluationContext context) {
+      SqlArray elements, Vector lefts, int row, boolean shared, EvaluationContext context) {
     int count = elements.size();
     if (count == 0) {
       return all;
@@ -42,7 +48,8 @@ record QuantifiedNode(
     if (strict && lefts.isNull(row)) {
       return null;
     }
-    Object value = members != null && Members.worthwhile(elements) ? lefts.get(row) : null;
+    Object value =
+        members != null && (shared || Members.worthwhile(elements)) ? lefts.get(row) : null;
     if (members != null && value != null) {
       return members.has(elements, value);
     }

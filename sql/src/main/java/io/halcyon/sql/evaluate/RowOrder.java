@@ -5,6 +5,7 @@ import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.Vector;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,16 @@ public final class RowOrder {
           order.thenComparing((left, right) -> values.compare(column.get(left), column.get(right)));
     }
     return order;
+  }
+
+  /// Returns the first rows in the order of keys that are columns; equal rows keep their order.
+  public static Batch first(Batch rows, List<SortKey> keys, int count) {
+    Integer[] order = new Integer[rows.size()];
+    Arrays.setAll(order, row -> row);
+    Arrays.sort(order, of(rows, keys));
+    int[] indices = new int[Math.min(count, order.length)];
+    Arrays.setAll(indices, i -> order[i]);
+    return rows.select(indices, indices.length);
   }
 
   /// Returns the order of a key's values, NULL included.

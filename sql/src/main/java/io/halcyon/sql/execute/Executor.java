@@ -1,6 +1,7 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundExpression.Subquery.SubqueryKind;
@@ -100,6 +101,11 @@ public final class Executor implements EvaluationContext.Subqueries {
   public IntFunction<List<@Nullable Object[]>> rows(
       BoundExpression.Subquery subquery, Batch around, EvaluationContext context) {
     return subplans.rows(subquery, around, context);
+  }
+
+  @Override
+  public boolean hasAnswered(BoundExpression.Subquery subquery) {
+    return subplans.hasAnswered(subquery);
   }
 
   /// Reserves room for rows that are kept.
@@ -234,6 +240,9 @@ public final class Executor implements EvaluationContext.Subqueries {
     if (!kept.isEmpty() || request.order().size() != order.size()) {
       below = below.withRowsMax(Long.MAX_VALUE).withRowsEach(Long.MAX_VALUE);
     }
+    if (kept.isEmpty()) {
+      below = below.ranked(Paths.below(request.ranking(), expressions));
+    }
     Opened input = open(project.input(), below, context);
     subPlans(expressions, inputWidth, context);
     List<CompiledExpression> compiled =
@@ -308,10 +317,12 @@ public final class Executor implements EvaluationContext.Subqueries {
     }
     boolean same = request.order().isEmpty() || request.order().equals(sort.keys());
     long rowsEach = same ? request.rowsEach() : Long.MAX_VALUE;
+    long rowsMax = same ? request.rowsMax() : Long.MAX_VALUE;
+    Ranking ranking = rowsMax < Batch.ROWS ? new Ranking(sort.keys(), (int) rowsMax) : null;
     Opened input =
         open(
             sort.input(),
-            new Request(request.conditions(), needed, sort.keys(), request.rowsMax(), rowsEach),
+            new Request(request.conditions(), needed, sort.keys(), rowsMax, rowsEach, ranking),
             context);
     if (input.sorted()) {
       BatchSource cut =
@@ -321,13 +332,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     }
     Descriptions.describe(recorder, sort, request, same, tables);
     return new Opened(
-        new SortSource(
-            input.rows(),
-            sort.input().columns(),
-            sort.keys(),
-            width,
-            request.order().isEmpty() || same ? request.rowsMax() : Long.MAX_VALUE,
-            memory()),
+        new SortSource(input.rows(), sort.input().columns(), sort.keys(), width, rowsMax, memory()),
         same);
   }
 

@@ -33,9 +33,9 @@ record Filters(Executor executor, EvaluationContext context) {
       }
       Conjuncts.columns(condition, columns);
     }
-    Request below = request.with(moved, columns);
+    Request below = request.with(moved, columns).ranked(request.ranking());
     if (!kept.isEmpty() || !joins.isEmpty()) {
-      below = below.withRowsMax(Long.MAX_VALUE).withRowsEach(Long.MAX_VALUE);
+      below = below.withRowsMax(Long.MAX_VALUE).withRowsEach(Long.MAX_VALUE).ranked(null);
     }
     Opened rows = executor.open(filter.input(), below, context);
     if (!joins.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.AccessPath;
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.function.Operators;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Chooses among the ways to read a table. Stateless.
 final class Paths {
@@ -129,6 +131,15 @@ final class Paths {
       }
     }
     return fixed;
+  }
+
+  /// Returns a ranking of a projection's rows as one of its input's; null if there is none.
+  static @Nullable Ranking below(@Nullable Ranking ranking, List<BoundExpression> expressions) {
+    if (ranking == null) {
+      return null;
+    }
+    Ranking below = ranking.with(key -> Conjuncts.substitute(key, expressions::get));
+    return below.expressions().stream().allMatch(Conjuncts::movable) ? below : null;
   }
 
   /// Returns an order of a projection's columns as one of its input's; as much of it as there is.

@@ -1,10 +1,12 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.SortKey;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What is asked of a query by what stands above it.
 ///
@@ -14,12 +16,25 @@ import java.util.List;
 /// @param rowsMax how many rows will be taken at most, as far as known
 /// @param rowsEach of rows for which each condition names the same value only so many are looked
 ///   at, the first in the welcome order; more may come, and in any order
+/// @param ranking which rows are looked at; null for all. Unlike the hints before it must not be
+///   passed on to rows that are yet to be filtered or joined, so every other request is made
+///   without
 record Request(
     List<BoundExpression> conditions,
     BitSet needed,
     List<SortKey> order,
     long rowsMax,
-    long rowsEach) {
+    long rowsEach,
+    @Nullable Ranking ranking) {
+  Request(
+      List<BoundExpression> conditions,
+      BitSet needed,
+      List<SortKey> order,
+      long rowsMax,
+      long rowsEach) {
+    this(conditions, needed, order, rowsMax, rowsEach, null);
+  }
+
   Request(List<BoundExpression> conditions, BitSet needed, List<SortKey> order, long rowsMax) {
     this(conditions, needed, order, rowsMax, Long.MAX_VALUE);
   }
@@ -49,6 +64,10 @@ record Request(
 
   Request withRowsMax(long count) {
     return new Request(conditions, needed, order, count, rowsEach);
+  }
+
+  Request ranked(@Nullable Ranking by) {
+    return new Request(conditions, needed, order, rowsMax, rowsEach, by);
   }
 
   Request withRowsEach(long count) {

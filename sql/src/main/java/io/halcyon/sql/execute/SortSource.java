@@ -4,12 +4,12 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.FirstRows;
 import io.halcyon.sql.evaluate.RowOrder;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +93,9 @@ final class SortSource implements BatchSource {
       }
     }
     if (runs == null) {
-      return kept.isEmpty() ? null : sort(Batches.concat(kept, columns), keys);
+      return kept.isEmpty()
+          ? null
+          : RowOrder.first(Batches.concat(kept, columns), keys, Integer.MAX_VALUE);
     }
     runs.add(kept);
     kept.clear();
@@ -104,36 +106,12 @@ final class SortSource implements BatchSource {
 
   private Batch first(int most) {
     try (input) {
-      Batch best = Batches.nulls(columns, 0);
+      FirstRows first = new FirstRows(columns, keys, most);
       for (Batch rows = input.next(); rows != null; rows = input.next()) {
-        List<Batch> both = new ArrayList<>();
-        both.add(best);
-        both.add(rows);
-        Batch sorted = sort(Batches.concat(both, columns), keys);
-        best = cut(sorted, most);
+        first.add(rows);
       }
-      return best;
+      return first.rows();
     }
-  }
-
-  private static Batch cut(Batch rows, int rowsMax) {
-    if (rows.size() <= rowsMax) {
-      return rows;
-    }
-    int[] kept = new int[rowsMax];
-    Arrays.setAll(kept, row -> row);
-    return rows.select(kept, rowsMax);
-  }
-
-  private static Batch sort(Batch rows, List<SortKey> keys) {
-    Integer[] order = new Integer[rows.size()];
-    Arrays.setAll(order, row -> row);
-    Arrays.sort(order, RowOrder.of(rows, keys));
-    int[] indices = new int[order.length];
-    for (int i = 0; i < indices.length; i++) {
-      indices[i] = order[i];
-    }
-    return rows.select(indices, indices.length);
   }
 
   @Override

@@ -69,6 +69,11 @@ final class Subplans {
     return rows != null ? rows : rowByRow(subquery, around, context);
   }
 
+  /// Returns whether a subquery has been run, once for all rows.
+  boolean hasAnswered(Subquery subquery) {
+    return answers.containsKey(subquery.query());
+  }
+
   /// Returns what opens a query for the rows of a batch, by their numbers.
   IntFunction<BatchSource> lateral(BoundQuery query, Batch around, EvaluationContext context) {
     IntFunction<List<@Nullable Object[]>> rows = together(query, false, around, context);

@@ -2,6 +2,7 @@ package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
@@ -46,12 +47,17 @@ record TableScans(Executor executor) {
     if (Paths.deliversEach(path, request)) {
       taken = taken.firstOfEach(request.rowsEach());
     }
-    BatchSource rows =
-        scan.relation().kind() == RelationDescriptor.Kind.UNPOPULATED
-            ? unpopulated(scan)
-            : groups == null
-                ? tables.open(access, taken, context)
-                : tables.openGrouped(access, taken, groups, context);
+    Ranking ranking = sorted ? null : request.ranking();
+    BatchSource rows;
+    if (scan.relation().kind() == RelationDescriptor.Kind.UNPOPULATED) {
+      rows = unpopulated(scan);
+    } else if (groups != null) {
+      rows = tables.openGrouped(access, taken, groups, context);
+    } else if (ranking != null) {
+      rows = tables.openRanked(access, taken, ranking, context);
+    } else {
+      rows = tables.open(access, taken, context);
+    }
     return new Opened(Sources.mapped(rows, batch -> widened(batch, columns, scan)), sorted);
   }
 

@@ -33,7 +33,8 @@ public final class Footprint {
     return size;
   }
 
-  private static long ofOne(@Nullable Object value) {
+  /// Returns what a value takes besides its place in a column.
+  public static long ofOne(@Nullable Object value) {
     return switch (value) {
       case null -> 0;
       case String text -> OBJECT_BYTES + text.length();

@@ -120,9 +120,7 @@ final class BlockRunner {
     if (raise.level().equals("EXCEPTION")) {
       throw new SqlError("P0001", message.toString());
     }
-    if (!raise.level().equals("DEBUG") && !raise.level().equals("LOG")) {
-      client.notice(raise.level(), new SqlError("00000", message.toString()));
-    }
+    session.settings().notice(client, raise.level(), new SqlError("00000", message.toString()));
   }
 
   /// Runs statements to their end, and returns the first value of the last.

@@ -123,6 +123,11 @@ public interface SessionServices {
     throw SqlError.unsupported("a lock outside of a session");
   }
 
+  /// Forgets what `currval` and `lastval` would answer.
+  default void forgetSequenceValues() {
+    throw SqlError.unsupported("a sequence outside of a session");
+  }
+
   /// Releases all advisory locks that are not the transaction's.
   default void unlockAll() {
     throw SqlError.unsupported("a lock outside of a session");

@@ -114,8 +114,10 @@ final class SessionStatements {
 
   private void setConstraints(SessionStatement.SetConstraints set) {
     if (session.state() != SqlSession.State.BLOCK) {
-      client()
+      session
+          .settings()
           .notice(
+              client(),
               "WARNING",
               new SqlError(
                   SqlState.NO_ACTIVE_SQL_TRANSACTION,
@@ -159,8 +161,10 @@ final class SessionStatements {
 
   private boolean local(String name, String value) {
     if (session.state() != SqlSession.State.BLOCK) {
-      client()
+      session
+          .settings()
           .notice(
+              client(),
               "WARNING",
               new SqlError(
                   SqlState.NO_ACTIVE_SQL_TRANSACTION,
@@ -258,11 +262,13 @@ final class SessionStatements {
         session.named().deallocate(null);
         session.cursors().close(null);
         session.engine().names().unlockAll();
+        session.engine().names().forgetSequenceValues();
         session.settings().resetAll();
         session.engine().dropTemporary();
         session.engine().notifications().unlistenAll();
         Settings.REPORTED.forEach(this::report);
       }
+      case "SEQUENCES" -> session.engine().names().forgetSequenceValues();
       case "PLANS" -> {
         // They are not kept for longer than they are right.
       }

@@ -327,6 +327,7 @@ public final class Settings {
       case "statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout" ->
           Long.toString(millis(name, text));
       case "extra_float_digits" -> digits(text);
+      case "client_min_messages" -> messageLevel(text).setting();
       case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> text.isEmpty() ? "C" : text;
       default -> text;
     };
@@ -336,6 +337,21 @@ public final class Settings {
     return new SqlError(
         SqlState.INVALID_PARAMETER_VALUE,
         "invalid value for parameter \"%s\": \"%s\"".formatted(name, text));
+  }
+
+  private static MessageLevel messageLevel(String text) {
+    MessageLevel level = MessageLevel.ofSetting(text);
+    if (level == null) {
+      throw invalid("client_min_messages", text);
+    }
+    return level;
+  }
+
+  /// Sends a message that is no error, if the client wants those of its severity.
+  void notice(Client client, String severity, SqlError notice) {
+    if (messageLevel(get("client_min_messages")).admits(severity)) {
+      client.notice(severity, notice);
+    }
   }
 
   private static String encoding(String text) {

@@ -68,10 +68,14 @@ final class TransactionStatements {
         goBack(begin.asOf());
       }
       case BLOCK ->
-          client.notice(
-              "WARNING",
-              new SqlError(
-                  SqlState.ACTIVE_SQL_TRANSACTION, "there is already a transaction in progress"));
+          session
+              .settings()
+              .notice(
+                  client,
+                  "WARNING",
+                  new SqlError(
+                      SqlState.ACTIVE_SQL_TRANSACTION,
+                      "there is already a transaction in progress"));
       case FAILED -> session.requireSound();
     }
     client.done("BEGIN");
@@ -91,10 +95,13 @@ final class TransactionStatements {
     String tag = wantsCommit && session.state() != State.FAILED ? "COMMIT" : "ROLLBACK";
     switch (session.state()) {
       case IDLE ->
-          client.notice(
-              "WARNING",
-              new SqlError(
-                  SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress"));
+          session
+              .settings()
+              .notice(
+                  client,
+                  "WARNING",
+                  new SqlError(
+                      SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress"));
       case IMPLICIT, BLOCK -> {
         if (wantsCommit) {
           session.commit();
@@ -118,11 +125,14 @@ final class TransactionStatements {
       Modes.remember(session.settings(), set.modes());
     } else {
       if (session.state() != State.BLOCK) {
-        client.notice(
-            "WARNING",
-            new SqlError(
-                SqlState.NO_ACTIVE_SQL_TRANSACTION,
-                "SET TRANSACTION can only be used in transaction blocks"));
+        session
+            .settings()
+            .notice(
+                client,
+                "WARNING",
+                new SqlError(
+                    SqlState.NO_ACTIVE_SQL_TRANSACTION,
+                    "SET TRANSACTION can only be used in transaction blocks"));
       }
       // Outside a block it holds for the rest of the message.
       session.beginImplicit();

@@ -2,6 +2,7 @@ package io.halcyon.sql.storage;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction over stored keys (keyspace byte included). Reads see the transaction's own
@@ -91,6 +92,9 @@ public interface StorageTransaction {
 
   /// Takes calls again after {@link #cancel}.
   default void resume() {}
+
+  /// Begins to count what is asked of shards; returns what tells how much it has been since.
+  Supplier<Traffic> meter();
 
   /// A range to read.
   ///

@@ -2,6 +2,7 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
@@ -100,6 +101,14 @@ public final class SystemTables implements Tables {
     return access.relation().kind() == RelationDescriptor.Kind.VIRTUAL
         ? open(access, path, context)
         : stored.openGrouped(access, path, groups, context);
+  }
+
+  @Override
+  public BatchSource openRanked(
+      TableAccess access, AccessPath path, Ranking ranking, EvaluationContext context) {
+    return access.relation().kind() == RelationDescriptor.Kind.VIRTUAL
+        ? open(access, path, context)
+        : stored.openRanked(access, path, ranking, context);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
@@ -13,6 +15,7 @@ import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,13 +31,19 @@ import org.jspecify.annotations.Nullable;
 /// @param conditions over the table's columns; those are met by rows for which all are true
 /// @param columns of the rows that are returned, by ordinal; none if rows are grouped
 /// @param groups how rows are grouped; null if they are not
+/// @param ranking of the rows of a page only the first by it are returned; null for all
+/// @param enough a page may end once it returns so many rows
 public record Fragment(
     TableDescriptor table,
     int index,
     List<BoundExpression> conditions,
     List<Integer> columns,
-    @Nullable Groups groups) {
+    @Nullable Groups groups,
+    @Nullable Ranking ranking,
+    int enough) {
   private static final int VERSION = 1;
+  private static final int DESCENDING = 1;
+  private static final int NULLS_FIRST = 2;
 
   /// Keys and aggregates over the table's columns.
   public record Groups(List<BoundExpression> keys, List<BoundExpression.Aggregate> aggregates) {
@@ -70,6 +79,15 @@ public record Fragment(
       all(groups.keys, out);
       out.unsigned(groups.aggregates.size());
       groups.aggregates.forEach(aggregate -> write(aggregate, out));
+    }
+    // Earlier builds stop reading here, and return more rows: that is as right.
+    out.unsigned(enough);
+    if (ranking != null) {
+      out.unsigned(ranking.count());
+      all(ranking.expressions(), out);
+      for (SortKey key : ranking.keys()) {
+        out.octet((key.descending() ? DESCENDING : 0) | (key.nullsFirst() ? NULLS_FIRST : 0));
+      }
     }
     return out.toBytes();
   }
@@ -118,7 +136,22 @@ public record Fragment(
       }
       groups = new Groups(keys, aggregates);
     }
-    return new Fragment(table, index, conditions, columns, groups);
+    int enough = in.remaining() == 0 ? Integer.MAX_VALUE : (int) in.unsigned();
+    Ranking ranking = in.remaining() == 0 ? null : ranking(in);
+    return new Fragment(table, index, conditions, columns, groups, ranking, enough);
+  }
+
+  private static Ranking ranking(ByteSource in) {
+    long count = in.unsigned();
+    if (count < 0 || count > Batch.ROWS) {
+      throw ValueCodec.corrupted("fragment");
+    }
+    List<SortKey> keys = new ArrayList<>();
+    for (BoundExpression key : all(in)) {
+      int flags = in.octet();
+      keys.add(new SortKey(key, (flags & DESCENDING) != 0, (flags & NULLS_FIRST) != 0));
+    }
+    return new Ranking(keys, (int) count);
   }
 
   /// Writes the types of columns that are not built in: enums, and arrays of them.

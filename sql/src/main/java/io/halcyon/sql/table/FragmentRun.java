@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
@@ -10,6 +11,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.fragment.RowsCodec;
 import io.halcyon.sql.fragment.StateCodec;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -18,6 +20,7 @@ import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,18 +35,32 @@ public final class FragmentRun {
   /// A page of groups ends once there are so many.
   private static final int GROUPS_MAX = 50_000;
 
+  /// Or once what they were made of takes so much memory: keys and states may be as large.
+  private static final int GROUPED_BYTES_MAX = 8 << 20;
+
+  /// A batch ends early once its entries are so large, since a page ends only between batches.
+  private static final int BATCH_BYTES_MAX = 1 << 20;
+
   private final Fragment fragment;
   private final EntryLayout entries;
   private final EvaluationContext context;
   private final List<CompiledExpression> conditions = new ArrayList<>();
   private final List<SqlType> types;
+  private final Set<Integer> needed;
   private final int[] slots;
   private final VectorBuilder[] builders;
   // Of columns that are not looked at.
   private final @Nullable Vector[] absent;
   private final @Nullable GroupStates groups;
   private final ByteSink out = new ByteSink();
+  private final @Nullable RankedPage ranked;
+  private boolean full;
+  private long returnedRows;
+  private long groupedBytes;
+
+  // Of the batch that is being read.
   private int rows;
+  private int entryBytes;
 
   private FragmentRun(Fragment fragment) {
     this.fragment = fragment;
@@ -64,7 +81,7 @@ public final class FragmentRun {
             List.of());
     fragment.conditions().forEach(c -> conditions.add(CompiledExpression.of(c, width)));
     this.types = fragment.types();
-    Set<Integer> needed = needed(fragment);
+    this.needed = needed(fragment);
     this.slots = new int[width];
     Arrays.setAll(slots, ordinal -> needed.contains(ordinal) ? ordinal : -1);
     this.builders = new VectorBuilder[width];
@@ -74,6 +91,8 @@ public final class FragmentRun {
         grouping == null
             ? null
             : new GroupStates(grouping.keys(), grouping.aggregates(), width, context);
+    Ranking ranking = fragment.ranking();
+    this.ranked = ranking == null ? null : new RankedPage(ranking, types, width, context);
   }
 
   /// @throws io.halcyon.sql.error.SqlError if the bytes are no fragment
@@ -99,6 +118,10 @@ public final class FragmentRun {
   static Set<Integer> needed(Fragment fragment) {
     Set<Integer> needed = new HashSet<>(fragment.columns());
     fragment.conditions().forEach(condition -> StoredTables.columns(condition, needed));
+    Ranking ranking = fragment.ranking();
+    if (ranking != null) {
+      ranking.expressions().forEach(key -> StoredTables.columns(key, needed));
+    }
     Fragment.Groups groups = fragment.groups();
     if (groups != null) {
       groups.keys().forEach(key -> StoredTables.columns(key, needed));
@@ -124,10 +147,11 @@ public final class FragmentRun {
     ByteSource record = new ByteSource(value, valueOffset, valueOffset + valueLength);
     entries.read(key, keyLength, record, slots, builders, rows);
     rows++;
-    if (rows == Batch.ROWS) {
+    entryBytes += keyLength + valueLength;
+    if (rows == Batch.ROWS || entryBytes >= BATCH_BYTES_MAX) {
       flush();
     }
-    return out.length() < OUTPUT_BYTES && (groups == null || groups.size() < GROUPS_MAX);
+    return !full;
   }
 
   private SqlType type(int ordinal) {
@@ -153,6 +177,7 @@ public final class FragmentRun {
     }
     Batch batch = new Batch(rows, columns);
     rows = 0;
+    entryBytes = 0;
     for (CompiledExpression condition : conditions) {
       if (batch.size() > 0) {
         batch = condition.filter(batch, context);
@@ -163,13 +188,21 @@ public final class FragmentRun {
     }
     if (groups != null) {
       groups.take(batch);
-      return;
+      groupedBytes += Footprint.of(only(batch, needed));
+      full =
+          groups.size() >= GROUPS_MAX || (groups.size() > 1 && groupedBytes >= GROUPED_BYTES_MAX);
+    } else if (ranked != null) {
+      ranked.add(batch, only(batch, fragment.columns()));
+      full = Footprint.of(ranked.rows()) >= OUTPUT_BYTES;
+    } else {
+      RowsCodec.write(only(batch, fragment.columns()), types, out);
+      returnedRows += batch.size();
+      full = out.length() >= OUTPUT_BYTES || returnedRows >= fragment.enough();
     }
-    List<Vector> returned = new ArrayList<>();
-    for (int ordinal : fragment.columns()) {
-      returned.add(batch.columns().get(ordinal));
-    }
-    RowsCodec.write(new Batch(batch.size(), returned), types, out);
+  }
+
+  private static Batch only(Batch rows, Collection<Integer> ordinals) {
+    return new Batch(rows.size(), ordinals.stream().map(rows.columns()::get).toList());
   }
 
   /// Returns what came of the page.
@@ -180,6 +213,8 @@ public final class FragmentRun {
     if (groups != null) {
       out.unsigned(groups.size());
       groups.forEachPartial((keys, states) -> StateCodec.writeGroup(keys, states, out));
+    } else if (ranked != null && ranked.rows().size() > 0) {
+      RowsCodec.write(ranked.rows(), types, out);
     }
     return out.toBytes();
   }

@@ -8,7 +8,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockedRows;
@@ -48,7 +47,7 @@ final class RowSource implements BatchSource {
   private final int[] keySlots;
   private final List<CompiledExpression> conditions;
   private boolean shardsHelp;
-  private @Nullable GroupStates groups;
+  private ShardWork work = ShardWork.NONE;
   // Made when a range turns out to be long: that costs more than a short one does.
   private @Nullable ShardRows shards;
   private List<CompiledExpression> leftToCheck = List.of();
@@ -88,17 +87,15 @@ final class RowSource implements BatchSource {
   }
 
   /// Lets shards evaluate what is left of long ranges; rows come in no order then.
-  ///
-  /// @param groups takes rows in; those that shards have grouped are not returned
-  RowSource withShards(@Nullable GroupStates groups) {
+  RowSource withShards(ShardWork work) {
     this.shardsHelp = !fetches && !raw && access.lock() == null;
-    this.groups = groups;
+    this.work = work;
     return this;
   }
 
   private ShardRows shards() {
     if (shards == null) {
-      shards = ShardRows.of(transaction, index, access, groups, context);
+      shards = ShardRows.of(transaction, index, access, work, context);
       leftToCheck = shards.left().stream().map(c -> CompiledExpression.of(c, width)).toList();
     }
     return shards;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -21,7 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Has the shards evaluate what is left of long ranges: the conditions that they can, the choice of
-/// columns, and groups if all conditions are theirs. Owned by one thread.
+/// columns, and groups or the first rows if all conditions are theirs. Owned by one thread.
 final class ShardRows {
   private final StorageTransaction transaction;
   private final EntryLayout index;
@@ -50,19 +51,24 @@ final class ShardRows {
   }
 
   /// @param index has all columns that the access looks at
-  /// @param states takes the rows in that the access finds, if they are to be grouped
   static ShardRows of(
       StorageTransaction transaction,
       EntryLayout index,
       TableAccess access,
-      @Nullable GroupStates states,
+      ShardWork work,
       EvaluationContext context) {
+    GroupStates states = work.groups();
     int columns = index.table().columns().size();
     List<BoundExpression> sent = new ArrayList<>();
     List<BoundExpression> left = new ArrayList<>();
     for (BoundExpression condition : access.conditions()) {
       BoundExpression folded = Folding.fold(condition, context);
-      (ExpressionCodec.writes(folded, columns) ? sent : left).add(folded);
+      BoundExpression answered = KnownSubqueries.answered(folded, context);
+      if (ExpressionCodec.writes(answered, columns)) {
+        sent.add(answered);
+      } else {
+        left.add(folded);
+      }
     }
     Fragment.Groups groups = states == null || !left.isEmpty() ? null : groups(states, context);
     Set<Integer> returned = new HashSet<>(access.columns());
@@ -73,7 +79,9 @@ final class ShardRows {
             index.index().number(),
             sent,
             groups == null ? returned.stream().sorted().toList() : List.of(),
-            groups);
+            groups,
+            left.isEmpty() ? ranking(work.ranking(), columns, context) : null,
+            Math.clamp(access.rowsMax(), 1, Integer.MAX_VALUE));
     return new ShardRows(
         transaction,
         index,
@@ -81,6 +89,19 @@ final class ShardRows {
         fragment,
         left,
         groups == null ? null : states);
+  }
+
+  /// Returns how shards can rank; null if they cannot.
+  private static @Nullable Ranking ranking(
+      @Nullable Ranking ranking, int columns, EvaluationContext context) {
+    if (ranking == null) {
+      return null;
+    }
+    Ranking folded = ranking.with(key -> Folding.fold(key, context));
+    return folded.expressions().stream()
+            .allMatch(key -> StateCodec.writes(key.type()) && ExpressionCodec.writes(key, columns))
+        ? folded
+        : null;
   }
 
   /// Returns how shards can group; null if they cannot.

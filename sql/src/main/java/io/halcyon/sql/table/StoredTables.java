@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.access.Tables;
@@ -15,6 +16,7 @@ import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.table.EntrySource.Manner;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
@@ -24,6 +26,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,7 @@ public final class StoredTables implements Tables {
   private static final Position NOWHERE = new Position(0);
   private static final double ROW_FETCH_COST = 3;
 
-  /// For fewer rows shards are not asked to evaluate anything.
+  /// For fewer rows shards are not asked to evaluate anything, unless they have to be searched for.
   private static final int SHARD_ROWS_MIN = 5_000;
 
   private static final double START_COST = 10;
@@ -48,14 +51,18 @@ public final class StoredTables implements Tables {
   private final LongFunction<TableLayout> layouts;
   private final KnownStatistics statistics;
 
+  private final Consumer<LockStrength> mayLock;
   private boolean locksNamed;
   private boolean locksFound;
 
   /// @param layouts the layout of a table by its id, in the version that the transaction uses
+  /// @param mayLock is asked before a query locks rows, and may refuse by an `SqlError`
   public StoredTables(
       StorageTransaction transaction,
       LongFunction<TableLayout> layouts,
-      KnownStatistics statistics) {
+      KnownStatistics statistics,
+      Consumer<LockStrength> mayLock) {
+    this.mayLock = mayLock;
     this.transaction = transaction;
     this.layouts = layouts;
     this.statistics = statistics;
@@ -262,20 +269,27 @@ public final class StoredTables implements Tables {
 
   @Override
   public BatchSource open(TableAccess access, AccessPath path, EvaluationContext context) {
-    return open(access, path, null, context);
+    return open(access, path, ShardWork.NONE, context);
   }
 
   @Override
   public BatchSource openGrouped(
       TableAccess access, AccessPath path, GroupStates groups, EvaluationContext context) {
-    return open(access, path, groups, context);
+    return open(access, path, new ShardWork(groups, null), context);
+  }
+
+  @Override
+  public BatchSource openRanked(
+      TableAccess access, AccessPath path, Ranking ranking, EvaluationContext context) {
+    return open(access, path, new ShardWork(null, ranking), context);
   }
 
   private BatchSource open(
-      TableAccess access,
-      AccessPath path,
-      @Nullable GroupStates groups,
-      EvaluationContext context) {
+      TableAccess access, AccessPath path, ShardWork work, EvaluationContext context) {
+    RowLock asked = access.lock();
+    if (asked != null && !asked.namedOnly()) {
+      mayLock.accept(asked.strength());
+    }
     if (access.rowsMax() == 0) {
       return BatchSource.of(new Batch(0, List.of()));
     }
@@ -299,9 +313,9 @@ public final class StoredTables implements Tables {
         new RowSource(
             transaction, layout, index.entries(), entries, lockedAsFound(access), context);
     boolean many =
-        access.rowsMax() > SHARD_ROWS_MIN
+        (access.rowsMax() > SHARD_ROWS_MIN || !exact)
             && path.ordering().isEmpty()
             && path.rowsEach() == Long.MAX_VALUE;
-    return many ? rows.withShards(groups) : rows;
+    return many ? rows.withShards(work) : rows;
   }
 }

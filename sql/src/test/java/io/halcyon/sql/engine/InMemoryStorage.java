@@ -6,6 +6,7 @@ import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.table.FragmentRun;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +14,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keys in memory, for transactions that do not write the same. Pages are as small as they may be,
@@ -26,6 +29,9 @@ final class InMemoryStorage implements Storage {
 
   /// Whether shards evaluate parts of statements.
   boolean evaluates = true;
+
+  /// The sizes in bytes of what shards have returned.
+  final List<Integer> evaluatedPages = new CopyOnWriteArrayList<>();
 
   /// How often keys were asked for.
   final AtomicInteger requests = new AtomicInteger();
@@ -147,6 +153,12 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
+    public Supplier<Traffic> meter() {
+      long before = requests.get();
+      return () -> new Traffic(1, requests.get() - before, 0, 0, 0);
+    }
+
+    @Override
     public @Nullable ShardScan scanAtShards(
         byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
       if (!evaluates) {
@@ -162,12 +174,15 @@ final class InMemoryStorage implements Storage {
           }
           FragmentRun run = FragmentRun.of(fragment);
           // Small pages, so that groups come in parts.
-          for (int rows = 0; rows < 10 * PAGE && !left.isEmpty(); rows++) {
+          boolean more = true;
+          for (int rows = 0; more && rows < 10 * PAGE && !left.isEmpty(); rows++) {
             var entry = left.pollFirstEntry();
             byte[] key = entry.getKey();
-            run.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
+            more = run.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
           }
-          return run.finish();
+          byte[] page = run.finish();
+          evaluatedPages.add(page.length);
+          return page;
         }
 
         @Override

@@ -70,12 +70,76 @@ class PushdownTest {
         "select grade, count(*), max(grade), min(amount) from readings group by grade",
         "select id, part, best from readings where part + 1 = 4 and best = 'high' and id > 2000",
         "select part, count(*), min(best) from readings group by part",
+        "select id from readings where id % 100 in (select id from readings where id < 4)",
+        "select id from readings where kind not in (select kind from readings where id < 3)",
+        "select id from readings where kind not in (select kind from readings where id < 9)",
+        "select count(*) from readings where amount > (select avg(amount) from readings)",
+        "select id from readings where grade in (select grade from readings where id = 3)",
+        "select id from readings where id > 0 or id = (select id from readings)",
+        "select id from readings where kind in ('k1', null, 'k2') is null",
+        "select id from readings where id % 1000 = 999 and id > 2000 limit 1",
         "select count(*) from readings where false",
         "select max(later), count(*) from readings where kind = 'k1'",
         "select a.kind, count(*) from readings a join readings b on a.id = b.id + 1 group by a.kind",
       })
   void aQueryHasTheSameRows(String query) {
     isTheSame(query);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select * from readings order by amount desc, id limit 7",
+        "select id from readings where flag order by kind nulls first, big desc limit 5 offset 420",
+        "select id from readings order by flag desc, amount * id, id limit 1000",
+        "select id from readings order by grade, tags desc, ratio desc limit 3",
+        "select id from readings where exists (select 1 where id % 500 = 1) order by -id limit 4",
+        "select id from readings where (random() < 2 and id % 50 = 0) order by -id limit 40",
+        "select * from (select id, amount from readings order by -id limit 90) x"
+            + " where amount > 50 order by amount limit 3",
+        "select * from (select id, -id as n from readings order by amount) x order by n limit 3",
+        "select a.id from readings a join readings b on b.id = a.id * 2 order by -a.id limit 3",
+        "select id from readings where id in (select id * 2 from readings) order by -id limit 30",
+        "select distinct kind from readings order by kind desc limit 3",
+        "select id, rank() over (order by id) from readings order by -id limit 2",
+        "select id from readings order by -id limit 0",
+      })
+  void theFirstRowsAreTheSame(String query) {
+    isTheSame(query);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select * from readings order by amount desc, seen limit 1",
+        "select * from readings where id % 1000 in (select id from readings where id < 2)",
+        "select * from readings where big = 2999::bigint * 4000000000 limit 1",
+      })
+  void rowsThatNobodyWantsStayAtTheShards(String query) {
+    SQL.storage.evaluatedPages.clear();
+
+    SQL.run(query);
+
+    assertThat(SQL.storage.evaluatedPages).isNotEmpty().allMatch(bytes -> bytes < 400);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select length(t) from wide",
+        "select count(*) from wide group by t",
+        "select length(t) from (select t from wide order by -id limit 900) x",
+      })
+  void pagesOfLargeRowsFitIntoAMessage(String query) {
+    EngineRunner sql = new EngineRunner();
+    sql.run("create table wide (id int primary key, t text)");
+    sql.run(
+        "insert into wide select i, i || repeat('x', case when i > 640 then 300000 else 0 end)"
+            + " from generate_series(1, 700) i");
+
+    assertThat(sql.run(query)).hasSize(700);
+
+    assertThat(sql.storage.evaluatedPages).isNotEmpty().allMatch(bytes -> bytes < 12 << 20);
   }
 
   @Test

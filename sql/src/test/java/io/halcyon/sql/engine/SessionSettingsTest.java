@@ -27,6 +27,42 @@ class SessionSettingsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"debug1, DEBUG INFO NOTICE WARNING", "notice, INFO NOTICE WARNING", "ERROR, INFO"})
+  void aClientGetsTheMessagesThatItHasAskedFor(String level, String severities) {
+    sql.run("set client_min_messages = " + level);
+
+    sql.run("do $$ begin raise debug 'a'; raise info 'b'; raise notice 'c'; end $$");
+    sql.run("commit");
+
+    assertThat(sql.notices.stream().map(notice -> notice.split(":", -1)[0]))
+        .containsExactly(severities.split(" ", -1));
+    assertThatThrownBy(() -> sql.run("set client_min_messages = loud"))
+        .hasMessageContaining("invalid value");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"discard sequences", "discard all"})
+  void whatSequencesGaveIsNotLeftToThePoolsNextUser(String reset) {
+    sql.run("create sequence s");
+    sql.run("select nextval('s')");
+
+    sql.run(reset);
+
+    assertThatThrownBy(() -> sql.run("select currval('s')")).hasMessageContaining("not yet");
+    assertThatThrownBy(() -> sql.run("select lastval()")).hasMessageContaining("not yet");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UPDATE", "SHARE"})
+  void aReadOnlyTransactionLocksNoRows(String strength) {
+    sql.run("create table t (id int primary key)");
+    sql.run("begin read only");
+
+    assertThatThrownBy(() -> sql.run("select * from t where id = 1 for " + strength))
+        .hasMessage("cannot execute SELECT FOR " + strength + " in a read-only transaction");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "set datestyle = dmy; commit, 2",
     "set datestyle = dmy; rollback, 1",

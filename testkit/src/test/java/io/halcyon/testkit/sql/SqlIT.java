@@ -166,6 +166,13 @@ class SqlIT {
           .endsWith("rows=1 loops=1)");
       assertThat(lines).contains("  Index Cond: (id = 3)", "  Shards: one");
       assertThat(lines).anyMatch(line -> line.startsWith("Execution Time: "));
+      assertThat(lines).contains("Distribution: single-shard");
+      assertThat(lines).anyMatch(line -> line.matches("Shard Requests: [1-9].* Bytes: [1-9]\\d"));
+      try (ResultSet rows =
+          statement.executeQuery("explain (analyze, format json) update explained set v = 0")) {
+        assertThat(rows.next()).isTrue();
+        assertThat(rows.getString(1)).containsPattern("fan-out [2-9], 2PC over [2-9]");
+      }
       statement.execute("analyze explained");
       try (ResultSet rows = statement.executeQuery("explain select * from explained")) {
         assertThat(rows.next()).isTrue();

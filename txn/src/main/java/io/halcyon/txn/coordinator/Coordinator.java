@@ -1,6 +1,7 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Key;
@@ -13,6 +14,8 @@ import io.halcyon.txn.record.Version;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction at its router, from its first statement until its intents are resolved.
@@ -145,6 +148,13 @@ public final class Coordinator {
   /// Returns how many keys are written.
   public int writes() {
     return desk.attempt().writes().count();
+  }
+
+  /// Returns the shards of the keys that are written.
+  public Set<ShardId> shardsWritten() {
+    return desk.attempt().writes().keys().stream()
+        .map(desk.routing()::shardOf)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /// Returns whether the transaction has written any key of a span.

@@ -1,0 +1,44 @@
+package io.halcyon.router.activity;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.sql.storage.Traffic;
+import java.util.HashSet;
+import java.util.Set;
+
+/// Counts what a statement asks of shards, for `EXPLAIN ANALYZE`. Thread-safe.
+public final class TrafficMeter {
+  @GuardedBy("this")
+  private final Set<Integer> shards = new HashSet<>();
+
+  @GuardedBy("this")
+  private long requests;
+
+  @GuardedBy("this")
+  private long retries;
+
+  @GuardedBy("this")
+  private long bytes;
+
+  /// A request was sent.
+  public synchronized void asked(int shard) {
+    shards.add(shard);
+    requests++;
+  }
+
+  /// A request has brought so many bytes.
+  public synchronized void received(long count) {
+    bytes += count;
+  }
+
+  /// A request came to nothing.
+  public synchronized void inVain() {
+    retries++;
+  }
+
+  /// @param written the shards on which the transaction writes
+  public synchronized Traffic read(Set<Integer> written) {
+    Set<Integer> all = new HashSet<>(shards);
+    all.addAll(written);
+    return new Traffic(all.size(), requests, retries, bytes, written.size());
+  }
+}

@@ -1,0 +1,51 @@
+package io.halcyon.router.transact;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.router.activity.TrafficMeter;
+import io.halcyon.txn.coordinator.Effect;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Value;
+import java.util.List;
+
+/// Tells a meter of a transaction's reads and locks. Stateless.
+final class MeteredCalls {
+  private MeteredCalls() {}
+
+  /// Counts a request that is about to be sent; returns who is to hear of its answer.
+  static ShardCalls.Reply counted(Effect.Send send, ShardCalls.Reply reply, TrafficMeter meter) {
+    if (!(send.request() instanceof Request.Read || send.request() instanceof Request.Lock)) {
+      return reply;
+    }
+    meter.asked(send.shard().value());
+    return new ShardCalls.Reply() {
+      @Override
+      public void answered(Response response) {
+        if (response instanceof Response.Rows read) {
+          meter.received(bytes(read.rows()));
+        } else if (response instanceof Response.Locked locked) {
+          meter.received(bytes(locked.rows()));
+        } else {
+          meter.inVain();
+        }
+        reply.answered(response);
+      }
+
+      @Override
+      public void failed(Failure failure) {
+        meter.inVain();
+        reply.failed(failure);
+      }
+    };
+  }
+
+  private static long bytes(List<Row> rows) {
+    long bytes = 0;
+    for (Row row : rows) {
+      Value value = row.version().value();
+      bytes += row.key().bytes().length + (value == null ? 0L : value.bytes().length);
+    }
+    return bytes;
+  }
+}
