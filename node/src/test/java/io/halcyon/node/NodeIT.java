@@ -20,21 +20,17 @@ import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.FrameHop;
+import io.halcyon.rpc.FreePorts;
 import io.halcyon.rpc.HlcExchange;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -42,7 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,7 +61,7 @@ class NodeIT {
   @BeforeEach
   void prepare() {
     loops = EventLoops.start();
-    ports = freePorts(12);
+    ports = Stream.generate(FreePorts::take).limit(12).sorted().toList();
   }
 
   @AfterEach
@@ -75,28 +71,6 @@ class NodeIT {
       nodes.values().forEach(node -> closing.execute(node::close));
     }
     loops.close();
-  }
-
-  private static List<Integer> freePorts(int count) {
-    RandomGenerator random = Randomness.unseeded();
-    Set<Integer> free = new HashSet<>();
-    while (free.size() < count) {
-      int candidate = random.nextInt(20_000, 32_000);
-      if (isFree(candidate)) {
-        free.add(candidate);
-      }
-    }
-    List<Integer> sorted = new ArrayList<>(free);
-    sorted.sort(null);
-    return sorted;
-  }
-
-  private static boolean isFree(int port) {
-    try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return socket.isBound();
-    } catch (IOException _) {
-      return false;
-    }
   }
 
   private String address(int index) {

@@ -1,19 +1,14 @@
 package io.halcyon.testkit;
 
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.rpc.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
-import java.util.Set;
-import java.util.random.RandomGenerator;
 
 /// The ports of a cluster on loopback. They are saved with its data, because the nodes remember
 /// each other by address: a restart must find the same ones.
@@ -29,12 +24,6 @@ public record ClusterPorts(int router, int routerHttp, int routerPostgres, List<
   private static final int USUAL_ROUTER_POSTGRES = 7432;
   private static final int USUAL_NODE = 7410;
   private static final int USUAL_NODE_HTTP = 7481;
-
-  /// Below the range from which systems take the ports of outgoing connections.
-  private static final int FREE_FROM = 20_000;
-
-  private static final int FREE_TO = 32_000;
-  private static final int ATTEMPTS = 1_000;
 
   /// How ports are chosen for a new cluster.
   enum Choice {
@@ -68,15 +57,15 @@ public record ClusterPorts(int router, int routerHttp, int routerPostgres, List<
   }
 
   private static ClusterPorts choose(int nodes, Choice choice) {
-    FreePorts free = new FreePorts(choice);
-    int router = free.take(USUAL_ROUTER);
-    int routerHttp = free.take(USUAL_ROUTER_HTTP);
-    int routerPostgres = free.take(USUAL_ROUTER_POSTGRES);
+    int router = take(USUAL_ROUTER, choice);
+    int routerHttp = take(USUAL_ROUTER_HTTP, choice);
+    int routerPostgres = take(USUAL_ROUTER_POSTGRES, choice);
     List<OfNode> each = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
       OfNode usual = usual(i);
       each.add(
-          new OfNode(free.take(usual.rpc()), free.take(usual.peer()), free.take(usual.http())));
+          new OfNode(
+              take(usual.rpc(), choice), take(usual.peer(), choice), take(usual.http(), choice)));
     }
     // A new cluster numbers its nodes in the order of their addresses.
     each.sort(Comparator.comparingInt(OfNode::rpc));
@@ -85,9 +74,8 @@ public record ClusterPorts(int router, int routerHttp, int routerPostgres, List<
 
   /// Returns the ports with those of one more node, and saves them.
   ClusterPorts withNode(Path directory) throws IOException {
-    FreePorts free = new FreePorts(Choice.FREE);
     List<OfNode> more = new ArrayList<>(nodes);
-    more.add(new OfNode(free.take(0), free.take(0), free.take(0)));
+    more.add(new OfNode(FreePorts.take(), FreePorts.take(), FreePorts.take()));
     ClusterPorts all = new ClusterPorts(router, routerHttp, routerPostgres, more);
     all.save(directory.resolve(FILE));
     return all;
@@ -128,7 +116,7 @@ public record ClusterPorts(int router, int routerHttp, int routerPostgres, List<
     } catch (NumberFormatException e) {
       throw new IOException(file + " has no port for " + key, e);
     }
-    if (!isFree(port)) {
+    if (!FreePorts.isFree(port)) {
       throw new BindException(
           "port "
               + port
@@ -157,41 +145,7 @@ public record ClusterPorts(int router, int routerHttp, int routerPostgres, List<
     }
   }
 
-  /// Returns whether a port of the loopback address can be bound at this moment.
-  public static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return socket.isBound();
-    } catch (IOException taken) {
-      return false;
-    }
-  }
-
-  /// Hands out free ports, none twice. The ports are not held: another process may take one before
-  /// it is used, which is unlikely outside of the range of outgoing connections.
-  private static final class FreePorts {
-    private final Choice choice;
-    private final RandomGenerator random = Randomness.unseeded();
-    private final Set<Integer> taken = new HashSet<>();
-
-    FreePorts(Choice choice) {
-      this.choice = choice;
-    }
-
-    int take(int usual) {
-      if (choice == Choice.USUAL && claim(usual)) {
-        return usual;
-      }
-      for (int i = 0; i < ATTEMPTS; i++) {
-        int candidate = random.nextInt(FREE_FROM, FREE_TO);
-        if (claim(candidate)) {
-          return candidate;
-        }
-      }
-      throw new IllegalStateException("no free port between " + FREE_FROM + " and " + FREE_TO);
-    }
-
-    private boolean claim(int port) {
-      return !taken.contains(port) && isFree(port) && taken.add(port);
-    }
+  private static int take(int usual, Choice choice) {
+    return choice == Choice.USUAL && FreePorts.isFree(usual) ? usual : FreePorts.take();
   }
 }

@@ -10,10 +10,9 @@ import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.router.console.ConsoleConfig;
+import io.halcyon.rpc.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -55,10 +54,7 @@ class ConsoleIT {
 
   @BeforeAll
   static void start() throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = FreePorts.take();
     guarded = "https://127.0.0.1:" + port;
     ConsoleConfig allAreSlow = new ConsoleConfig(port, Duration.ofNanos(1));
     cluster =

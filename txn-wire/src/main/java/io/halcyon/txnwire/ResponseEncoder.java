@@ -12,6 +12,7 @@ import io.halcyon.proto.internal.v1.TxnNotDecided;
 import io.halcyon.proto.internal.v1.TxnPending;
 import io.halcyon.proto.internal.v1.TxnPrepared;
 import io.halcyon.proto.internal.v1.TxnRows;
+import io.halcyon.proto.internal.v1.TxnTooLarge;
 import io.halcyon.proto.internal.v1.TxnTooOld;
 import io.halcyon.proto.internal.v1.TxnWaiting;
 import io.halcyon.proto.internal.v1.TxnWriteConflict;
@@ -35,6 +36,7 @@ final class ResponseEncoder {
       case Response.Pending pending -> result.setPending(pending(pending));
       case Response.NotDecided _ -> result.setNotDecided(TxnNotDecided.getDefaultInstance());
       case Response.TooOld _ -> result.setTooOld(TxnTooOld.getDefaultInstance());
+      case Response.TooLarge _ -> result.setTooLarge(TxnTooLarge.getDefaultInstance());
       case Response.Blocked blocked -> result.setBlocked(blocked(blocked));
       case Response.Waiting waiting -> result.setWaiting(waiting(waiting));
       case Response.LockRefused refused -> result.setLockRefused(lockRefused(refused));

@@ -84,7 +84,8 @@ final class Examples {
           new Response.Pending(AT, 1_500, List.of(TXN, OTHER)),
           new Response.NotDecided(),
           new Response.Done(),
-          new Response.TooOld());
+          new Response.TooOld(),
+          new Response.TooLarge());
 
   private Examples() {}
 }

@@ -97,6 +97,7 @@ final class RandomRecords {
       case Response.NotDecided _ -> new Response.NotDecided();
       case Response.Done _ -> new Response.Done();
       case Response.TooOld _ -> new Response.TooOld();
+      case Response.TooLarge _ -> new Response.TooLarge();
     };
   }
 

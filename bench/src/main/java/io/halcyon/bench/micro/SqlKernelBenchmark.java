@@ -66,8 +66,7 @@ public class SqlKernelBenchmark {
           "d",
           List.of("public"),
           Randomness.seeded(1));
-  private final EvaluationContext context =
-      new EvaluationContext(session, List.of(), Executor.withoutTables(), List.of());
+  private final EvaluationContext context = Executor.contextWithoutTables(session);
   private final Batch batch = batch();
   private final CompiledExpression sum = compiled("a + b * 3");
   private final CompiledExpression product = compiled("x * 1.5::float8 + x");

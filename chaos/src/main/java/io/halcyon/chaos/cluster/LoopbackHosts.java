@@ -1,5 +1,6 @@
 package io.halcyon.chaos.cluster;
 
+import io.halcyon.rpc.FreePorts;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -15,10 +16,9 @@ final class LoopbackHosts implements Hosts {
   private final Map<Key, Integer> ports = new HashMap<>();
 
   LoopbackHosts(List<ServerId> servers) {
-    FreePorts free = new FreePorts();
     for (ServerId server : servers) {
       for (Listener listener : Listener.values()) {
-        ports.put(new Key(server, listener), free.take());
+        ports.put(new Key(server, listener), FreePorts.take());
       }
     }
     // A new cluster numbers its nodes in the order of their addresses: so their ids are ours.

@@ -1,10 +1,9 @@
 package io.halcyon.cli.cluster;
 
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.rpc.FreePorts;
 import io.halcyon.testkit.ClusterPorts;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 
 /// Chooses the ports of new members: the usual ones, or free ones where these are taken.
 ///
@@ -14,11 +13,7 @@ final class MemberPorts {
   private static final int ROUTER_HTTP = 7480;
   private static final int ROUTER_POSTGRES = 7432;
   private static final int OTHER_ROUTERS_HTTP = 7470;
-  private static final int FREE_FROM = 20_000;
-  private static final int FREE_TO = 32_000;
-  private static final int ATTEMPTS = 1_000;
 
-  private final RandomGenerator random = Randomness.unseeded();
   private final Set<Integer> used = new HashSet<>();
 
   MemberPorts(LocalCluster cluster) {
@@ -44,19 +39,18 @@ final class MemberPorts {
   }
 
   private int take(int usual) {
-    if (claim(usual)) {
-      return usual;
-    }
-    for (int i = 0; i < ATTEMPTS; i++) {
-      int candidate = random.nextInt(FREE_FROM, FREE_TO);
-      if (claim(candidate)) {
-        return candidate;
+    int port = usual;
+    // Those of members that are stopped are free, and not to be had.
+    for (int tries = 0; !claim(port); tries++) {
+      if (tries > used.size()) {
+        throw new IllegalStateException("no free port");
       }
+      port = FreePorts.take();
     }
-    throw new IllegalStateException("no free port between " + FREE_FROM + " and " + FREE_TO);
+    return port;
   }
 
   private boolean claim(int port) {
-    return !used.contains(port) && ClusterPorts.isFree(port) && used.add(port);
+    return !used.contains(port) && FreePorts.isFree(port) && used.add(port);
   }
 }

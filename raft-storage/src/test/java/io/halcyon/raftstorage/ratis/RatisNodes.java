@@ -4,6 +4,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.log.RecordingListener;
@@ -29,6 +30,9 @@ import java.util.function.BooleanSupplier;
 /// Ratis hosts of several nodes in one process, on loopback; many tests share them, each with a
 /// shard of its own, because a server takes seconds to close.
 final class RatisNodes implements AutoCloseable {
+  private static final AtomicInteger PORTS =
+      new AtomicInteger(Randomness.unseeded().nextInt(5_000));
+
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /// Small files and frequent flushes, so that logs are purged within a few hundred entries.
@@ -76,13 +80,20 @@ final class RatisNodes implements AutoCloseable {
     return addresses.computeIfAbsent(node, _ -> freeAddress());
   }
 
+  /// Neither one that the system gives to others while a node is down, nor one of other modules'
+  /// tests.
   private static InetSocketAddress freeAddress() {
     var loopback = InetAddress.getLoopbackAddress();
-    try (var socket = new ServerSocket(0, 1, loopback)) {
-      return new InetSocketAddress(loopback, socket.getLocalPort());
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
+    IOException taken = null;
+    for (int tries = 0; tries < 100; tries++) {
+      int port = 15_000 + PORTS.getAndIncrement() % 5_000;
+      try (var socket = new ServerSocket(port, 1, loopback)) {
+        return new InetSocketAddress(loopback, socket.getLocalPort());
+      } catch (IOException e) {
+        taken = e;
+      }
     }
+    throw new IllegalStateException("no free port", taken);
   }
 
   Path nodeDirectory(NodeId node) {

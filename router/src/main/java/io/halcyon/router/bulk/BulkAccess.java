@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +29,20 @@ public final class BulkAccess {
   /// Of one call, its retries included: as long as a shard may be without a leader.
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
+  /// About, of rows that are not larger themselves.
+  private static final int PAGE_BYTES = 1 << 20;
+
+  /// For the pages that scans have asked for before they need them: a sixteenth of the heap.
+  private final Semaphore pagesAhead;
+
   private final ShardCalls calls;
   private final PhysicalClock clock;
   private final long session = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
 
   public BulkAccess(Dispatcher dispatcher, PhysicalClock clock) {
+    this.pagesAhead =
+        new Semaphore(Math.toIntExact(Runtime.getRuntime().maxMemory() / 16 / PAGE_BYTES));
     this.calls = new ShardCalls(dispatcher, CALL_TIMEOUT);
     this.clock = clock;
   }
@@ -63,7 +72,7 @@ public final class BulkAccess {
     byte[] part = range.part();
     List<Integer> shards =
         part == null ? map.ringShards() : List.of(map.ownerOf(Tokens.of(part, 0, part.length)));
-    return new RunningScan(calls, map.epoch(), shards, range, fragment, meter);
+    return new RunningScan(calls, map.epoch(), shards, range, fragment, meter, pagesAhead);
   }
 
   /// Removes all keys of a range on all shards.

@@ -17,14 +17,18 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.ShardScan;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// One scan: asks all its shards at once, and each for its next page while the last one is looked
-/// at. So at most two pages of a shard are in memory. Owned by one thread, except {@link #cancel}.
+/// at, as far as the router has room for pages ahead. Without room it asks for one page at a time,
+/// when that is needed. Owned by one thread, except {@link #cancel}.
 public final class RunningScan implements ShardScan {
   private static final Duration PAUSE_MIN = Duration.ofMillis(1);
   private static final Duration PAUSE_MAX = Duration.ofMillis(50);
@@ -39,7 +43,10 @@ public final class RunningScan implements ShardScan {
   private final ByteString fragment;
   private final TrafficMeter meter;
   private final BlockingQueue<Answered> answers = new LinkedBlockingQueue<>();
+  private final Semaphore pagesAhead;
+  private final Deque<Part> unasked = new ArrayDeque<>();
   private int open;
+  private int permits;
 
   /// A page that has come, or the failure that came instead.
   private record Answered(Part part, @Nullable CallResult result, @Nullable Throwable failure) {}
@@ -63,14 +70,24 @@ public final class RunningScan implements ShardScan {
       List<Integer> shards,
       BulkAccess.Range range,
       byte[] fragment,
-      TrafficMeter meter) {
+      TrafficMeter meter,
+      Semaphore pagesAhead) {
+    this.pagesAhead = pagesAhead;
     this.meter = meter;
     this.calls = calls;
     this.epoch = epoch;
     this.end = ByteString.copyFrom(range.end());
     this.readAt = range.readAt();
     this.fragment = ByteString.copyFrom(fragment);
-    shards.forEach(shard -> ask(new Part(shard, ByteString.copyFrom(range.start()))));
+    shards.forEach(shard -> unasked.add(new Part(shard, ByteString.copyFrom(range.start()))));
+    askAhead();
+  }
+
+  private void askAhead() {
+    while (!unasked.isEmpty() && pagesAhead.tryAcquire()) {
+      permits++;
+      ask(unasked.remove());
+    }
   }
 
   private void ask(Part part) {
@@ -92,9 +109,16 @@ public final class RunningScan implements ShardScan {
 
   @Override
   public byte @Nullable [] next() {
-    while (open > 0) {
+    while (open > 0 || !unasked.isEmpty()) {
+      if (open == 0) {
+        ask(unasked.remove());
+      }
       Answered answered = RunningStatement.during(Phase.READ, this::take);
       open--;
+      if (permits > open) {
+        permits--;
+        pagesAhead.release();
+      }
       if (answered.failure instanceof HalcyonException e) {
         // What has been returned cannot be told from what another shard will: all is read anew.
         throw e.failure() instanceof Failure.NotOwner ? moved() : e;
@@ -110,14 +134,16 @@ public final class RunningScan implements ShardScan {
       if (page.getBlockingCount() > 0) {
         meter.inVain();
         unblock(part, page);
-        ask(part);
+        unasked.add(part);
+        askAhead();
         continue;
       }
       meter.received(page.getOutput().size());
       if (!page.getResume().isEmpty()) {
         part.start = page.getResume();
-        ask(part);
+        unasked.add(part);
       }
+      askAhead();
       if (!page.getOutput().isEmpty()) {
         return page.getOutput().toByteArray();
       }
@@ -174,5 +200,8 @@ public final class RunningScan implements ShardScan {
   @Override
   public void close() {
     open = 0;
+    unasked.clear();
+    pagesAhead.release(permits);
+    permits = 0;
   }
 }

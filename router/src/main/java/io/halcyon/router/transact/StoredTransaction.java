@@ -15,7 +15,6 @@ import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
-import io.halcyon.sql.value.Batch;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Statement;
@@ -29,9 +28,11 @@ import io.halcyon.txn.record.Value;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
@@ -42,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 /// are answered. Owned by the session's thread; {@link #cancel} by anyone.
 final class StoredTransaction implements StorageTransaction {
   private static final int WRITE_BYTES = 64;
-  private static final int KEYS_PER_STATEMENT = Batch.ROWS;
 
   private final PhysicalClock clock;
   private final BulkAccess bulk;
@@ -71,19 +71,12 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    List<byte @Nullable []> values = new ArrayList<>(keys.size());
-    for (int from = 0; from < keys.size(); from += KEYS_PER_STATEMENT) {
-      List<byte[]> part = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_STATEMENT));
-      get(part, validating, values);
-    }
-    return values;
+    return KeysInParts.read(keys, part -> get(part, validating));
   }
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
-    List<byte @Nullable []> values = new ArrayList<>(1);
-    get(List.of(key), true, values);
-    return values.getFirst();
+    return KeysInParts.read(List.of(key), part -> get(part, true)).getFirst();
   }
 
   @Override
@@ -96,24 +89,25 @@ final class StoredTransaction implements StorageTransaction {
     validating = true;
   }
 
-  /// A part whose values are too many bytes for one statement is read in halves.
-  private void get(List<byte[]> keys, boolean validated, List<byte @Nullable []> values) {
+  /// Returns null if the values are too many bytes for one statement.
+  private @Nullable List<byte @Nullable []> get(List<byte[]> keys, boolean validated) {
     List<Key> wanted = keys.stream().map(Key::new).toList();
     Answer answer = ask(new Statement.Get(wanted, Statements.READ_BYTES_MAX, validated));
-    boolean tooLarge =
-        answer instanceof Answer.Failed(Answer.Reason reason, _, _)
-            && reason == Answer.Reason.INVALID
-            && !coordinator.over()
-            && keys.size() > 1;
-    if (tooLarge) {
-      int half = keys.size() / 2;
-      get(keys.subList(0, half), validated, values);
-      get(keys.subList(half, keys.size()), validated, values);
-      return;
+    if (tooLarge(answer, keys)) {
+      return null;
     }
     Answer.Rows rows = expect(answer, Answer.Rows.class);
     readTimestamp = rows.readAt();
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
     rows.rows().forEach(row -> values.add(value(row)));
+    return values;
+  }
+
+  private boolean tooLarge(Answer answer, List<byte[]> keys) {
+    return answer instanceof Answer.Failed(Answer.Reason reason, _, _)
+        && reason == Answer.Reason.INVALID
+        && !coordinator.over()
+        && keys.size() > 1;
   }
 
   private void colocated(Span span, byte @Nullable [] part) {
@@ -217,21 +211,19 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait wait) {
-    List<byte @Nullable []> values = new ArrayList<>(keys.size());
+    Set<Key> passed = new HashSet<>();
+    List<byte @Nullable []> values =
+        KeysInParts.read(keys, part -> lock(part, strength, wait, passed));
     boolean[] skipped = new boolean[keys.size()];
-    for (int from = 0; from < keys.size(); from += KEYS_PER_STATEMENT) {
-      List<byte[]> part = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_STATEMENT));
-      lock(part, strength, wait, values, skipped);
+    for (int i = 0; i < skipped.length && !passed.isEmpty(); i++) {
+      skipped[i] = passed.contains(new Key(keys.get(i)));
     }
     return new LockedRows(values, skipped);
   }
 
-  private void lock(
-      List<byte[]> keys,
-      LockStrength strength,
-      LockWait wait,
-      List<byte @Nullable []> values,
-      boolean[] skipped) {
+  /// Returns null if the values are too many bytes for one statement.
+  private @Nullable List<byte @Nullable []> lock(
+      List<byte[]> keys, LockStrength strength, LockWait wait, Set<Key> skipped) {
     List<Key> wanted = keys.stream().map(Key::new).toList();
     LockMode mode = strength == LockStrength.SHARE ? LockMode.SHARED : LockMode.EXCLUSIVE;
     WaitPolicy policy =
@@ -240,16 +232,23 @@ final class StoredTransaction implements StorageTransaction {
           case NOWAIT -> WaitPolicy.NOWAIT;
           case SKIP -> WaitPolicy.SKIP_LOCKED;
         };
-    Answer.Locked locked =
-        expect(ask(new Statement.Lock(wanted, mode, policy)), Answer.Locked.class);
+    Answer answer = ask(new Statement.Lock(wanted, mode, policy));
+    if (tooLarge(answer, keys)) {
+      return null;
+    }
+    Answer.Locked locked = expect(answer, Answer.Locked.class);
     readTimestamp = locked.readAt();
     Map<Key, Row> found = new HashMap<>();
     locked.rows().forEach(row -> found.put(row.key(), row));
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
     for (Key key : wanted) {
       Row row = found.get(key);
-      skipped[values.size()] = row == null;
+      if (row == null) {
+        skipped.add(key);
+      }
       values.add(row == null ? null : value(row));
     }
+    return values;
   }
 
   private static byte @Nullable [] value(Row row) {

@@ -22,6 +22,11 @@ public interface Accumulator {
     }
   }
 
+  /// Returns about how many bytes of its rows' values it keeps; 0 if its state has a fixed size.
+  default long keptBytes() {
+    return 0;
+  }
+
   /// Returns the state as values that can be sent.
   @Nullable Object[] partial();
 

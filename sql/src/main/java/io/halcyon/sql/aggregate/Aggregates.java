@@ -163,4 +163,9 @@ public final class Aggregates {
       default -> a ^ b;
     };
   }
+
+  /// Returns whether an aggregate's state has all of its rows.
+  public static boolean collects(Function function) {
+    return Collections.NAMES.contains(function.name());
+  }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.aggregate;
 
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
@@ -20,6 +21,7 @@ final class Collected implements Accumulator {
   private final List<SqlType> types;
   private final Finish finish;
   private final List<@Nullable Object[]> rows = new ArrayList<>();
+  private long keptBytes;
 
   /// @param types of the arguments
   Collected(List<SqlType> types, Finish finish) {
@@ -30,6 +32,12 @@ final class Collected implements Accumulator {
   @Override
   public void add(@Nullable Object[] arguments) {
     rows.add(arguments);
+    keptBytes += Footprint.of(arguments);
+  }
+
+  @Override
+  public long keptBytes() {
+    return keptBytes;
   }
 
   /// One array of rows.
@@ -46,7 +54,7 @@ final class Collected implements Accumulator {
   public void absorb(@Nullable Object[] partial) {
     SqlArray records = (SqlArray) Objects.requireNonNull(partial[0]);
     for (@Nullable Object row : Arrays.asList(records.elements())) {
-      rows.add(((Row) Objects.requireNonNull(row)).values());
+      add(((Row) Objects.requireNonNull(row)).values());
     }
   }
 

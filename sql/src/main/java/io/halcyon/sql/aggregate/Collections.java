@@ -9,15 +9,26 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.ValueLimit;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Aggregates that put their rows together.
 final class Collections {
+  static final Set<String> NAMES =
+      Set.of(
+          "array_agg",
+          "string_agg",
+          "json_agg",
+          "jsonb_agg",
+          "json_object_agg",
+          "jsonb_object_agg");
+
   private Collections() {}
 
   static @Nullable Accumulator of(String name, Call call) {
@@ -60,6 +71,7 @@ final class Collections {
         } else if (row[1] != null) {
           text.append(row[1]);
         }
+        ValueLimit.require((long) text.length() + value.length());
         text.append(value);
       } else if (row[0] instanceof Bytes value) {
         if (bytes == null) {
@@ -67,6 +79,7 @@ final class Collections {
         } else if (row[1] instanceof Bytes delimiter) {
           bytes.writeBytes(delimiter.array());
         }
+        ValueLimit.require((long) bytes.size() + value.array().length);
         bytes.writeBytes(value.array());
       }
     }
@@ -87,6 +100,7 @@ final class Collections {
         json.append(row[0] != null && JsonBuild.isStructured(type) ? ", \n " : ", ");
       }
       JsonBuild.append(json, type, row[0], call.session());
+      ValueLimit.require(json.length());
     }
     return json.append(']').toString();
   }
@@ -117,6 +131,7 @@ final class Collections {
           json, JsonBuild.key(call.types().getFirst(), row[0], call.session()));
       json.append(" : ");
       JsonBuild.append(json, call.types().get(1), row[1], call.session());
+      ValueLimit.require(json.length());
       separator = ", ";
     }
     return json.append(" }").toString();

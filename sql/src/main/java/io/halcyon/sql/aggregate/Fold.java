@@ -1,5 +1,6 @@
 package io.halcyon.sql.aggregate;
 
+import io.halcyon.sql.memory.Footprint;
 import org.jspecify.annotations.Nullable;
 
 /// Aggregates whose state is a value of their own type, combined two at a time: `min`, `bool_and`,
@@ -23,6 +24,11 @@ final class Fold implements Accumulator {
     if (value != null) {
       state = state == null ? value : step.apply(state, value);
     }
+  }
+
+  @Override
+  public long keptBytes() {
+    return Footprint.ofOne(state);
   }
 
   @Override

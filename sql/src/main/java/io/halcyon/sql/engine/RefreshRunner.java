@@ -31,7 +31,7 @@ record RefreshRunner(StoredEngine engine, MemoryBudget budget) {
       }
       Executor executor = StoredSession.executor(reading, budget, null);
       SessionContext context = evaluation.session();
-      EvaluationContext ofQuery = new EvaluationContext(context, List.of(), executor, List.of());
+      EvaluationContext ofQuery = executor.context(context, List.of());
       return new Materializer(now, context, engine.storage())
           .refresh(refresh, () -> executor.open(query, ofQuery), evaluation);
     } finally {

@@ -172,7 +172,7 @@ final class StoredSession implements EngineSession {
     for (Object parameter : parameters) {
       values.add(parameter);
     }
-    EvaluationContext evaluation = new EvaluationContext(context, values, executor, List.of());
+    EvaluationContext evaluation = executor.context(context, values);
     return switch (statement.meaning()) {
       case PreparedStatement.OfQuery(var query, var changes) when !changes.isEmpty() -> {
         WriteAccess.require(now, statement.statement());
@@ -289,9 +289,7 @@ final class StoredSession implements EngineSession {
         }
         SessionContext context = last;
         if (context != null) {
-          now.changes()
-              .committing(
-                  new EvaluationContext(context, List.of(), Executor.withoutTables(), List.of()));
+          now.changes().committing(Executor.contextWithoutTables(context));
         }
         temporary.committing(now);
         notifications().committing(now.storage(), now.mode().readOnly());
@@ -389,7 +387,7 @@ final class StoredSession implements EngineSession {
                   ? null
                   : NamedConstraints.of(names, deferred, now.confirmedSnapshot(), path),
               deferred,
-              new EvaluationContext(context, List.of(), Executor.withoutTables(), List.of()));
+              Executor.contextWithoutTables(context));
       return true;
     });
   }

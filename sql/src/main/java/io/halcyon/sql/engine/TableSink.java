@@ -89,7 +89,7 @@ final class TableSink implements RowSink {
     }
     Executor executor =
         new Executor(transaction.tables(), MemoryBudget.alone(transaction.bytesMax()));
-    EvaluationContext context = new EvaluationContext(session, List.of(), executor, List.of());
+    EvaluationContext context = executor.context(session, List.of());
     transaction.changes().statement(context);
     RowLoad load =
         transaction.isFresh(table)

@@ -38,6 +38,7 @@ public final class CompiledExpression {
   ///
   /// @throws io.halcyon.sql.error.SqlError if a row fails
   public Vector evaluate(Batch batch, EvaluationContext context) {
+    context.room().evaluating(batch);
     return root.evaluate(batch, context);
   }
 

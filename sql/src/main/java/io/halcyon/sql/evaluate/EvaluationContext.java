@@ -1,6 +1,7 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bind.BoundExpression.Subquery;
+import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -12,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param parameters values of `$1`, `$2`, ...
 /// @param outerRows the rows of the queries around this one, the nearest first
+/// @param room for the values that are made
 public record EvaluationContext(
     SessionContext session,
     List<@Nullable Object> parameters,
     Subqueries subqueries,
-    List<@Nullable Object[]> outerRows) {
+    List<@Nullable Object[]> outerRows,
+    ValueRoom room) {
   /// Runs the queries within expressions.
   public interface Subqueries {
     /// Returns what gives all rows of a subquery for a row of a batch, by that one's number.
@@ -37,6 +40,6 @@ public record EvaluationContext(
     List<@Nullable Object[]> rows = new ArrayList<>();
     rows.add(row);
     rows.addAll(outerRows);
-    return new EvaluationContext(session, parameters, subqueries, rows);
+    return new EvaluationContext(session, parameters, subqueries, rows, room);
   }
 }

@@ -3,6 +3,7 @@ package io.halcyon.sql.evaluate;
 import io.halcyon.sql.aggregate.Accumulator;
 import io.halcyon.sql.aggregate.Aggregates;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -38,6 +39,9 @@ public final class GroupStates {
     int[] rows = new int[4];
     int count;
 
+    // What the room has been told of.
+    long keptBytes;
+
     State(@Nullable Object[] values, List<Accumulator> accumulators) {
       this.values = values;
       this.accumulators = accumulators;
@@ -56,6 +60,11 @@ public final class GroupStates {
   public interface Room {
     /// Returns whether there is room for one more group.
     boolean admits(@Nullable Object[] keys, int aggregates);
+
+    /// The states of groups that were admitted keep so many bytes more.
+    ///
+    /// @throws io.halcyon.sql.error.SqlError if there is no room for that
+    default void grown(long bytes) {}
 
     /// Takes a row of the batch under way, whose group has no room.
     default void take(int row, GroupKey group) {
@@ -97,7 +106,15 @@ public final class GroupStates {
     return CompiledExpression.folded(expression, width, context);
   }
 
-  /// Returns whether an aggregate can take in each row by itself.
+  /// Returns whether groups can be made without their rows being kept. Several whose states have
+  /// all rows cannot: those could not go to disk.
+  public static boolean streams(BoundQuery.Group group) {
+    return group.aggregates().stream()
+        .allMatch(each ->
+            streams(each) && (group.keys().isEmpty() || !Aggregates.collects(each.function())));
+  }
+
+  /// Returns whether an aggregate can take its rows as they come.
   public static boolean streams(BoundExpression.Aggregate aggregate) {
     return aggregate.function().kind() == Function.Kind.AGGREGATE
         && aggregate.order().isEmpty()
@@ -141,8 +158,24 @@ public final class GroupStates {
     for (int i = 0; i < arguments.size(); i++) {
       take(i, rows, all);
     }
-    members.forEach(state -> state.count = 0);
+    long grown = 0;
+    for (State state : members) {
+      state.count = 0;
+      grown += growth(state);
+    }
     members.clear();
+    room.grown(grown);
+  }
+
+  /// Returns how many more bytes a state keeps than it ever did.
+  private static long growth(State state) {
+    long kept = 0;
+    for (Accumulator accumulator : state.accumulators) {
+      kept += accumulator.keptBytes();
+    }
+    long grown = Math.max(0, kept - state.keptBytes);
+    state.keptBytes += grown;
+    return grown;
   }
 
   /// Finds out which rows are of which group.
@@ -264,6 +297,7 @@ public final class GroupStates {
     for (int i = 0; i < states.size(); i++) {
       state.accumulators.get(i).absorb(states.get(i));
     }
+    room.grown(growth(state));
   }
 
   /// Hands out all groups as they can be absorbed elsewhere.

@@ -3,12 +3,14 @@ package io.halcyon.sql.evaluate;
 import io.halcyon.sql.bind.BoundExpression.Subquery;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.FreshValues;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -16,22 +18,27 @@ import org.jspecify.annotations.Nullable;
 final class SubqueryNodes {
   private SubqueryNodes() {}
 
+  /// What was made of some rows.
+  private record Made(List<@Nullable Object[]> of, @Nullable Object value) {}
+
   @SuppressWarnings("ReferenceEquality") // The same list, not one that looks alike.
   static Node node(Subquery subquery) {
+    // Mostly the rows are the same for all batches, and an array of them may be long.
+    AtomicReference<@Nullable Made> last = new AtomicReference<>();
     return (batch, context) -> {
       VectorBuilder result = new VectorBuilder(subquery.type().carrier(), batch.size());
       IntFunction<List<@Nullable Object[]>> rows =
           context.subqueries().rows(subquery, batch, context);
-      List<@Nullable Object[]> last = null;
-      Object value = null;
+      FreshValues fresh = new FreshValues(context.room());
       for (int row = 0; row < batch.size(); row++) {
         List<@Nullable Object[]> found = rows.apply(row);
-        if (found != last) {
-          // Mostly they are the same for many rows, and an array of them may be long.
-          value = value(subquery, found);
-          last = found;
+        Made made = last.get();
+        if (made == null || made.of() != found) {
+          made = new Made(found, value(subquery, found));
+          last.set(made);
+          fresh.add(made.value());
         }
-        result.add(value);
+        result.add(made.value());
       }
       return result.build();
     };

@@ -79,7 +79,12 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Returns a context for expressions that read no tables and have no parameters.
   public static EvaluationContext contextWithoutTables(SessionContext session) {
-    return new EvaluationContext(session, List.of(), withoutTables(), List.of());
+    return withoutTables().context(session, List.of());
+  }
+
+  /// Returns the context in which the statement's expressions are evaluated.
+  public EvaluationContext context(SessionContext session, List<@Nullable Object> parameters) {
+    return new EvaluationContext(session, parameters, this, List.of(), budget);
   }
 
   /// Returns all rows of a query, a batch at a time, all of them kept.
@@ -249,7 +254,7 @@ public final class Executor implements EvaluationContext.Subqueries {
         expressions.stream().map(e -> CompiledExpression.folded(e, inputWidth, context)).toList();
     BatchSource rows =
         Sources.mapped(
-            input.rows(),
+            Sources.sliced(input.rows()),
             batch ->
                 new Batch(
                     batch.size(), compiled.stream().map(e -> e.evaluate(batch, context)).toList()));

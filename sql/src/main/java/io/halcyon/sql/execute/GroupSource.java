@@ -14,7 +14,7 @@ final class GroupSource {
 
   static BatchSource of(
       BoundQuery.Group group, BatchSource input, EvaluationContext context, OperatorMemory memory) {
-    if (!group.aggregates().stream().allMatch(GroupStates::streams)) {
+    if (!GroupStates.streams(group)) {
       return new KeptGroups(group, input, context, memory);
     }
     int width = group.input().columns().size();

@@ -23,7 +23,7 @@ record GroupedScan(
   ///
   /// @param conditions on the group's input
   static @Nullable GroupedScan of(BoundQuery.Group group, List<BoundExpression> conditions) {
-    if (!group.aggregates().stream().allMatch(GroupStates::streams)) {
+    if (!GroupStates.streams(group)) {
       return null;
     }
     BoundQuery input = group.input();

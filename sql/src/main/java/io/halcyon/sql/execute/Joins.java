@@ -73,7 +73,6 @@ final class Joins {
         new LateralJoin(
             left,
             batch -> executor.subplans().lateral(join.right(), batch, context),
-            join.left().columns(),
             join.right().columns(),
             condition == null ? null : CompiledExpression.folded(condition, width, context),
             join.kind() == Kind.LEFT,

@@ -6,7 +6,6 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.value.Batch;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class LateralJoin implements BatchSource {
   private final BatchSource left;
   private final Function<Batch, IntFunction<BatchSource>> right;
-  private final List<OutputColumn> leftColumns;
   private final List<OutputColumn> rightColumns;
   private final @Nullable CompiledExpression condition;
   private final boolean keepsLeft;
@@ -25,20 +23,22 @@ final class LateralJoin implements BatchSource {
   private IntFunction<BatchSource> ofRows = _ -> BatchSource.of(Batch.SINGLE_ROW);
   private int at;
 
+  // Of the row at which it is; null until they are asked for.
+  private @Nullable BatchSource partners;
+  private boolean found;
+
   /// @param right returns what opens the query for the rows of a batch, by their numbers
   /// @param condition over both; null for none
   /// @param keepsLeft whether rows without a partner are kept
   LateralJoin(
       BatchSource left,
       Function<Batch, IntFunction<BatchSource>> right,
-      List<OutputColumn> leftColumns,
       List<OutputColumn> rightColumns,
       @Nullable CompiledExpression condition,
       boolean keepsLeft,
       EvaluationContext context) {
     this.left = left;
     this.right = right;
-    this.leftColumns = leftColumns;
     this.rightColumns = rightColumns;
     this.condition = condition;
     this.keepsLeft = keepsLeft;
@@ -59,33 +59,36 @@ final class LateralJoin implements BatchSource {
         ofRows = right.apply(next);
         continue;
       }
-      Batch joined = joined(now, at++);
-      if (joined.size() > 0) {
+      Batch joined = joined(now);
+      if (joined != null && joined.size() > 0) {
         return joined;
       }
     }
   }
 
-  private Batch joined(Batch lefts, int row) {
-    List<Batch> found = new ArrayList<>();
-    try (BatchSource source = ofRows.apply(row)) {
-      for (Batch batch = source.next(); batch != null; batch = source.next()) {
-        Batch both = Batches.beside(lefts.select(repeated(row, batch.size()), batch.size()), batch);
-        if (condition != null) {
-          both = condition.filter(both, context);
-        }
-        if (both.size() > 0) {
-          found.add(both);
-        }
-      }
+  /// Returns more of what the row under way is joined to; after the last of it goes on to the next.
+  private @Nullable Batch joined(Batch lefts) {
+    BatchSource source = partners;
+    if (source == null) {
+      source = ofRows.apply(at);
+      partners = source;
+      found = false;
     }
-    if (!found.isEmpty()) {
-      return found.size() == 1 ? found.getFirst() : Batches.concat(found, columns());
+    Batch batch = source.next();
+    if (batch == null) {
+      source.close();
+      partners = null;
+      int[] row = {at++};
+      return keepsLeft && !found
+          ? Batches.beside(lefts.select(row, 1), Batches.nulls(rightColumns, 1))
+          : null;
     }
-    Batch one = lefts.select(new int[] {row}, 1);
-    return keepsLeft
-        ? Batches.beside(one, Batches.nulls(rightColumns, 1))
-        : new Batch(0, one.columns());
+    Batch both = Batches.beside(lefts.select(repeated(at, batch.size()), batch.size()), batch);
+    if (condition != null) {
+      both = condition.filter(both, context);
+    }
+    found |= both.size() > 0;
+    return both;
   }
 
   private static int[] repeated(int row, int count) {
@@ -94,14 +97,11 @@ final class LateralJoin implements BatchSource {
     return rows;
   }
 
-  private List<OutputColumn> columns() {
-    List<OutputColumn> columns = new ArrayList<>(leftColumns);
-    columns.addAll(rightColumns);
-    return columns;
-  }
-
   @Override
   public void close() {
     left.close();
+    if (partners != null) {
+      partners.close();
+    }
   }
 }

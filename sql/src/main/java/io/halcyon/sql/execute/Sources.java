@@ -2,17 +2,25 @@ package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Sources that need no more than a function. Stateless.
 final class Sources {
+  /// Of rows that are held for a moment, and expected to be few.
+  private static final long UNRESERVED_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
+
   private Sources() {}
 
   /// Returns the source of several batches, none of them empty.
@@ -129,7 +137,14 @@ final class Sources {
   static Batch whole(BatchSource input, List<OutputColumn> columns) {
     try (input) {
       List<Batch> all = new ArrayList<>();
+      long bytes = 0;
       for (Batch rows = input.next(); rows != null; rows = input.next()) {
+        bytes += Footprint.of(rows);
+        if (bytes > UNRESERVED_BYTES_MAX) {
+          throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for this statement")
+              .withDetail("One step would hold more than %d bytes.".formatted(UNRESERVED_BYTES_MAX))
+              .withHint("Read fewer rows or columns; ANALYZE may lead to another plan.");
+        }
         all.add(rows);
       }
       return all.isEmpty() ? Batches.nulls(columns, 0) : Batches.concat(all, columns);
@@ -140,5 +155,32 @@ final class Sources {
   static Batch whole(BatchSource input, List<OutputColumn> columns, MemoryBudget budget) {
     List<Batch> all = all(input, budget);
     return all.isEmpty() ? Batches.nulls(columns, 0) : Batches.concat(all, columns);
+  }
+
+  /// Returns the same rows in batches of the usual size at most: a sort's or a window's are all in
+  /// one, and what is computed of them would be, too.
+  static BatchSource sliced(BatchSource input) {
+    return new BatchSource() {
+      private @Nullable Batch large;
+      private int at;
+
+      @Override
+      public @Nullable Batch next() {
+        Batch rows = large == null ? input.next() : large;
+        if (rows == null || rows.size() <= Batch.ROWS) {
+          return rows;
+        }
+        int[] slice = IntStream.range(at, Math.min(rows.size(), at + Batch.ROWS)).toArray();
+        at = (at + slice.length) % rows.size();
+        large = at == 0 ? null : rows;
+        return rows.select(slice, slice.length);
+      }
+
+      @Override
+      public void close() {
+        large = null;
+        input.close();
+      }
+    };
   }
 }

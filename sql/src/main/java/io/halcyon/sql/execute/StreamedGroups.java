@@ -15,6 +15,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.ObjectVector;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ final class StreamedGroups implements BatchSource, GroupStates.Room {
   private BatchSource made = BatchSource.ofAll(List::of);
   private boolean begun;
   private boolean full;
+  private long overdrawn;
   private @Nullable BatchSource parted;
   // Where rows of the batch under way go that have no room; null if all have.
   private int @Nullable [] refused;
@@ -134,6 +136,20 @@ final class StreamedGroups implements BatchSource, GroupStates.Room {
       memory.keep(keys, more);
     }
     return true;
+  }
+
+  @Override
+  public void grown(long bytes) {
+    if (memory.offer(bytes)) {
+      return;
+    }
+    // No more groups, then. Those that there are cannot go to disk, and mostly do not grow for
+    // long.
+    full |= canSpill && !states.keys().isEmpty();
+    overdrawn += bytes;
+    if (!full || overdrawn > ValueLimit.BYTES_MAX) {
+      memory.keep(bytes);
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// around them once, others for many of these at a time where they can be, or as joins. Serves one
 /// statement, on its thread.
 final class Subplans {
+  private static final int ROW_BYTES = 40;
+
   private final Executor executor;
   private final BooleanSupplier recurring;
   private final IdentityHashMap<BoundQuery, List<@Nullable Object[]>> answers =
@@ -153,7 +156,8 @@ final class Subplans {
     try (BatchSource source = executor.open(subquery.query(), request, context).rows()) {
       Batch batch = source.next();
       while (batch != null) {
-        bytes += budget.reserve(batch);
+        // Each row becomes an array of objects.
+        bytes += budget.reserve(Footprint.of(batch) + (long) ROW_BYTES * batch.size());
         for (int row = 0; row < batch.size(); row++) {
           rows.add(batch.row(row));
         }

@@ -6,6 +6,7 @@ import io.halcyon.sql.regex.Regex;
 import io.halcyon.sql.regex.RegexFlags;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Order;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -161,6 +162,7 @@ public final class PathEvaluation {
     List<Json> found = new ArrayList<>();
     for (Json item : bases) {
       if (item instanceof Json.Array(var elements)) {
+        ValueLimit.requireParts(found.size());
         found.addAll(elements);
       } else if (path.isStrict()) {
         throw new SqlError(
@@ -183,6 +185,7 @@ public final class PathEvaluation {
     boolean deepEnough = bounds.from() < 0 ? children.isEmpty() : level >= bounds.from();
     boolean notTooDeep = bounds.to() < 0 || level <= bounds.to();
     if (deepEnough && notTooDeep) {
+      ValueLimit.requireParts(found.size());
       found.add(item);
     }
     if (bounds.to() < 0 || level < bounds.to()) {
@@ -210,6 +213,7 @@ public final class PathEvaluation {
               SqlState.INVALID_JSON_SUBSCRIPT, "jsonpath array subscript is out of bounds");
         }
         for (int i = Math.max(from, 0); i <= Math.min(to, elements.size() - 1); i++) {
+          ValueLimit.requireParts(found.size());
           found.add(elements.get(i));
         }
       }

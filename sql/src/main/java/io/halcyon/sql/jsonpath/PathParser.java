@@ -7,6 +7,7 @@ import io.halcyon.sql.text.JsonText;
 import io.halcyon.sql.text.NumericText;
 import io.halcyon.sql.text.Spaces;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ final class PathParser {
   private int depth;
 
   PathParser(String text) {
+    ValueLimit.requireParts(text.length());
     this.text = text;
   }
 

@@ -8,6 +8,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -173,6 +174,7 @@ final class ArrayFunctions {
     if (lengths.length == 0 || count == 0) {
       return SqlArray.empty(element);
     }
+    ValueLimit.requireParts(count);
     @Nullable Object[] elements = new @Nullable Object[(int) count];
     Arrays.fill(elements, value);
     return new SqlArray(element, lengths, lowerBounds, elements);
@@ -372,6 +374,9 @@ final class ArrayFunctions {
     if (!(text instanceof String whole) || whole.isEmpty()) {
       return parts;
     }
+    if (separator == null) {
+      ValueLimit.requireParts(whole.length());
+    }
     List<String> found =
         separator instanceof String delimiter
             ? StringFunctions.split(whole, delimiter)
@@ -390,6 +395,7 @@ final class ArrayFunctions {
       @Nullable String part =
           element == null ? nullText : TextFormats.write(array.elementType(), element, session);
       if (part != null) {
+        ValueLimit.require((long) text.length() + separator.length() + part.length());
         text.append(first ? "" : separator).append(part);
         first = false;
       }

@@ -3,6 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.BitString;
+import io.halcyon.sql.value.ValueLimit;
 
 /// Functions of bit strings.
 final class BitFunctions {
@@ -132,6 +133,7 @@ final class BitFunctions {
   /// The low bits, with the sign before them where there are more.
   private static BitString ofNumber(long value, int wanted) {
     int length = wanted <= 0 ? 1 : wanted;
+    ValueLimit.require(length);
     StringBuilder digits = new StringBuilder(length);
     for (int i = length - 1; i >= 0; i--) {
       digits.append(i >= 64 ? (value < 0 ? '1' : '0') : (value >> i & 1) == 1 ? '1' : '0');

@@ -3,6 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.Spaces;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +108,7 @@ final class Format {
     int start = at;
     int value = 0;
     while (Spaces.isDigit(peek())) {
-      value = Math.min(value * 10 + format.charAt(at++) - '0', 10_000_000);
+      value = (int) Math.min(value * 10L + format.charAt(at++) - '0', Integer.MAX_VALUE);
     }
     return at == start ? -1 : value;
   }
@@ -141,6 +142,7 @@ final class Format {
   }
 
   private void append(String text, int width, boolean left) {
+    ValueLimit.require((long) result.length() + Math.max(width, text.length()));
     String padding = " ".repeat(Math.max(0, width - Strings.length(text)));
     result.append(left ? text + padding : padding + text);
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +30,7 @@ record FormatField(
           "TZ", "OF", "TZH", "TZM");
 
   static List<FormatField> parse(String format) {
+    ValueLimit.requireParts(format.length());
     List<FormatField> fields = new ArrayList<>();
     int at = 0;
     while (at < format.length()) {

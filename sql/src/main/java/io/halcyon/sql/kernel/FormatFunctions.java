@@ -8,6 +8,7 @@ import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.ValueLimit;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,12 +20,11 @@ final class FormatFunctions {
   private FormatFunctions() {}
 
   static void define(KernelTable table) {
-    table.typed("text_concat", types -> (a, s) -> String.join("", texts(types, a, 0, s, true)));
+    table.typed("text_concat", types -> (a, s) -> joined("", texts(types, a, 0, s, true)));
     table.typed(
         "text_concat_ws",
         types ->
-            (a, s) ->
-                a[0] == null ? null : String.join((String) a[0], texts(types, a, 1, s, true)));
+            (a, s) -> a[0] == null ? null : joined((String) a[0], texts(types, a, 1, s, true)));
     table.typed("text_format", types -> (a, s) -> a[0] == null ? null : formatted(types, a, s));
     table.any(
         "text_format_nv", (a, _) -> a[0] == null ? null : Format.apply((String) a[0], List.of()));
@@ -40,14 +40,28 @@ final class FormatFunctions {
     table.typed("pg_num_nulls", types -> (a, s) -> nulls(types, a, s, true));
     table.typed("pg_num_nonnulls", types -> (a, s) -> nulls(types, a, s, false));
     table.typed("pg_typeof", types -> (_, _) -> (long) types.arguments().getFirst().declaredOid());
-    table.two(
-        "unicode_normalize_func", (String a, String form) -> Normalizer.normalize(a, form(form)));
+    table.two("unicode_normalize_func", (String a, String form) -> normalized(a, form(form)));
     table.two(
         "unicode_is_normalized", (String a, String form) -> Normalizer.isNormalized(a, form(form)));
     table.one("unistr", Unistr::read);
     table.two(
         "parse_ident",
         (String a, Boolean strict) -> SqlArray.of(Types.TEXT, Identifiers.parse(a, strict)));
+  }
+
+  private static String normalized(String text, Normalizer.Form form) {
+    // A character becomes up to 18 (Unicode's annex 15, section 9).
+    ValueLimit.require(18L * text.length());
+    return Normalizer.normalize(text, form);
+  }
+
+  private static String joined(String separator, List<String> parts) {
+    long length = (long) separator.length() * parts.size();
+    for (String part : parts) {
+      length += part.length();
+    }
+    ValueLimit.require(length);
+    return String.join(separator, parts);
   }
 
   /// Returns what a cast to text makes of a value.
@@ -135,6 +149,7 @@ final class FormatFunctions {
   }
 
   static String quoteLiteral(String text) {
+    ValueLimit.require(2L * text.length());
     String quoted = "'" + text.replace("'", "''").replace("\\", "\\\\") + "'";
     return text.indexOf('\\') >= 0 ? "E" + quoted : quoted;
   }

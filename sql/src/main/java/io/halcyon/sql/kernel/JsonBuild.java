@@ -11,6 +11,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -51,6 +52,7 @@ public final class JsonBuild {
   private static void appendScalar(
       StringBuilder json, SqlType type, Object value, SessionContext session) {
     String text = text(type, value, session);
+    ValueLimit.require((long) json.length() + text.length());
     if (type.equals(Types.JSON) || type.equals(Types.JSONB) || isNumber(type, text)) {
       json.append(text);
     } else {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.value.Vector;
 
@@ -10,4 +11,9 @@ public interface Kernel {
   /// @param arguments all of `rows` rows; must not be written to
   /// @throws io.halcyon.sql.error.SqlError if a row fails that is not NULL
   Vector apply(Vector[] arguments, int rows, SessionContext session);
+
+  /// The same, for whoever has to answer for the memory that results take.
+  default Vector apply(Vector[] arguments, int rows, SessionContext session, ValueRoom room) {
+    return apply(arguments, rows, session);
+  }
 }

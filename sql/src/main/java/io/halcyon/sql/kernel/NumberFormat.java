@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.NumericText;
 import io.halcyon.sql.text.Spaces;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.ValueLimit;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
@@ -24,6 +25,7 @@ final class NumberFormat {
   private boolean signAfter;
 
   private NumberFormat(String format) {
+    ValueLimit.requireParts(format.length());
     this.format = format;
     scan();
   }

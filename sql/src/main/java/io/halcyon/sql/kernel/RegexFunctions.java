@@ -6,6 +6,7 @@ import io.halcyon.sql.regex.RegexFlags;
 import io.halcyon.sql.text.Spaces;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -168,6 +169,7 @@ final class RegexFunctions {
       if (n == 0 || n == seen) {
         result.append(new String(characters, copied, match.start() - copied));
         appendReplacement(result, with, characters, match);
+        ValueLimit.require(result.length());
         copied = match.end();
         if (n > 0) {
           break;
@@ -192,6 +194,7 @@ final class RegexFunctions {
         @Nullable String group =
             number < match.starts().length ? match.group(characters, number) : null;
         result.append(group == null ? "" : group);
+        ValueLimit.require(result.length());
       } else if (next == '\\') {
         result.append('\\');
       } else {
@@ -250,6 +253,7 @@ final class RegexFunctions {
         break;
       }
       matches.add(match);
+      ValueLimit.requireParts((long) matches.size() * (2 + regex.captures()));
       if (!global) {
         break;
       }

@@ -1,5 +1,7 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.memory.FreshValues;
+import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.value.Vector;
@@ -13,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 record RowKernel(RowFunction function, boolean strict, Carrier result) implements Kernel {
   @Override
   public Vector apply(Vector[] arguments, int rows, SessionContext session) {
+    return apply(arguments, rows, session, ValueRoom.ANY);
+  }
+
+  @Override
+  public Vector apply(Vector[] arguments, int rows, SessionContext session, ValueRoom room) {
+    FreshValues fresh = result == Carrier.OBJECT ? new FreshValues(room) : null;
     VectorBuilder builder = new VectorBuilder(result, rows);
     for (int row = 0; row < rows; row++) {
       // a new array for each row: a function may keep it
@@ -22,7 +30,11 @@ record RowKernel(RowFunction function, boolean strict, Carrier result) implement
         values[i] = arguments[i].get(row);
         anyNull |= values[i] == null;
       }
-      builder.add(strict && anyNull ? null : function.apply(values, session));
+      Object value = strict && anyNull ? null : function.apply(values, session);
+      if (fresh != null) {
+        fresh.add(value, values);
+      }
+      builder.add(value);
     }
     return builder.build();
   }

@@ -2,6 +2,7 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.ValueLimit;
 
 /// Patterns of `SIMILAR TO` as regular expressions: `similar_escape_internal` of PostgreSQL's
 /// `regexp.c`.
@@ -9,6 +10,7 @@ final class SimilarPattern {
   private SimilarPattern() {}
 
   static String toRegex(String pattern, String escape) {
+    ValueLimit.requireParts(pattern.length());
     if (escape.codePointCount(0, escape.length()) > 1) {
       throw new SqlError(SqlState.INVALID_ESCAPE_SEQUENCE, "invalid escape string")
           .withHint("Escape string must be empty or one character.");

@@ -4,11 +4,15 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.StringText;
 import io.halcyon.sql.value.Order;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Functions of strings, and the casts among string types.
 final class StringFunctions {
+  /// A text so short has few enough parts in any case.
+  private static final int SPLIT_UNCOUNTED_MAX = 10_000;
+
   private StringFunctions() {}
 
   static void define(KernelTable table) {
@@ -20,9 +24,7 @@ final class StringFunctions {
     table.two("textcat", (String a, String b) -> a.concat(b));
     table.two("repeat", StringFunctions::repeat);
     table.one("text_reverse", (String a) -> new StringBuilder(a).reverse().toString());
-    table.three(
-        "replace_text",
-        (String a, String from, String to) -> from.isEmpty() ? a : a.replace(from, to));
+    table.three("replace_text", StringFunctions::replace);
     table.three("translate", StringFunctions::translate);
     table.one("ascii", (String a) -> a.isEmpty() ? 0 : a.codePointAt(0));
     table.one("chr", StringFunctions::chr);
@@ -198,7 +200,29 @@ final class StringFunctions {
     return text.repeat(times);
   }
 
+  private static String replace(String text, String from, String to) {
+    if (from.isEmpty()) {
+      return text;
+    }
+    long more = to.length() - from.length();
+    if (more * text.length() > ValueLimit.BYTES_MAX - text.length()) {
+      ValueLimit.require(text.length() + more * occurrences(text, from));
+    }
+    return text.replace(from, to);
+  }
+
+  /// Returns how often a text that is not empty stands in another, without overlapping.
+  private static int occurrences(String text, String part) {
+    int count = 0;
+    for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length())) {
+      count++;
+    }
+    return count;
+  }
+
   private static String translate(String text, String from, String to) {
+    ValueLimit.requireParts(from.length());
+    ValueLimit.requireParts(to.length());
     int[] replacements = to.codePoints().toArray();
     int[] sources = from.codePoints().toArray();
     StringBuilder result = new StringBuilder(text.length());
@@ -268,6 +292,9 @@ final class StringFunctions {
 
   /// Returns the parts between separators; the whole if that is empty.
   static List<String> split(String text, String separator) {
+    if (!separator.isEmpty() && text.length() > SPLIT_UNCOUNTED_MAX) {
+      ValueLimit.requireParts(occurrences(text, separator));
+    }
     if (separator.isEmpty()) {
       return List.of(text);
     }

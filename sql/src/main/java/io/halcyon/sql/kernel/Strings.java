@@ -2,6 +2,7 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.ValueLimit;
 import java.nio.charset.StandardCharsets;
 
 /// Strings by characters, which are code points.
@@ -53,5 +54,6 @@ final class Strings {
     if (bytes > BYTES_MAX) {
       throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "requested length too large");
     }
+    ValueLimit.require(bytes);
   }
 }

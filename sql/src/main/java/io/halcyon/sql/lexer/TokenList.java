@@ -1,5 +1,8 @@
 package io.halcyon.sql.lexer;
 
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Filled by one lexer, then only read.
 public final class TokenList {
+  /// With its trees, parsed and bound, a token takes some hundred bytes.
+  private static final long TOKENS_MAX = ValueLimit.BYTES_MAX / 128;
+
   private final String source;
   private final List<Notice> notices = new ArrayList<>(0);
   private TokenKind[] kinds;
@@ -56,6 +62,11 @@ public final class TokenList {
   }
 
   private void grow() {
+    if (count > TOKENS_MAX) {
+      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "statement is too long")
+          .withDetail("It has more than %d words and symbols.".formatted(count))
+          .withHint("Send it in parts, use COPY or an array parameter, or give routers more heap.");
+    }
     int capacity = count * 2;
     kinds = Arrays.copyOf(kinds, capacity);
     texts = Arrays.copyOf(texts, capacity);

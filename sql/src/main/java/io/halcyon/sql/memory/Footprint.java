@@ -1,6 +1,7 @@
 package io.halcyon.sql.memory;
 
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.ObjectVector;
@@ -39,6 +40,7 @@ public final class Footprint {
       case null -> 0;
       case String text -> OBJECT_BYTES + text.length();
       case Bytes(byte[] array) -> OBJECT_BYTES + array.length;
+      case BitString(String digits) -> OBJECT_BYTES + digits.length();
       case SqlArray array -> OBJECT_BYTES + of(array.elements());
       case Row row -> OBJECT_BYTES + of(row.values());
       case Json json -> of(json);
@@ -46,7 +48,8 @@ public final class Footprint {
     };
   }
 
-  static long of(@Nullable Object[] values) {
+  /// Returns what the values of a row take.
+  public static long of(@Nullable Object[] values) {
     long size = (long) CELL_BYTES * values.length;
     for (Object value : values) {
       size += ofOne(value);

@@ -11,11 +11,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// What one statement keeps: rows in memory, and temporary files. All of it is given back when this
 /// is closed, whatever the operators have done. Owned by the statement's thread; others may look at
 /// how much it holds, and revoke it.
-public final class MemoryBudget implements AutoCloseable {
+public final class MemoryBudget implements ValueRoom, AutoCloseable {
   /// An operator that can go to disk may have this part of a statement's memory whatever the other
   /// operators hold, so that these do not make it write a file for each few rows.
   private static final int FLOOR_PART = 16;
@@ -31,6 +32,10 @@ public final class MemoryBudget implements AutoCloseable {
   private final Set<SpillFile> files = Collections.newSetFromMap(new IdentityHashMap<>());
   private volatile boolean revoked;
   private boolean closed;
+
+  // The rows that expressions were evaluated for last, and the bytes of what these made.
+  private @Nullable Batch evaluated;
+  private long passing;
 
   MemoryBudget(ProcessMemory process, BooleanSupplier cancelled) {
     this.process = process;
@@ -54,6 +59,32 @@ public final class MemoryBudget implements AutoCloseable {
     }
   }
 
+  @Override
+  @SuppressWarnings("ReferenceEquality") // the very rows, for another of their columns
+  public void evaluating(Batch rows) {
+    if (rows != evaluated) {
+      evaluated = rows;
+      passed();
+    }
+  }
+
+  /// That room is apart from the one of rows that are kept, which a sort may use up with good
+  /// reason.
+  @Override
+  public void made(long bytes) {
+    if (!closed) {
+      process.pass(bytes);
+      passing += bytes;
+    }
+  }
+
+  private void passed() {
+    if (passing > 0) {
+      process.passed(passing);
+      passing = 0;
+    }
+  }
+
   /// Reserves room for rows that are kept until the statement ends.
   ///
   /// @return how much
@@ -62,7 +93,8 @@ public final class MemoryBudget implements AutoCloseable {
     return reserve(Footprint.of(rows));
   }
 
-  long reserve(long bytes) {
+  /// The same for so many bytes.
+  public long reserve(long bytes) {
     if (closed) {
       return bytes;
     }
@@ -148,6 +180,7 @@ public final class MemoryBudget implements AutoCloseable {
   public void close() {
     if (!closed) {
       closed = true;
+      passed();
       process.giveBack(held.getAndSet(0));
       process.ended(this);
       List.copyOf(files).forEach(SpillFile::close);

@@ -57,7 +57,11 @@ public final class OperatorMemory implements AutoCloseable {
   ///
   /// @param more bytes that it takes besides the values
   public boolean offer(@Nullable Object[] values, int more) {
-    long bytes = Footprint.of(values) + more;
+    return offer(Footprint.of(values) + more);
+  }
+
+  /// The same for so many bytes.
+  public boolean offer(long bytes) {
     if (ahead < bytes) {
       long wanted = Math.max(bytes, AHEAD_BYTES);
       if (!budget.offer(wanted, held)) {
@@ -81,8 +85,13 @@ public final class OperatorMemory implements AutoCloseable {
   ///
   /// @throws io.halcyon.sql.error.SqlError 53200 if there is none
   public void keep(@Nullable Object[] values, int more) {
-    if (!offer(values, more)) {
-      held += budget.reserve(Footprint.of(values) + more);
+    keep(Footprint.of(values) + more);
+  }
+
+  /// The same for so many bytes.
+  public void keep(long bytes) {
+    if (!offer(bytes)) {
+      held += budget.reserve(bytes);
     }
   }
 

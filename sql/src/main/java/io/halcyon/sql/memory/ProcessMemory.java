@@ -2,6 +2,7 @@ package io.halcyon.sql.memory;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,10 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// ends at its next batch. So that such room is not given away twice while that one has not ended,
 /// no more than half of the budget is lent.
 public final class ProcessMemory {
+  private static final long PASSING_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
+
   private final long bytesMax;
   private final long statementBytesMax;
   private final SpillSpace space;
   private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong passing = new AtomicLong();
   private final Set<MemoryBudget> holders = ConcurrentHashMap.newKeySet();
 
   /// @param bytesMax what all statements may keep together
@@ -108,6 +112,23 @@ public final class ProcessMemory {
                 .formatted(bytesMax))
         .withHint(
             "Try again when fewer run, read fewer rows, or raise router.sql.memory-bytes-max.");
+  }
+
+  /// Takes memory for values that are computed and soon gone.
+  ///
+  /// @throws SqlError 53200 if there is none
+  void pass(long count) {
+    if (passing.addAndGet(count) > PASSING_BYTES_MAX) {
+      passed(count);
+      throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the values of expressions")
+          .withDetail("Those that are under way may take %d bytes.".formatted(PASSING_BYTES_MAX))
+          .withHint(
+              "Compute smaller values, try again when fewer run, or give the servers more heap.");
+    }
+  }
+
+  void passed(long count) {
+    passing.addAndGet(-count);
   }
 
   void giveBack(long count) {

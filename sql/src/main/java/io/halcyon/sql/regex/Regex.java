@@ -1,5 +1,6 @@
 package io.halcyon.sql.regex;
 
+import io.halcyon.sql.value.ValueLimit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ public final class Regex {
   private record Key(String expression, RegexFlags flags) {}
 
   private Regex(String expression, RegexFlags flags) {
+    ValueLimit.requireParts(expression.length());
     RegexParser parser = new RegexParser(expression, flags);
     root = parser.parse();
     captures = parser.captures();

@@ -203,8 +203,7 @@ final class IndexMaker {
 
   /// Makes the entries of an index for all rows.
   void fill(TableDescriptor table, IndexDescriptor index) {
-    EvaluationContext context =
-        new EvaluationContext(schema.session(), List.of(), Executor.withoutTables(), List.of());
+    EvaluationContext context = Executor.contextWithoutTables(schema.session());
     try (RowLoad load =
         RowLoad.filling(
             schema.transaction(), schema.storage(), table.id(), index.number(), context)) {

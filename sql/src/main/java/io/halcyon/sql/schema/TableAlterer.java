@@ -94,7 +94,7 @@ final class TableAlterer {
   }
 
   private EvaluationContext context() {
-    return new EvaluationContext(schema.session(), List.of(), Executor.withoutTables(), List.of());
+    return Executor.contextWithoutTables(schema.session());
   }
 
   private void addColumn(TableDescriptor table, AlterAction.AddColumn add) {

@@ -337,8 +337,7 @@ final class TypeChanger {
   }
 
   private void rewrite(TableDescriptor changed, BoundExpression value) {
-    EvaluationContext context =
-        new EvaluationContext(schema.session(), List.of(), Executor.withoutTables(), List.of());
+    EvaluationContext context = Executor.contextWithoutTables(schema.session());
     Changes changes = schema.transaction().changes();
     int width = table.columns().size();
     int ordinal = table.ordinal(column.id());

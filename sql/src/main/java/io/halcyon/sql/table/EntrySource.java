@@ -1,6 +1,8 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.sql.access.TableAccess.RowLock;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.RangePart;
@@ -26,7 +28,14 @@ final class EntrySource {
   /// Entries. Those of one range are in the order of their keys or against it.
   ///
   /// @param lock how they are locked; null if they are not
-  record Page(List<byte[]> keys, List<byte[]> values, @Nullable RowLock lock) {}
+  record Page(List<byte[]> keys, List<byte[]> values, @Nullable RowLock lock) {
+    /// Returns what comes after so many entries; null if nothing does.
+    @Nullable Page after(int count) {
+      return count == keys.size()
+          ? null
+          : new Page(keys.subList(count, keys.size()), values.subList(count, keys.size()), lock);
+    }
+  }
 
   /// How ranges are read.
   ///
@@ -42,6 +51,7 @@ final class EntrySource {
   private final Manner manner;
   private final @Nullable RowLock lock;
   private int pageRows;
+  private int pointsMax = Batch.ROWS;
   // Of the first of those that are left.
   private int rangeRows;
   // Of all ranges.
@@ -90,13 +100,17 @@ final class EntrySource {
 
   private Page points() {
     List<byte[]> wanted = new ArrayList<>();
-    while (!left.isEmpty() && wanted.size() < Batch.ROWS && left.getFirst().end() == null) {
-      wanted.add(left.removeFirst().start());
+    for (KeyRange point : left) {
+      if (wanted.size() == pointsMax || point.end() != null) {
+        break;
+      }
+      wanted.add(point.start());
     }
-    List<byte @Nullable []> found = read(transaction, wanted, lock);
+    List<byte @Nullable []> found = readFirst(wanted, lock);
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
-    for (int i = 0; i < wanted.size(); i++) {
+    for (int i = 0; i < found.size(); i++) {
+      left.removeFirst();
       byte[] value = found.get(i);
       if (value != null) {
         keys.add(wanted.get(i));
@@ -104,6 +118,21 @@ final class EntrySource {
       }
     }
     return new Page(keys, values, lock);
+  }
+
+  /// Returns the values of the first of some keys, of one at least: of as many as can be held.
+  List<byte @Nullable []> readFirst(List<byte[]> keys, @Nullable RowLock locking) {
+    while (true) {
+      int count = Math.min(pointsMax, keys.size());
+      try {
+        return read(transaction, keys.subList(0, count), locking);
+      } catch (SqlError e) {
+        if (count == 1 || !e.sqlState().equals(SqlState.OUT_OF_MEMORY)) {
+          throw e;
+        }
+        pointsMax = Math.ceilDiv(count, 8);
+      }
+    }
   }
 
   /// Returns the values of keys, null where there is none: the newest ones, if they are locked.

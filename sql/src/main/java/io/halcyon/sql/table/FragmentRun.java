@@ -16,6 +16,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.ValueLimit;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// {@link FragmentOutput} reads. The same kernels as at the router. Not thread-safe.
 public final class FragmentRun {
   /// A page of rows ends once it is so large.
-  private static final int OUTPUT_BYTES = 1 << 20;
+  private static final int OUTPUT_BYTES = 512 << 10;
 
   /// A page of groups ends once there are so many.
   private static final int GROUPS_MAX = 50_000;
@@ -39,7 +40,7 @@ public final class FragmentRun {
   private static final int GROUPED_BYTES_MAX = 8 << 20;
 
   /// A batch ends early once its entries are so large, since a page ends only between batches.
-  private static final int BATCH_BYTES_MAX = 1 << 20;
+  private static final int BATCH_BYTES_MAX = 256 << 10;
 
   private final Fragment fragment;
   private final EntryLayout entries;
@@ -61,6 +62,7 @@ public final class FragmentRun {
   // Of the batch that is being read.
   private int rows;
   private int entryBytes;
+  private long computedBytes;
 
   private FragmentRun(Fragment fragment) {
     this.fragment = fragment;
@@ -78,7 +80,8 @@ public final class FragmentRun {
             (_, _, _) -> {
               throw new IllegalStateException("no queries at shards");
             },
-            List.of());
+            List.of(),
+            this::computed);
     fragment.conditions().forEach(c -> conditions.add(CompiledExpression.of(c, width)));
     this.types = fragment.types();
     this.needed = needed(fragment);
@@ -154,6 +157,13 @@ public final class FragmentRun {
     return !full;
   }
 
+  /// A node runs as many fragments at a time as it has cores: all of a batch gets what one value
+  /// does.
+  private void computed(long bytes) {
+    computedBytes += bytes;
+    ValueLimit.require(computedBytes);
+  }
+
   private SqlType type(int ordinal) {
     return fragment.table().columns().get(ordinal).sqlType();
   }
@@ -178,6 +188,7 @@ public final class FragmentRun {
     Batch batch = new Batch(rows, columns);
     rows = 0;
     entryBytes = 0;
+    computedBytes = 0;
     for (CompiledExpression condition : conditions) {
       if (batch.size() > 0) {
         batch = condition.filter(batch, context);

@@ -54,6 +54,9 @@ final class RowSource implements BatchSource {
   private boolean atShards;
   private int locked;
 
+  // Entries whose rows were too large to be read with those before them.
+  private EntrySource.@Nullable Page unfetched;
+
   RowSource(
       StorageTransaction transaction,
       TableLayout layout,
@@ -132,7 +135,7 @@ final class RowSource implements BatchSource {
         }
         continue;
       }
-      EntrySource.Page page = entries.next();
+      EntrySource.Page page = unfetched == null ? entries.next() : unfetched;
       if (page == null) {
         return null;
       }
@@ -173,7 +176,7 @@ final class RowSource implements BatchSource {
     Batch primary = decoded(index, page.keys(), page.values(), keySlots);
     List<byte[]> keys = primaryKeys(primary);
     List<byte[]> values = new ArrayList<>(keys.size());
-    for (byte[] value : EntrySource.read(transaction, keys, page.lock())) {
+    for (byte[] value : entries.readFirst(keys, page.lock())) {
       if (value == null) {
         throw new SqlError(
             SqlState.DATA_CORRUPTED,
@@ -181,7 +184,8 @@ final class RowSource implements BatchSource {
       }
       values.add(value);
     }
-    return decoded(layout.rows(), keys, values, slots);
+    unfetched = page.after(values.size());
+    return decoded(layout.rows(), keys.subList(0, values.size()), values, slots);
   }
 
   private List<byte[]> primaryKeys(Batch rows) {

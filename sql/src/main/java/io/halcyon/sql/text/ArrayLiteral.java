@@ -3,6 +3,7 @@ package io.halcyon.sql.text;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -191,6 +192,7 @@ final class ArrayLiteral {
     }
     String value = element.substring(0, kept);
     elements.add(!quoted && value.equalsIgnoreCase("NULL") ? null : value);
+    ValueLimit.requireParts(elements.size());
     element.setLength(0);
     kept = 0;
     quoted = false;

@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,7 @@ public final class ArrayText {
   }
 
   private static void appendQuoted(StringBuilder text, String element, char delimiter) {
+    ValueLimit.require((long) text.length() + element.length());
     boolean quoted = element.isEmpty() || element.equalsIgnoreCase("NULL");
     for (int i = 0; i < element.length() && !quoted; i++) {
       char c = element.charAt(i);

@@ -11,6 +11,7 @@ import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
+import io.halcyon.sql.value.ValueLimit;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -250,6 +251,7 @@ public final class BinaryFormats {
         throw malformed();
       }
     }
+    ValueLimit.requireParts(size);
     @Nullable Object[] elements = new @Nullable Object[(int) size];
     for (int i = 0; i < elements.length; i++) {
       int length = in.getInt();

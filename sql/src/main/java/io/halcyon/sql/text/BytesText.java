@@ -3,6 +3,7 @@ package io.halcyon.sql.text;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.ValueLimit;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -86,6 +87,7 @@ public final class BytesText {
   public static String writeEscaped(Bytes bytes) {
     StringBuilder text = new StringBuilder(bytes.array().length);
     for (byte b : bytes.array()) {
+      ValueLimit.require(text.length());
       if (b == '\\') {
         text.append("\\\\");
       } else if (b <= 0) {

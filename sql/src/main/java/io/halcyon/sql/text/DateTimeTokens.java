@@ -1,5 +1,6 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,7 @@ final class DateTimeTokens {
 
   /// Returns the fields, or null if a character fits none.
   static @Nullable List<Field> of(String text) {
+    ValueLimit.requireParts(text.length());
     DateTimeTokens tokens = new DateTimeTokens(text);
     return tokens.scan() ? tokens.fields : null;
   }

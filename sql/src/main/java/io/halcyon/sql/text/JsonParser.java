@@ -2,6 +2,7 @@ package io.halcyon.sql.text;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,6 +15,7 @@ public final class JsonParser {
   private final boolean unescape;
   private int at;
   private int depth;
+  private int values;
 
   private JsonParser(String text, boolean unescape) {
     this.text = text;
@@ -96,6 +98,7 @@ public final class JsonParser {
   }
 
   private JsonNode value(String detail) {
+    ValueLimit.requireParts(++values);
     spaces();
     if (at >= text.length()) {
       throw unexpected(detail);

@@ -1,7 +1,9 @@
 package io.halcyon.sql.text;
 
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -85,6 +87,7 @@ public final class JsonText {
   }
 
   private static void appendScalar(StringBuilder text, Json json) {
+    ValueLimit.require(text.length());
     switch (json) {
       case Json.Null _ -> text.append("null");
       case Json.Bool(boolean value) -> text.append(value);
@@ -102,6 +105,7 @@ public final class JsonText {
   }
 
   private static void pretty(StringBuilder text, Json json, int level) {
+    ValueLimit.require(text.length());
     switch (json) {
       case Json.Array(List<Json> elements) -> {
         text.append('[');
@@ -133,6 +137,7 @@ public final class JsonText {
   public static void quote(StringBuilder text, String value) {
     text.append('"');
     for (int i = 0; i < value.length(); i++) {
+      ValueLimit.require(text.length());
       char c = value.charAt(i);
       switch (c) {
         case '"' -> text.append("\\\"");
@@ -144,7 +149,7 @@ public final class JsonText {
         case '\t' -> text.append("\\t");
         default -> {
           if (c < ' ') {
-            text.append("\\u%04x".formatted((int) c));
+            text.append("\\u").append(HexFormat.of().toHexDigits(c));
           } else {
             text.append(c);
           }

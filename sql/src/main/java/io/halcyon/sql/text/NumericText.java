@@ -47,6 +47,10 @@ public final class NumericText {
         throw overflow();
       }
     }
+    // To read digits takes a time that grows with the square of their number.
+    if (text.length() > 2 * (WHOLE_DIGITS_MAX + SCALE_MAX)) {
+      throw overflow();
+    }
     BigDecimal value = new BigDecimal(text);
     if (value.signum() != 0 && (long) value.precision() - value.scale() > WHOLE_DIGITS_MAX) {
       throw overflow();

@@ -2,6 +2,7 @@ package io.halcyon.sql.text;
 
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.value.Row;
+import io.halcyon.sql.value.ValueLimit;
 import org.jspecify.annotations.Nullable;
 
 /// Text of rows: `(1,"a b",)`.
@@ -23,6 +24,7 @@ final class RowText {
   }
 
   private static void append(StringBuilder text, String field) {
+    ValueLimit.require((long) text.length() + field.length());
     boolean quoted = field.isEmpty();
     for (int i = 0; i < field.length() && !quoted; i++) {
       char c = field.charAt(i);

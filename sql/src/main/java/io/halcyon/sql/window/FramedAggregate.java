@@ -5,6 +5,7 @@ import io.halcyon.sql.aggregate.Aggregates;
 import io.halcyon.sql.ast.Window.Exclusion;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.FreshValues;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// An aggregate over frames. As long as a frame begins where the last one did and only grows, its
 /// new rows are taken in; else the frame is aggregated anew.
 final class FramedAggregate implements WindowFunctions {
+  private final boolean collects;
+  private final FreshValues fresh;
   private final BoundExpression.WindowCall call;
   private final List<Vector> arguments;
   private final @Nullable BooleanVector filter;
@@ -39,6 +42,8 @@ final class FramedAggregate implements WindowFunctions {
             null,
             call.type(),
             context.session());
+    this.collects = Aggregates.collects(call.function());
+    this.fresh = new FreshValues(context.room());
   }
 
   @Override
@@ -65,7 +70,7 @@ final class FramedAggregate implements WindowFunctions {
       if (end > to || !known) {
         take(accumulator, partition.start() + to, partition.start() + end);
         to = end;
-        value = accumulator.result();
+        value = counted(accumulator.result());
         known = true;
       }
       result.add(value);
@@ -79,8 +84,16 @@ final class FramedAggregate implements WindowFunctions {
       for (int run = 0; run < runs.length; run += 2) {
         take(accumulator, partition.start() + runs[run], partition.start() + runs[run + 1]);
       }
-      result.add(accumulator.result());
+      result.add(counted(accumulator.result()));
     }
+  }
+
+  private @Nullable Object counted(@Nullable Object value) {
+    // Numbers are reserved for with their rows.
+    if (collects) {
+      fresh.add(value);
+    }
+    return value;
   }
 
   private void take(Accumulator accumulator, int start, int end) {

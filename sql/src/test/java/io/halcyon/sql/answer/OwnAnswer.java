@@ -50,7 +50,7 @@ final class OwnAnswer {
       SessionContext session = session(zone);
       BoundQuery bound = QueryBinder.bind(query, Catalog.BUILT_IN, session);
       Executor executor = Executor.withoutTables();
-      EvaluationContext context = new EvaluationContext(session, List.of(), executor, List.of());
+      EvaluationContext context = executor.context(session, List.of());
       Batch rows = executor.whole(bound, context);
       return answer(bound.columns(), rows, session);
     } catch (SyntaxError error) {

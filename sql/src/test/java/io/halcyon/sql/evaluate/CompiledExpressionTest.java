@@ -35,8 +35,7 @@ class CompiledExpressionTest {
           "d",
           List.of("public"),
           Randomness.seeded(1));
-  private static final EvaluationContext CONTEXT =
-      new EvaluationContext(SESSION, List.of(), Executor.withoutTables(), List.of());
+  private static final EvaluationContext CONTEXT = Executor.contextWithoutTables(SESSION);
 
   /// Compiles an expression over two columns of type `int`.
   private static CompiledExpression compiled(String expression) {

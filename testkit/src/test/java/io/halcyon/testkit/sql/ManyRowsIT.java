@@ -63,6 +63,33 @@ class ManyRowsIT {
     }
   }
 
+  @Test
+  void rowsThatAreTooLargeToBeReadTogetherAreReadInParts() throws SQLException {
+    try (Connection connection = connect()) {
+      ask(connection, "create table large (id int primary key, k int, t text)");
+      ask(connection, "create index on large (k)");
+      ask(connection, "insert into large select i, 0, '' from generate_series(1, 700) i");
+      for (int from = 701; from < 760; from += 10) {
+        ask(
+            connection,
+            "insert into large select i, 1, repeat('x', 1000000) from generate_series(%d, %d) i"
+                .formatted(from, from + 9));
+      }
+      for (String rows :
+          List.of(
+              "large",
+              "(select * from large where k = 1) x",
+              "(select * from large where k = 1 for update) x",
+              "(select * from large where id = any(array(select generate_series(701, 760)))"
+                  + " for share skip locked) x")) {
+        assertThat(
+                ask(connection, "select sum(length(t || random()::text) / 1000000) from " + rows))
+            .as(rows)
+            .containsExactly("60");
+      }
+    }
+  }
+
   /// Gives rows `i, i % 100, i % 1000`, and does something half-way.
   private static final class Rows extends InputStream {
     private final int rows;

@@ -37,6 +37,7 @@ final class LockTask {
   // Pieces that are asked for one after the other.
   private final Queue<List<Key>> later = new ArrayDeque<>();
   private long latest;
+  private long bytes;
   private int open;
 
   LockTask(Desk desk, Pusher pusher, Refresher refresher, Statement.Lock lock, Then then) {
@@ -116,6 +117,13 @@ final class LockTask {
       pusher.waitsNoMore(turn);
     }
     if (response instanceof Response.Locked locked) {
+      bytes += locked.rows().stream().mapToLong(ReadTask::size).sum();
+    }
+    if (response instanceof Response.TooLarge || bytes > 2L * Request.Lock.BYTES_MAX) {
+      // As after a refusal, what is locked stays so until the transaction ends.
+      String why = "the values are too many bytes; lock fewer keys at once";
+      desk.tell(turn, new Answer.Failed(Answer.Reason.INVALID, why, null));
+    } else if (response instanceof Response.Locked locked) {
       locked
           .rows()
           .forEach(row -> {

@@ -213,7 +213,7 @@ final class ReadTask {
     return rows.size();
   }
 
-  private static long size(Row row) {
+  static long size(Row row) {
     Value value = row.version().value();
     return Pieces.size(row.key()) + (value == null ? 0L : value.bytes().length);
   }

@@ -72,6 +72,9 @@ public sealed interface Request {
   /// @param readAt 0 lets this leader assign the timestamp
   record Lock(TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt)
       implements Request {
+    /// Of the values of the keys together.
+    public static final int BYTES_MAX = 8 << 20;
+
     public Lock {
       keys = List.copyOf(keys);
     }

@@ -112,4 +112,7 @@ public sealed interface Response {
   /// The request is older than what is remembered: it was not evaluated, and whether it took effect
   /// before cannot be told any more.
   record TooOld() implements Response {}
+
+  /// Keys are locked, but their values are more than {@link Request.Lock#BYTES_MAX}: ask for fewer.
+  record TooLarge() implements Response {}
 }

@@ -113,10 +113,16 @@ final class Writer {
       return wait;
     }
     long shown = 0;
+    long bytes = 0;
     List<Row> rows = new ArrayList<>();
     for (Key key : locked) {
       Version version = scene.state().at(key, at);
       shown = Math.max(shown, version.timestamp());
+      Value value = version.value();
+      bytes += value == null ? 0 : value.bytes().length;
+      if (bytes > Request.Lock.BYTES_MAX) {
+        return turn.reply(call, new Response.TooLarge(), shown);
+      }
       rows.add(new Row(key, version));
     }
     return turn.reply(call, new Response.Locked(at, rows, skipped), shown);

@@ -1,0 +1,42 @@
+package io.halcyon.router.transact;
+
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.ValueLimit;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the values of many keys, of which nobody knows before how large they are. Stateless.
+final class KeysInParts {
+  /// Reads some of the keys.
+  @FunctionalInterface
+  interface Part {
+    /// Returns a value or null for each key; null if they are too many bytes, which one never is.
+    @Nullable List<byte @Nullable []> read(List<byte[]> keys);
+  }
+
+  private KeysInParts() {}
+
+  /// Returns a value or null for each key.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 53200 if they are too large to be held together
+  static List<byte @Nullable []> read(List<byte[]> keys, Part part) {
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
+    int most = Batch.ROWS;
+    long bytes = 0;
+    while (values.size() < keys.size()) {
+      int count = Math.min(most, keys.size() - values.size());
+      var read = part.read(keys.subList(values.size(), values.size() + count));
+      if (read == null) {
+        most = Math.ceilDiv(count, 4);
+        continue;
+      }
+      for (byte[] value : read) {
+        bytes += value == null ? 0 : value.length;
+        values.add(value);
+      }
+      ValueLimit.require(bytes);
+    }
+    return values;
+  }
+}

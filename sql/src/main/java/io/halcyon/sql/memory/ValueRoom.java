@@ -1,0 +1,18 @@
+package io.halcyon.sql.memory;
+
+import io.halcyon.sql.value.Batch;
+
+/// Answers for the memory of the values that expressions make of a batch (docs/adr/0047).
+@FunctionalInterface
+public interface ValueRoom {
+  /// Counts nothing.
+  ValueRoom ANY = _ -> {};
+
+  /// Large values were made, of so many bytes.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 53200 if there is no room for them
+  void made(long bytes);
+
+  /// An expression is about to be evaluated: what was made of other rows is kept by now, or gone.
+  default void evaluating(Batch rows) {}
+}

@@ -1,0 +1,71 @@
+package io.halcyon.sql.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/// No statement ends its process for lack of heap: it is answered, or refused. The statements run
+/// in a JVM of their own, with the heap of a server that `halcyon cluster start` starts.
+public class SmallHeapTest {
+  private static final Pattern REPEATED = Pattern.compile("\\{\\{(.*)\\*(\\d+)}}");
+
+  @Test
+  void statementsThatWantMoreThanThereIsAreRefused() throws Exception {
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SmallHeapTest.class.getName())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+    assertThat(process.waitFor()).as(output).isZero();
+  }
+
+  public static void main(String[] args) throws IOException {
+    EngineRunner sql = new EngineRunner();
+    for (String statement : statements()) {
+      System.out.println(statement);
+      try {
+        sql.run(
+            REPEATED
+                .matcher(statement)
+                .replaceAll(part ->
+                    Matcher.quoteReplacement(
+                        part.group(1).repeat(Integer.parseInt(part.group(2))))));
+      } catch (SqlError e) {
+        assertThat(e.sqlState())
+            .as(e.message())
+            .isIn(SqlState.OUT_OF_MEMORY, SqlState.PROGRAM_LIMIT_EXCEEDED);
+        sql.rollback();
+      }
+    }
+    // Nothing has stayed reserved.
+    assertThat(sql.run("select length(repeat('x', 25000000) || 'y')")).containsExactly("25000001");
+  }
+
+  private static List<String> statements() throws IOException {
+    try (InputStream in =
+        Objects.requireNonNull(SmallHeapTest.class.getResourceAsStream("/memory/hostile.txt"))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.startsWith("#"))
+          .toList();
+    }
+  }
+}
