@@ -55,10 +55,10 @@ final class FormatFunctions {
     return Normalizer.normalize(text, form);
   }
 
-  private static String joined(String separator, List<String> parts) {
+  private static String joined(String separator, List<@Nullable String> parts) {
     long length = (long) separator.length() * parts.size();
     for (String part : parts) {
-      length += part.length();
+      length += part == null ? 0 : part.length();
     }
     ValueLimit.require(length);
     return String.join(separator, parts);

@@ -204,7 +204,7 @@ final class StringFunctions {
     if (from.isEmpty()) {
       return text;
     }
-    long more = to.length() - from.length();
+    long more = (long) to.length() - from.length();
     if (more * text.length() > ValueLimit.BYTES_MAX - text.length()) {
       ValueLimit.require(text.length() + more * occurrences(text, from));
     }
