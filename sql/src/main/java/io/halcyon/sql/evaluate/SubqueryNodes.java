@@ -3,10 +3,11 @@ package io.halcyon.sql.evaluate;
 import io.halcyon.sql.bind.BoundExpression.Subquery;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.memory.FreshValues;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.ValueLimit;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.Arrays;
 import java.util.List;
@@ -29,14 +30,17 @@ final class SubqueryNodes {
       VectorBuilder result = new VectorBuilder(subquery.type().carrier(), batch.size());
       IntFunction<List<@Nullable Object[]>> rows =
           context.subqueries().rows(subquery, batch, context);
-      FreshValues fresh = new FreshValues(context.room());
+      // Not by the context's room, which takes each batch within a subquery for the next.
+      long bytes = 0;
       for (int row = 0; row < batch.size(); row++) {
         List<@Nullable Object[]> found = rows.apply(row);
         Made made = last.get();
         if (made == null || made.of() != found) {
           made = new Made(found, value(subquery, found));
           last.set(made);
-          fresh.add(made.value());
+          // One answer alone was reserved for as rows.
+          bytes += row == 0 ? 0 : Footprint.ofOne(made.value());
+          ValueLimit.require(bytes);
         }
         result.add(made.value());
       }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// must have room. Owned by one thread.
 final class KeptGroups implements BatchSource {
   private static final int ENTRY_BYTES = 32;
+  private static final int BATCHES_FEW = 16;
 
   private final BoundQuery.Group group;
   private final BatchSource input;
@@ -69,7 +70,14 @@ final class KeptGroups implements BatchSource {
             part(new Parts(memory, types), Sources.concat(kept, input));
             return null;
           }
-          memory.keep(rows);
+          if (kept.size() > BATCHES_FEW && rows.size() < BATCHES_FEW) {
+            // Rows that were parted again and again come one by one, with more around than in them.
+            Batch all = Batches.copy(kept, group.input().columns());
+            kept.clear();
+            kept.add(all);
+            memory.release();
+          }
+          memory.keep(kept.getLast());
         }
       }
     }
