@@ -9,11 +9,6 @@
   <artifactId>testkit</artifactId>
   <description>A cluster in one JVM, a JUnit extension, faults as an API, simulation.</description>
 
-  <properties>
-    <!-- Nothing else is built beside this module, whose tests are a third of the build's time. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>router</artifactId></dependency>

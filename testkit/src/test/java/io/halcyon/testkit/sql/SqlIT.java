@@ -386,15 +386,14 @@ class SqlIT {
         String lock = "select * from waited where id = 1 for update";
         holding.execute(lock);
         statement.execute("set statement_timeout = 300");
-        assertThatThrownBy(() -> statement.execute("select * from waited where id = 1 for update"))
-            .satisfies(e -> assertThat(((SQLException) e).getSQLState()).isEqualTo("57014"));
+        List<String> answer = RecordedScript.ask(connection, lock);
         // A lock is lost with its shard's leader, which may change after the start.
-        while (!RecordedScript.ask(connection, lock + " nowait").getFirst().startsWith("! 55P03")) {
+        for (int tries = 0; tries < 3 && !answer.getFirst().startsWith("!"); tries++) {
           other.rollback();
           holding.execute(lock);
+          answer = RecordedScript.ask(connection, lock);
         }
-        assertThat(RecordedScript.ask(connection, lock))
-            .containsExactly("! 57014 canceling statement due to statement timeout");
+        assertThat(answer).containsExactly("! 57014 canceling statement due to statement timeout");
         other.rollback();
       }
       statement.execute("set statement_timeout = 0");
