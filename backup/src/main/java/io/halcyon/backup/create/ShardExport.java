@@ -2,7 +2,6 @@ package io.halcyon.backup.create;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.backup.KeyRange;
-import io.halcyon.backup.Tasks;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.RecordFileWriter;
@@ -15,9 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -55,27 +51,21 @@ final class ShardExport {
   }
 
   /// Returns the files; empty if the ring has moved.
-  Optional<List<DataFile>> run() throws IOException, InterruptedException {
-    ExecutorService asking =
-        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("halcyon-export-", 0).factory());
+  Optional<List<DataFile>> run() throws IOException {
     try {
-      ExportResponse page = connection.export(request(ByteString.copyFrom(range.start())));
-      while (!page.getRingMoved()) {
-        ByteString from = page.getResume();
-        // The shard reads the next page while this one is compressed and written.
-        Future<ExportResponse> next =
-            from.isEmpty() ? null : asking.submit(() -> connection.export(request(from)));
+      ByteString from = ByteString.copyFrom(range.start());
+      do {
+        ExportResponse page = connection.export(request(from));
+        if (page.getRingMoved()) {
+          return Optional.empty();
+        }
         write(page.getRecords().toByteArray());
         records.addAndGet(page.getCount());
-        if (next == null) {
-          finish();
-          return Optional.of(files);
-        }
-        page = Tasks.await(next, () -> {});
-      }
-      return Optional.empty();
+        from = page.getResume();
+      } while (!from.isEmpty());
+      finish();
+      return Optional.of(files);
     } finally {
-      asking.shutdownNow();
       if (writer != null) {
         writer.close();
       }
