@@ -10,9 +10,6 @@ import java.util.List;
 
 /// Functions of strings, and the casts among string types.
 final class StringFunctions {
-  /// A text so short has few enough parts in any case.
-  private static final int SPLIT_UNCOUNTED_MAX = 10_000;
-
   private StringFunctions() {}
 
   static void define(KernelTable table) {
@@ -292,9 +289,6 @@ final class StringFunctions {
 
   /// Returns the parts between separators; the whole if that is empty.
   static List<String> split(String text, String separator) {
-    if (!separator.isEmpty() && text.length() > SPLIT_UNCOUNTED_MAX) {
-      ValueLimit.requireParts(occurrences(text, separator));
-    }
     if (separator.isEmpty()) {
       return List.of(text);
     }
@@ -302,6 +296,7 @@ final class StringFunctions {
     int from = 0;
     for (int at = text.indexOf(separator); at >= 0; at = text.indexOf(separator, from)) {
       parts.add(text.substring(from, at));
+      ValueLimit.requireParts(parts.size());
       from = at + separator.length();
     }
     parts.add(text.substring(from));

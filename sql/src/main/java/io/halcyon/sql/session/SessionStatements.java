@@ -116,12 +116,10 @@ final class SessionStatements {
     if (session.state() != SqlSession.State.BLOCK) {
       session
           .settings()
-          .notice(
+          .warn(
               client(),
-              "WARNING",
-              new SqlError(
-                  SqlState.NO_ACTIVE_SQL_TRANSACTION,
-                  "SET CONSTRAINTS can only be used in transaction blocks"));
+              SqlState.NO_ACTIVE_SQL_TRANSACTION,
+              "SET CONSTRAINTS can only be used in transaction blocks");
     }
     session.beginImplicit();
     session
@@ -163,12 +161,10 @@ final class SessionStatements {
     if (session.state() != SqlSession.State.BLOCK) {
       session
           .settings()
-          .notice(
+          .warn(
               client(),
-              "WARNING",
-              new SqlError(
-                  SqlState.NO_ACTIVE_SQL_TRANSACTION,
-                  "SET LOCAL can only be used in transaction blocks"));
+              SqlState.NO_ACTIVE_SQL_TRANSACTION,
+              "SET LOCAL can only be used in transaction blocks");
       return false;
     }
     return session.settings().setLocal(name, value);

@@ -347,6 +347,11 @@ public final class Settings {
     return level;
   }
 
+  /// Sends a warning, if the client wants those.
+  void warn(Client client, String sqlState, String message) {
+    notice(client, "WARNING", new SqlError(sqlState, message));
+  }
+
   /// Sends a message that is no error, if the client wants those of its severity.
   void notice(Client client, String severity, SqlError notice) {
     if (messageLevel(get("client_min_messages")).admits(severity)) {

@@ -70,12 +70,10 @@ final class TransactionStatements {
       case BLOCK ->
           session
               .settings()
-              .notice(
+              .warn(
                   client,
-                  "WARNING",
-                  new SqlError(
-                      SqlState.ACTIVE_SQL_TRANSACTION,
-                      "there is already a transaction in progress"));
+                  SqlState.ACTIVE_SQL_TRANSACTION,
+                  "there is already a transaction in progress");
       case FAILED -> session.requireSound();
     }
     client.done("BEGIN");
@@ -97,11 +95,10 @@ final class TransactionStatements {
       case IDLE ->
           session
               .settings()
-              .notice(
+              .warn(
                   client,
-                  "WARNING",
-                  new SqlError(
-                      SqlState.NO_ACTIVE_SQL_TRANSACTION, "there is no transaction in progress"));
+                  SqlState.NO_ACTIVE_SQL_TRANSACTION,
+                  "there is no transaction in progress");
       case IMPLICIT, BLOCK -> {
         if (wantsCommit) {
           session.commit();
@@ -127,12 +124,10 @@ final class TransactionStatements {
       if (session.state() != State.BLOCK) {
         session
             .settings()
-            .notice(
+            .warn(
                 client,
-                "WARNING",
-                new SqlError(
-                    SqlState.NO_ACTIVE_SQL_TRANSACTION,
-                    "SET TRANSACTION can only be used in transaction blocks"));
+                SqlState.NO_ACTIVE_SQL_TRANSACTION,
+                "SET TRANSACTION can only be used in transaction blocks");
       }
       // Outside a block it holds for the rest of the message.
       session.beginImplicit();

@@ -386,8 +386,12 @@ class SqlIT {
         String lock = "select * from waited where id = 1 for update";
         holding.execute(lock);
         statement.execute("set statement_timeout = 300");
-        List<String> answer = RecordedScript.ask(connection, lock);
         // A lock is lost with its shard's leader, which may change after the start.
+        while (!RecordedScript.ask(connection, lock + " nowait").getFirst().startsWith("! 55P03")) {
+          other.rollback();
+          holding.execute(lock);
+        }
+        List<String> answer = RecordedScript.ask(connection, lock);
         for (int tries = 0; tries < 3 && !answer.getFirst().startsWith("!"); tries++) {
           other.rollback();
           holding.execute(lock);
