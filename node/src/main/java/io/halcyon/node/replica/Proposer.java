@@ -221,7 +221,7 @@ final class Proposer {
     if (asked.isEmpty() && participant.idle()) {
       leader.pending.appliedUnseen(serving.clock().now());
       endHost(replica.notLeader());
-      replica.mayHoldIntents(false);
+      replica.intents().recheck(replica.shardState()::holdsIntents);
       leader.participating(false);
     }
     return !queue.isEmpty() || !asked.isEmpty() || !landed.isEmpty();

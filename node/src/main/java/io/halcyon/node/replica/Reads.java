@@ -206,11 +206,17 @@ final class Reads {
         readAt = wanted;
       }
       // After the timestamp was taken: see LeaderState.participating.
-      if (leader.participating()) {
+      if (forParticipant(leader)) {
         askParticipant(query.asked(readAt), List.of());
       } else {
         covered(leader);
       }
+    }
+
+    /// Returns whether the participant must read. Intents may be there before it has begun: at the
+    /// start of a term, and after a change of what the shard owns.
+    private boolean forParticipant(LeaderState leader) {
+      return replica.mayHoldIntents() || leader.participating();
     }
 
     /// Has the participant read, in parts if the answer is large.
@@ -310,7 +316,7 @@ final class Reads {
         return;
       }
       Shown shown = query.read(replica.store(), readAt, leader.pending);
-      if (leader.participating()) {
+      if (forParticipant(leader)) {
         // Perhaps it has shown what the participant did, of which the keys in flight know nothing.
         askParticipant(query.asked(readAt), List.of());
         return;

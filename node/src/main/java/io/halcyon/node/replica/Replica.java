@@ -65,7 +65,7 @@ public final class Replica {
   private volatile @Nullable ReplicatedLog replicatedLog;
   private volatile @Nullable LeaderState leader;
   private volatile Ownership ownership;
-  private volatile boolean mayHoldIntents;
+  private final IntentPresence intents = new IntentPresence();
   private final Admittance admittance;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private volatile @Nullable NodeId leaderHint;
@@ -347,13 +347,12 @@ public final class Replica {
     leaderHint = node;
   }
 
-  /// Says whether the store may hold intents: an entry has brought one, or they are gone.
-  void mayHoldIntents(boolean may) {
-    mayHoldIntents = may;
+  IntentPresence intents() {
+    return intents;
   }
 
   boolean mayHoldIntents() {
-    return mayHoldIntents;
+    return intents.possible();
   }
 
   /// Returns what the store holds, as transactions see it.
@@ -413,7 +412,7 @@ public final class Replica {
     // A write that gets its timestamp after this is above it.
     long latest = serving.clock().peek();
     ParticipantHost host = proposer.host();
-    if (host == null && mayHoldIntents && !isSystem()) {
+    if (host == null && mayHoldIntents() && !isSystem()) {
       // Who knows the intents is about to begin.
       proposer.kick();
       return 0;
@@ -435,7 +434,7 @@ public final class Replica {
   public long completeUpTo() {
     ParticipantHost host = proposer.host();
     if (host == null) {
-      return mayHoldIntents ? 0 : Long.MAX_VALUE;
+      return mayHoldIntents() ? 0 : Long.MAX_VALUE;
     }
     return host.complete();
   }

@@ -51,7 +51,7 @@ final class ReplicaEvents implements LogListener {
       } else if (entry.kind() == EffectKind.META) {
         replica.tenancy().applied(entry.key(), value(entry), Objects.requireNonNull(store));
       } else if (entry.kind() == EffectKind.INTENT_PUT) {
-        replica.mayHoldIntents(true);
+        replica.intents().arrived();
       }
     }
     entry.rewind();
@@ -65,7 +65,7 @@ final class ReplicaEvents implements LogListener {
       leader.pending.appliedUnseen(serving.clock().now());
     }
     if (holdsIntents(Objects.requireNonNull(store))) {
-      replica.mayHoldIntents(true);
+      replica.intents().arrived();
     }
     replica.owns(owned);
   }
@@ -84,7 +84,8 @@ final class ReplicaEvents implements LogListener {
         record == null
             ? Ownership.none(replica.shard(), replica.heat())
             : Ownership.parse(replica.shard(), record, replica.heat()));
-    replica.mayHoldIntents(holdsIntents(opened));
+    replica.intents().arrived();
+    replica.intents().recheck(() -> holdsIntents(opened));
   }
 
   @Override

@@ -212,6 +212,27 @@ class ParticipantHostTest {
   }
 
   @Test
+  void theNextLeaderReadsPastNoIntentBeforeItsParticipantHasBegun() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      shard.write(1, put("a", "0"));
+      shard.transact(1, prepare(txn("elsewhere"), set("a", "1"))).as(Response.Prepared.class);
+      shard.log().elect(shard.node(2).id());
+      while (!shard.replica(2).leading()) {
+        shard.evaluate();
+        shard.log().step();
+      }
+      assertThat(shard.replica(2).hostsTransactions()).isFalse();
+      List<Answer> reads =
+          List.of(
+              shard.begin(2, get("a")), shard.begin(2, multiGet(0, "a")), shard.begin(2, scan(0)));
+      shard.log().settle();
+      shard.elapse(100);
+      assertThat(reads)
+          .allSatisfy(read -> assertThat(read.failure()).isInstanceOf(Failure.Blocked.class));
+    }
+  }
+
+  @Test
   void aFollowerRefersReadersOfIntentsToTheLeader() throws IOException {
     try (TestShard shard = TestShard.led(directory, 3)) {
       shard.write(1, put("b", "0"));

@@ -154,6 +154,14 @@ public final class TestShard implements AutoCloseable {
     }
   }
 
+  /// Runs the first thing that waits on the evaluation pools, if there is any.
+  public void evaluateOne() {
+    Runnable task = tasks.poll();
+    if (task != null) {
+      task.run();
+    }
+  }
+
   /// Lets everything happen that can.
   public void settle() {
     do {
@@ -234,11 +242,16 @@ public final class TestShard implements AutoCloseable {
   /// Lets time pass in small steps, with whatever waits for it.
   public void elapse(long millis) {
     for (long passed = 0; passed < millis; passed += STEP_MILLIS) {
-      pass(STEP_MILLIS);
-      nodes.forEach(TestNode::runTimers);
-      gossip();
+      tick(STEP_MILLIS);
       settle();
     }
+  }
+
+  /// Lets time pass at once, timers run out and clocks be heard; nothing else happens.
+  public void tick(long millis) {
+    pass(millis);
+    nodes.forEach(TestNode::runTimers);
+    gossip();
   }
 
   /// Sends a coordinator's request and starts its evaluation; nothing happens yet.

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.node.replica.Reply;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txnwire.TxnCodec;
+import org.jspecify.annotations.Nullable;
 
 /// Records the answer to a coordinator's request.
 public final class TxnAnswer {
@@ -15,6 +16,11 @@ public final class TxnAnswer {
 
   public boolean answered() {
     return answer.answered();
+  }
+
+  /// Returns the answer; null if there is none yet, or a failure.
+  public @Nullable Response response() {
+    return answer.succeeded() ? as(Response.class) : null;
   }
 
   /// Returns an answer that must be of a kind.

@@ -135,6 +135,11 @@ public final class StoredShardState implements ShardState {
     return intents;
   }
 
+  /// Returns whether a key that the shard serves has an intent.
+  public boolean holdsIntents() {
+    return !intents(new Span(new Key(FIRST_KEY), null)).isEmpty();
+  }
+
   /// Hands over every intent of the keys that the shard serves, in key order, a page at a time.
   public void forEachIntent(Consumer<Intent> task) {
     byte[] from = FIRST_KEY;
