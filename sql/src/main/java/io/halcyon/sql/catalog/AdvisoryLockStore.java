@@ -1,6 +1,5 @@
 package io.halcyon.sql.catalog;
 
-import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
@@ -10,10 +9,9 @@ import java.util.List;
 /// How advisory locks are stored: beside the catalog, on its shard, so that they outlast any
 /// leader.
 ///
-/// Keys: `table 1 | index 8 | space (4) | number (8)`, with who has the lock: `holder (8) |
+/// Keys: `table 1 | index 12 | space (4) | number (8)`, with who has the lock: `holder (8) |
 /// exclusive (1) | until (8)` for each. Who holds beyond its timestamp holds no more. Stateless.
 public final class AdvisoryLockStore {
-  private static final int LOCKS = 8;
   private static final int HOLDER_BYTES = 2 * Long.BYTES + 1;
 
   private AdvisoryLockStore() {}
@@ -52,8 +50,8 @@ public final class AdvisoryLockStore {
   }
 
   private static byte[] key(int space, long number) {
-    return new KeyEncoder()
-        .tablePrefix(CatalogStore.TABLE, LOCKS)
+    return CatalogIndex.ADVISORY_LOCKS
+        .key()
         .appendInt4(space, KeyOrder.ASC_NULLS_LAST)
         .appendInt8(number, KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, 0)

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -21,15 +20,8 @@ import java.util.List;
 ///
 /// Keys: `table 1 | index 1 | id`, with the object as JSON; `table 1 | index 2`, with the version
 /// (8 bytes), which every change reads and writes, so that two cannot pass each other; `table 1 |
-/// index 3`, with the next id (4 bytes). For indexes 4 to 6 see {@link LeaseStore}, for 8 and 9
-/// {@link StorageNumbers}. Stateless.
+/// index 3`, with the next id (4 bytes). For the others see {@link CatalogIndex}. Stateless.
 public final class CatalogStore {
-  /// Number of the table that the catalog is.
-  public static final int TABLE = 1;
-
-  static final int OBJECTS = 1;
-  static final int VERSION = 2;
-  static final int NEXT_ID = 3;
 
   private static final ObjectMapper JSON =
       JsonMapper.builder()
@@ -41,7 +33,7 @@ public final class CatalogStore {
   /// Reads the version that a transaction sees; 0 before the first change. The transaction commits
   /// only if that is still the version then.
   public static long version(StorageTransaction transaction) {
-    byte[] value = transaction.getValidated(single(VERSION));
+    byte[] value = transaction.getValidated(single(CatalogIndex.VERSION));
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
@@ -51,7 +43,7 @@ public final class CatalogStore {
     List<Descriptor> descriptors = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
-        new KeyEncoder().tablePrefix(TABLE, OBJECTS).toBytes(),
+        CatalogIndex.OBJECTS.key().toBytes(),
         (_, value) -> descriptors.add(parse(value)));
     return new CatalogSnapshot(version, descriptors);
   }
@@ -74,7 +66,7 @@ public final class CatalogStore {
       List<Descriptor> written,
       List<Integer> removed) {
     byte[] next = ByteBuffer.allocate(Long.BYTES).putLong(version + 1).array();
-    transaction.put(single(VERSION), next);
+    transaction.put(single(CatalogIndex.VERSION), next);
     for (Descriptor descriptor : written) {
       transaction.put(object(descriptor.id()), format(descriptor));
     }
@@ -87,25 +79,25 @@ public final class CatalogStore {
   ///
   /// @return the first of them
   public static int takeIds(StorageTransaction transaction, int count) {
-    byte[] value = transaction.get(List.of(single(NEXT_ID))).getFirst();
+    byte[] value = transaction.get(List.of(single(CatalogIndex.NEXT_ID))).getFirst();
     int first = value == null ? CatalogSnapshot.FIRST_USER_ID : ByteBuffer.wrap(value).getInt();
     byte[] next = ByteBuffer.allocate(Integer.BYTES).putInt(Math.addExact(first, count)).array();
-    transaction.put(single(NEXT_ID), next);
+    transaction.put(single(CatalogIndex.NEXT_ID), next);
     return first;
   }
 
   /// Returns the key that every change of the catalog writes, and nothing else does.
   public static byte[] versionKey() {
-    return single(VERSION);
+    return single(CatalogIndex.VERSION);
   }
 
-  private static byte[] single(int index) {
-    return new KeyEncoder().tablePrefix(TABLE, index).distributedBy(0, 0).toBytes();
+  private static byte[] single(CatalogIndex index) {
+    return index.key().distributedBy(0, 0).toBytes();
   }
 
   private static byte[] object(int id) {
-    return new KeyEncoder()
-        .tablePrefix(TABLE, OBJECTS)
+    return CatalogIndex.OBJECTS
+        .key()
         .appendInt4(id, KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, 0)
         .toBytes();

@@ -1,6 +1,5 @@
 package io.halcyon.sql.catalog;
 
-import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -17,9 +16,6 @@ import java.util.List;
 /// (4)` is locked, never written: by changes of the table's schema, and by those who write to it.
 /// Stateless.
 public final class LeaseStore {
-  private static final int LEASES = 4;
-  private static final int FENCES = 5;
-  private static final int GATES = 6;
 
   private LeaseStore() {}
 
@@ -30,54 +26,50 @@ public final class LeaseStore {
 
   /// Returns all leases, those that have passed too.
   public static List<Held> leases(StorageTransaction transaction) {
-    return all(transaction, LEASES);
+    return all(transaction, CatalogIndex.LEASES);
   }
 
   /// Returns all fences, those that have passed too.
   public static List<Held> fences(StorageTransaction transaction) {
-    return all(transaction, FENCES);
+    return all(transaction, CatalogIndex.FENCES);
   }
 
   public static void putLease(StorageTransaction transaction, long holder, long until) {
-    transaction.put(key(LEASES, holder), value(until));
+    transaction.put(key(CatalogIndex.LEASES, holder), value(until));
   }
 
   public static void removeLease(StorageTransaction transaction, long holder) {
-    transaction.delete(key(LEASES, holder));
+    transaction.delete(key(CatalogIndex.LEASES, holder));
   }
 
   public static void putFence(StorageTransaction transaction, long change, long until) {
-    transaction.put(key(FENCES, change), value(until));
+    transaction.put(key(CatalogIndex.FENCES, change), value(until));
   }
 
   public static void removeFence(StorageTransaction transaction, long change) {
-    transaction.delete(key(FENCES, change));
+    transaction.delete(key(CatalogIndex.FENCES, change));
   }
 
   /// Returns what stands for a table when it is locked as a whole.
   public static byte[] gate(int table) {
-    return new KeyEncoder()
-        .tablePrefix(CatalogStore.TABLE, GATES)
+    return CatalogIndex.GATES
+        .key()
         .appendInt4(table, KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, 0)
         .toBytes();
   }
 
-  private static List<Held> all(StorageTransaction transaction, int index) {
+  private static List<Held> all(StorageTransaction transaction, CatalogIndex index) {
     List<Held> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
-        new KeyEncoder().tablePrefix(CatalogStore.TABLE, index).toBytes(),
+        index.key().toBytes(),
         (key, value) -> all.add(new Held(key, ByteBuffer.wrap(value).getLong())));
     return all;
   }
 
-  private static byte[] key(int index, long id) {
-    return new KeyEncoder()
-        .tablePrefix(CatalogStore.TABLE, index)
-        .appendInt8(id, KeyOrder.ASC_NULLS_LAST)
-        .distributedBy(0, 0)
-        .toBytes();
+  private static byte[] key(CatalogIndex index, long id) {
+    return index.key().appendInt8(id, KeyOrder.ASC_NULLS_LAST).distributedBy(0, 0).toBytes();
   }
 
   private static byte[] value(long until) {

@@ -1,6 +1,5 @@
 package io.halcyon.sql.catalog;
 
-import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
@@ -14,8 +13,7 @@ public final class SavedCatalog {
   /// A row that is stored beside the catalog.
   public record Row(byte[] key, byte[] value) {}
 
-  private static final byte[] TABLE =
-      Arrays.copyOf(new KeyEncoder().tablePrefix(CatalogStore.TABLE, 0).toBytes(), 5);
+  private static final byte[] TABLE = Arrays.copyOf(CatalogIndex.OBJECTS.key().toBytes(), 5);
 
   private final List<Descriptor> objects;
   private final CatalogSnapshot snapshot;
@@ -42,12 +40,11 @@ public final class SavedCatalog {
     int nextId = CatalogSnapshot.FIRST_USER_ID;
     for (Row row : rows) {
       byte[] key = row.key();
-      switch ((key[TABLE.length] & 0xFF) << 8 | (key[TABLE.length + 1] & 0xFF)) {
-        case CatalogStore.OBJECTS -> objects.add(CatalogStore.parse(row.value()));
-        case CatalogStore.NEXT_ID -> nextId = ByteBuffer.wrap(row.value()).getInt();
-        default -> {
-          // Of the other cluster only.
-        }
+      int index = (key[TABLE.length] & 0xFF) << 8 | (key[TABLE.length + 1] & 0xFF);
+      if (index == CatalogIndex.OBJECTS.number()) {
+        objects.add(CatalogStore.parse(row.value()));
+      } else if (index == CatalogIndex.NEXT_ID.number()) {
+        nextId = ByteBuffer.wrap(row.value()).getInt();
       }
     }
     return new SavedCatalog(objects, nextId);

@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// timestamp (8)`; `table 1 | index 9`, with the next number (4); `table 1 | index 10 | number (4)`
 /// if a draft was given up. Index 0 stands for all of a number. Stateless.
 public final class StorageNumbers {
-  static final int UNUSED = 8;
-  static final int NEXT = 9;
-  static final int GIVEN_UP = 10;
 
   /// Numbers of tables' objects are below.
   private static final int FIRST = 1 << 30;
@@ -165,8 +162,10 @@ public final class StorageNumbers {
     List<Unused> all = new ArrayList<>();
     PrefixScan.forEach(
         transaction,
-        new KeyEncoder().tablePrefix(CatalogStore.TABLE, UNUSED).toBytes(),
+        CatalogIndex.UNUSED.key().toBytes(),
         (key, value) -> all.add(parse(key, value)));
+    // Advisory locks were once stored here too; taken for dropped keys, they name the catalog.
+    all.removeIf(unused -> unused.number() < CatalogSnapshot.FIRST_USER_ID);
     return all;
   }
 
@@ -191,7 +190,7 @@ public final class StorageNumbers {
   private static Unused parse(byte[] key, byte @Nullable [] value) {
     ByteBuffer state = ByteBuffer.wrap(Objects.requireNonNull(value));
     KeyDecoder columns = new KeyDecoder(key);
-    var _ = columns.tablePrefix(UNUSED);
+    var _ = columns.tablePrefix(CatalogIndex.UNUSED.number());
     int number =
         (Integer) Objects.requireNonNull(columns.next(Scalar.INT4, KeyOrder.ASC_NULLS_LAST));
     int index =
@@ -204,20 +203,20 @@ public final class StorageNumbers {
   }
 
   private static byte[] next() {
-    return new KeyEncoder().tablePrefix(CatalogStore.TABLE, NEXT).distributedBy(0, 0).toBytes();
+    return CatalogIndex.NEXT_NUMBER.key().distributedBy(0, 0).toBytes();
   }
 
   private static byte[] givenUp(int number) {
-    return new KeyEncoder()
-        .tablePrefix(CatalogStore.TABLE, GIVEN_UP)
+    return CatalogIndex.GIVEN_UP
+        .key()
         .appendInt4(number, KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, 0)
         .toBytes();
   }
 
   private static byte[] key(int number, int index) {
-    return new KeyEncoder()
-        .tablePrefix(CatalogStore.TABLE, UNUSED)
+    return CatalogIndex.UNUSED
+        .key()
         .appendInt4(number, KeyOrder.ASC_NULLS_LAST)
         .appendInt4(index, KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, 0)

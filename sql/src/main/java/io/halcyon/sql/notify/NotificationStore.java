@@ -5,7 +5,7 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
-import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.CatalogIndex;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,6 @@ import java.util.List;
 /// Values: `format 1 (1)`, then for each notification `process id (4) | channel | payload`, each of
 /// these behind its length as a varint. Stateless.
 public final class NotificationStore {
-  private static final int NOTIFICATIONS = 11;
   private static final int FORMAT = 1;
 
   /// A row that has so many bytes takes no more.
@@ -113,9 +112,7 @@ public final class NotificationStore {
   }
 
   private static KeyEncoder columns() {
-    return new KeyEncoder()
-        .tablePrefix(CatalogStore.TABLE, NOTIFICATIONS)
-        .appendInt4(0, KeyOrder.ASC_NULLS_LAST);
+    return CatalogIndex.NOTIFICATIONS.key().appendInt4(0, KeyOrder.ASC_NULLS_LAST);
   }
 
   private static byte[] key(long transaction, int part) {

@@ -4,9 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
-import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.CatalogIndex;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Keys: `table 1 | index 7 | table (4) | column (4)`, with JSON; column 0, which there is not,
 /// stands for the table. Values are texts. Stateless.
 public final class StatisticsStore {
-  private static final int STATISTICS = 7;
   private static final int OF_TABLE = 0;
 
   private static final ObjectMapper JSON =
@@ -62,7 +60,7 @@ public final class StatisticsStore {
     Map<Long, Map<Integer, ColumnStatistics>> columns = new HashMap<>();
     PrefixScan.forEach(
         transaction,
-        new KeyEncoder().tablePrefix(CatalogStore.TABLE, STATISTICS).toBytes(),
+        CatalogIndex.STATISTICS.key().toBytes(),
         (_, value) -> {
           Stored stored = parse(value);
           if (stored.column() == OF_TABLE) {
@@ -149,8 +147,8 @@ public final class StatisticsStore {
   }
 
   private static byte[] key(int table, int column) {
-    return new KeyEncoder()
-        .tablePrefix(CatalogStore.TABLE, STATISTICS)
+    return CatalogIndex.STATISTICS
+        .key()
         .appendInt4(table, KeyOrder.ASC_NULLS_LAST)
         .appendInt4(column, KeyOrder.ASC_NULLS_LAST)
         .distributedBy(0, 0)

@@ -3,9 +3,13 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.catalog.CatalogIndex;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.StorageNumbers.Unused;
 import io.halcyon.sql.error.SqlError;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +109,36 @@ class RowLoadTest {
     assertThatThrownBy(
             () -> sql.storage.change(transaction -> StorageNumbers.publish(transaction, number)))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("40001"));
+  }
+
+  @Test
+  void advisoryLocksAreNotTakenForWhatWasDropped() {
+    sql.run("select pg_advisory_lock(0, 1), pg_advisory_lock(1, 42), pg_advisory_lock(7)");
+    assertThat(sql.engine.upkeep().removeUnused()).isZero();
+    assertThat(new EngineRunner(sql.storage).run("select count(*) from big"))
+        .containsExactly("12000");
+  }
+
+  @Test
+  void noTwoKindsOfKeysBesideTheCatalogBeginAlike() {
+    assertThat(CatalogIndex.values())
+        .extracting(index -> ByteBuffer.wrap(index.key().toBytes()))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void advisoryLocksThatEarlierVersionsHaveLeftAmongTheDroppedAreLeftAlone() {
+    byte[] lock =
+        new KeyEncoder()
+            .tablePrefix(1, 8)
+            .appendInt4(1, KeyOrder.ASC_NULLS_LAST)
+            .appendInt8(42, KeyOrder.ASC_NULLS_LAST)
+            .distributedBy(0, 0)
+            .toBytes();
+    sql.storage.change(transaction -> transaction.put(lock, new byte[17]));
+    assertThat(sql.engine.upkeep().removeUnused()).isZero();
+    assertThat(new EngineRunner(sql.storage).run("select count(*) from big"))
+        .containsExactly("12000");
   }
 
   @Test

@@ -1,0 +1,45 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.key.KeyEncoder;
+
+/// The indexes of the catalog's table: all kinds of keys that are stored beside the catalog. They
+/// are listed in one place because whoever scans one takes all its keys for its own.
+public enum CatalogIndex {
+  /// See {@link CatalogStore}, also for the next two.
+  OBJECTS(1),
+  VERSION(2),
+  NEXT_ID(3),
+  /// See {@link LeaseStore}, also for the next two.
+  LEASES(4),
+  FENCES(5),
+  GATES(6),
+  /// See `sql.statistics.StatisticsStore`.
+  STATISTICS(7),
+  /// See {@link StorageNumbers}, also for the next two.
+  UNUSED(8),
+  NEXT_NUMBER(9),
+  GIVEN_UP(10),
+  /// See `sql.notify.NotificationStore`.
+  NOTIFICATIONS(11),
+  /// See {@link AdvisoryLockStore}.
+  ADVISORY_LOCKS(12);
+
+  /// Number of the table that the catalog is.
+  private static final int TABLE = 1;
+
+  private final int number;
+
+  CatalogIndex(int number) {
+    this.number = number;
+  }
+
+  /// Returns the number that its keys have.
+  int number() {
+    return number;
+  }
+
+  /// Begins a key of it.
+  public KeyEncoder key() {
+    return new KeyEncoder().tablePrefix(TABLE, number);
+  }
+}
