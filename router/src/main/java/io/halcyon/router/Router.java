@@ -151,7 +151,7 @@ public final class Router implements AutoCloseable {
     ClusterAdmin operators = new ClusterAdmin(view, cluster.nodeAdmin(), clock);
     admin = operators;
     TransactionStorage storage =
-        new TransactionStorage(transactions, new BulkAccess(dispatcher, clock));
+        new TransactionStorage(transactions, new BulkAccess(dispatcher, clock), watches);
     StoredEngine engine =
         engine(
             storage,

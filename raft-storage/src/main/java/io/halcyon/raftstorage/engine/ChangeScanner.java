@@ -1,7 +1,6 @@
 package io.halcyon.raftstorage.engine;
 
 import java.util.Arrays;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
@@ -12,24 +11,25 @@ import org.rocksdb.Snapshot;
 /// too, and so is in a bucket at or above that of `afterTs`. A deletion shows as the flag of the
 /// version that it superseded. So the newest versions of the range and those buckets hold all
 /// changes. Cost: a walk over the whole range in `newest`, which is small for a key or a prefix and
-/// is the price of having no third index to write (ADR-0003).
+/// is the price of having no third index to write (ADR-0003). It is saved where nothing has been
+/// written ({@link PrefixMarks}).
 ///
 /// Thread-safe.
 final class ChangeScanner {
   private final Database database;
   private final GcHorizon horizon;
-  private final LongSupplier maxTimestamp;
+  private final StoreWriter writer;
 
-  ChangeScanner(Database database, GcHorizon horizon, LongSupplier maxTimestamp) {
+  ChangeScanner(Database database, GcHorizon horizon, StoreWriter writer) {
     this.database = database;
     this.horizon = horizon;
-    this.maxTimestamp = maxTimestamp;
+    this.writer = writer;
   }
 
   ChangePage changes(byte[] start, byte @Nullable [] end, long afterTs, long upToTs, int limit) {
     horizon.check(afterTs);
     ChangeCollector collector = new ChangeCollector(afterTs, upToTs, limit);
-    if (afterTs >= upToTs || afterTs >= maxTimestamp.getAsLong()) {
+    if (afterTs >= upToTs || afterTs >= writer.lastWrite(start, end)) {
       return collector.page();
     }
     if (end != null && Arrays.compareUnsigned(start, end) >= 0) {
@@ -59,7 +59,7 @@ final class ChangeScanner {
       byte[] start, byte @Nullable [] end, long afterTs, long upToTs, Predicate<byte[]> owns) {
     horizon.check(afterTs);
     if (afterTs >= upToTs
-        || afterTs >= maxTimestamp.getAsLong()
+        || afterTs >= writer.lastWrite(start, end)
         || (end != null && Arrays.compareUnsigned(start, end) >= 0)) {
       return false;
     }

@@ -65,7 +65,7 @@ public final class ShardStore implements AutoCloseable {
         new PointReader(database, rows, horizon, writer::maxTimestamp, writer::maxDeletion);
     this.ranges = new RangeScanner(database, horizon, writer::maxTimestamp, writer::maxDeletion);
     this.walker = new RangeWalker(database, horizon, writer::maxDeletion);
-    this.changes = new ChangeScanner(database, horizon, writer::maxTimestamp);
+    this.changes = new ChangeScanner(database, horizon, writer);
     this.exports = new ExportScanner(database, horizon);
     this.records = new RecordScanner(database, points);
     this.byToken = new TokenRecords(database);

@@ -17,6 +17,7 @@ final class StoreWriter {
   private final Database database;
   private final NewestRows rows;
   private final OutcomeMarks outcomes;
+  private final PrefixMarks prefixes;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -63,6 +64,7 @@ final class StoreWriter {
     durable = state.position();
     maxTimestamp = state.maxTimestamp();
     maxDeletion = state.maxTimestamp();
+    prefixes = new PrefixMarks(state.maxTimestamp());
     forgottenBeforeMillis = storedMark(database);
     recordedIndex = state.index();
   }
@@ -77,6 +79,11 @@ final class StoreWriter {
 
   long maxTimestamp() {
     return maxTimestamp;
+  }
+
+  /// As {@link #maxTimestamp}, of a range.
+  long lastWrite(byte[] start, byte @Nullable [] end) {
+    return Math.min(maxTimestamp, prefixes.lastWrite(start, end));
   }
 
   long maxDeletion() {
@@ -113,6 +120,7 @@ final class StoreWriter {
         }
         maxTimestamp = after.maxTimestamp();
         maxDeletion = Math.max(maxDeletion, extremes.deletion());
+        prefixes.raise(entry, extremes.timestamp());
         write(after);
         written = true;
       } finally {

@@ -40,6 +40,7 @@ final class CommitWatch {
           Statement.Lock _,
           Statement.Put _,
           Statement.NewSnapshot _,
+          Statement.Advance _,
           Statement.Savepoint _,
           Statement.RollbackTo _,
           Statement.ReleaseSavepoint _,

@@ -18,6 +18,7 @@ import io.halcyon.sql.storage.Traffic;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Statement;
+import io.halcyon.txn.coordinator.Statement.Validation;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Request.WaitPolicy;
@@ -50,7 +51,7 @@ final class StoredTransaction implements StorageTransaction {
   private final Coordinator coordinator;
   private long readTimestamp;
   private boolean validating;
-  private @Nullable Check reliedOn;
+  private final List<Check> reliedOn = new ArrayList<>();
   private volatile @Nullable RunningScan atShards;
   private volatile boolean cancelled;
   private @Nullable TrafficMeter meter;
@@ -71,12 +72,23 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    return KeysInParts.read(keys, part -> get(part, validating));
+    Validation validation = validating ? Validation.ALWAYS : Validation.BY_ISOLATION;
+    return KeysInParts.read(keys, part -> get(part, validation));
   }
 
   @Override
   public byte @Nullable [] getValidated(byte[] key) {
-    return KeysInParts.read(List.of(key), part -> get(part, true)).getFirst();
+    return KeysInParts.read(List.of(key), part -> get(part, Validation.ALWAYS)).getFirst();
+  }
+
+  @Override
+  public byte @Nullable [] peek(byte[] key) {
+    return KeysInParts.read(List.of(key), part -> get(part, Validation.NEVER)).getFirst();
+  }
+
+  @Override
+  public void advance(long timestamp) {
+    expect(ask(new Statement.Advance(timestamp)), Answer.Done.class);
   }
 
   @Override
@@ -90,9 +102,9 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   /// Returns null if the values are too many bytes for one statement.
-  private @Nullable List<byte @Nullable []> get(List<byte[]> keys, boolean validated) {
+  private @Nullable List<byte @Nullable []> get(List<byte[]> keys, Validation validation) {
     List<Key> wanted = keys.stream().map(Key::new).toList();
-    Answer answer = ask(new Statement.Get(wanted, Statements.READ_BYTES_MAX, validated));
+    Answer answer = ask(new Statement.Get(wanted, Statements.READ_BYTES_MAX, validation));
     if (tooLarge(answer, keys)) {
       return null;
     }
@@ -299,8 +311,10 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   @Override
-  public void relyOn(byte[] key, long until) {
-    reliedOn = new Check(Span.point(new Key(key)), until);
+  public void relyOn(KeyRange keys, long until) {
+    Key start = new Key(keys.start());
+    Span span = keys.end() == null ? Span.point(start) : new Span(start, new Key(keys.toBefore()));
+    reliedOn.add(new Check(span, until));
   }
 
   @Override
@@ -379,7 +393,7 @@ final class StoredTransaction implements StorageTransaction {
 
   private static Phase phase(Statement statement) {
     return switch (statement) {
-      case Statement.Get _, Statement.Scan _, Statement.Ranges _ -> Phase.READ;
+      case Statement.Get _, Statement.Scan _, Statement.Ranges _, Statement.Advance _ -> Phase.READ;
       case Statement.Lock _ -> Phase.LOCK;
       case Statement.Commit _ -> Phase.WRITE;
       case Statement.Put _,

@@ -4,8 +4,11 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.router.bulk.BulkAccess;
+import io.halcyon.router.watch.ChangedKeys;
+import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.storage.KeyLoad;
+import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.txn.coordinator.Coordinator;
@@ -21,8 +24,10 @@ public final class TransactionStorage implements Storage {
 
   private final Transactions transactions;
   private final BulkAccess bulk;
+  private final Watches watches;
 
-  public TransactionStorage(Transactions transactions, BulkAccess bulk) {
+  public TransactionStorage(Transactions transactions, BulkAccess bulk, Watches watches) {
+    this.watches = watches;
     this.transactions = transactions;
     this.bulk = bulk;
   }
@@ -48,10 +53,25 @@ public final class TransactionStorage implements Storage {
     return begin(TransactionMode.LOOK, timestamp);
   }
 
+  @Override
+  public StorageTransaction keeper(Duration lockTimeout) {
+    TransactionMode mode =
+        new TransactionMode(TransactionMode.Isolation.READ_COMMITTED, false, false, null, 0);
+    return begin(mode, 0, transactions.config().ofKeeper(lockTimeout.toMillis()));
+  }
+
+  @Override
+  public KeyWatch watch(byte[] prefix, long after) {
+    return ChangedKeys.after(watches, prefix, after);
+  }
+
   private StorageTransaction begin(TransactionMode mode, long readAt) {
+    return begin(mode, readAt, transactions.config().coordinator(mode.lockTimeoutMillis(), 0, 0));
+  }
+
+  private StorageTransaction begin(TransactionMode mode, long readAt, CoordinatorConfig settings) {
     awaitRouting();
     Isolation isolation = isolation(mode, readAt != 0);
-    CoordinatorConfig settings = transactions.config().coordinator(mode.lockTimeoutMillis(), 0, 0);
     Coordinator.Start start =
         new Coordinator.Start(
             transactions.nextRequest(), Transactions.nextCoordinator(), null, isolation, readAt);

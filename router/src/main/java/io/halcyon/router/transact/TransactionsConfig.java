@@ -103,6 +103,15 @@ public record TransactionsConfig(
   ///
   /// @param idleMillis 0, or more than allowed: as configured; likewise `lifeMillis`
   CoordinatorConfig coordinator(long lockMillis, long idleMillis, long lifeMillis) {
+    return settings(lockMillis, limited(idleMillis, idleTimeout), limited(lifeMillis, lifetime));
+  }
+
+  /// Returns the settings of one that keeps locks for another, and is silent for as long.
+  CoordinatorConfig ofKeeper(long lockMillis) {
+    return settings(lockMillis, lifetime.toMillis(), lifetime.toMillis());
+  }
+
+  private CoordinatorConfig settings(long lockMillis, long idleMillis, long lifeMillis) {
     CoordinatorConfig base = CoordinatorConfig.DEFAULT;
     return new CoordinatorConfig(
         writesMax,
@@ -112,8 +121,8 @@ public record TransactionsConfig(
         heartbeat.toMillis(),
         base.patienceMillis(),
         lockMillis,
-        limited(idleMillis, idleTimeout),
-        limited(lifeMillis, lifetime),
+        idleMillis,
+        lifeMillis,
         base.restMillis(),
         base.pieceKeysMax(),
         base.pieceBytesMax(),

@@ -12,10 +12,10 @@ import java.util.TreeMap;
 /// The catalog as a transaction changes it: a committed version, and what the transaction has made
 /// of it so far. Owned by the session's thread.
 public final class CatalogEdit {
-  private final CatalogSnapshot base;
   private final Map<Integer, Descriptor> written = new TreeMap<>();
   private final Set<Integer> removed = new HashSet<>();
   private final Savepoints<State> savepoints = new Savepoints<>();
+  private CatalogSnapshot base;
   private CatalogSnapshot now;
 
   private record State(Map<Integer, Descriptor> written, Set<Integer> removed) {}
@@ -53,11 +53,13 @@ public final class CatalogEdit {
   }
 
   private void renew() {
-    Map<Integer, Descriptor> all = new TreeMap<>();
-    base.all().forEach(descriptor -> all.put(descriptor.id(), descriptor));
-    removed.forEach(all::remove);
-    all.putAll(written);
-    now = new CatalogSnapshot(base.version(), all.values());
+    now = base.with(written.values(), removed);
+  }
+
+  /// Goes on from another committed version; nothing may have been changed so far.
+  public void rebase(CatalogSnapshot committed) {
+    base = committed;
+    now = committed;
   }
 
   public void savepoint(String name) {
@@ -87,11 +89,6 @@ public final class CatalogEdit {
     }
     List<Integer> gone =
         removed.stream().filter(id -> !SchemaDescriptor.isTemporary(base.find(id))).toList();
-    CatalogStore.write(transaction, base.version(), all, gone);
-  }
-
-  /// Returns the catalog after the commit.
-  public CatalogSnapshot committed() {
-    return new CatalogSnapshot(base.version() + 1, now.all());
+    CatalogStore.write(transaction, base, all, gone);
   }
 }

@@ -6,14 +6,19 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// All objects of one version of the catalog. Immutable, but for what it works out when it is
@@ -93,6 +98,14 @@ public final class CatalogSnapshot {
 
   public long version() {
     return version;
+  }
+
+  /// Returns the same version with objects put in, new or in the place of others, and some gone.
+  CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
+    Map<Integer, Descriptor> all = new TreeMap<>(byId);
+    removed.forEach(all::remove);
+    written.forEach(descriptor -> all.put(descriptor.id(), descriptor));
+    return new CatalogSnapshot(version, all.values());
   }
 
   /// Returns whether a table or an index is stored under a number.
@@ -175,9 +188,27 @@ public final class CatalogSnapshot {
     throw new IllegalArgumentException("no table " + id);
   }
 
+  /// Returns whether a table of this catalog is the same in a later one.
+  public boolean sameTable(int id, CatalogSnapshot later) {
+    return version == later.version || table(id).equals(later.find(id));
+  }
+
   /// Returns the tables with foreign keys that refer to a table.
   public List<TableDescriptor> referring(int table) {
     return List.copyOf(referring.getOrDefault(table, List.of()));
+  }
+
+  /// Returns the tables that foreign keys may lead to when the rows of one change, itself included.
+  public Set<Integer> reachedFrom(int table) {
+    Set<Integer> reached = new TreeSet<>();
+    Set<Integer> changing = new HashSet<>(Set.of(table));
+    Deque<Integer> left = new ArrayDeque<>(changing);
+    for (Integer id = left.poll(); id != null; id = left.poll()) {
+      table(id).foreignKeys().forEach(key -> reached.add(key.table()));
+      referring(id).stream().map(TableDescriptor::id).filter(changing::add).forEach(left::add);
+    }
+    reached.addAll(changing);
+    return reached;
   }
 
   /// Returns whether a name is taken in a schema, by a relation or an index.

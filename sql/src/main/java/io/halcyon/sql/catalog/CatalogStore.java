@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// How the catalog is stored: rows of a table of its own, all on one shard, read and written in
 /// ordinary transactions. So a change of the schema commits, or does not, together with the data
@@ -33,7 +34,15 @@ public final class CatalogStore {
   /// Reads the version that a transaction sees; 0 before the first change. The transaction commits
   /// only if that is still the version then.
   public static long version(StorageTransaction transaction) {
-    byte[] value = transaction.getValidated(single(CatalogIndex.VERSION));
+    return version(transaction.getValidated(versionKey()));
+  }
+
+  /// As {@link #version}, but the transaction may commit though it changes.
+  public static long peekVersion(StorageTransaction transaction) {
+    return version(transaction.peek(versionKey()));
+  }
+
+  private static long version(byte @Nullable [] value) {
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
@@ -55,23 +64,40 @@ public final class CatalogStore {
         "could not serialize access due to a concurrent change of the schema");
   }
 
-  /// Writes a change, and the version after it.
+  /// As {@link #changedMeanwhile()}, of one table.
+  public static SqlError changedMeanwhile(TableDescriptor table) {
+    return changedMeanwhile()
+        .withDetail(
+            "Table \"%s\" was changed after this transaction had begun.".formatted(table.name()))
+        .withHint("The transaction might succeed if retried.");
+  }
+
+  /// Writes a change, and the version after it. Each table that it concerns is written as its next
+  /// version, also if it is the same otherwise: transactions go by these keys alone
+  /// (docs/adr/0048).
   ///
-  /// @param version the one that is replaced, and that the transaction has read
+  /// @param before what is replaced, and whose version the transaction has read
   /// @param written objects that are new or changed
   /// @param removed ids of objects that are no more
   public static void write(
       StorageTransaction transaction,
-      long version,
+      CatalogSnapshot before,
       List<Descriptor> written,
       List<Integer> removed) {
-    byte[] next = ByteBuffer.allocate(Long.BYTES).putLong(version + 1).array();
-    transaction.put(single(CatalogIndex.VERSION), next);
+    byte[] next = ByteBuffer.allocate(Long.BYTES).putLong(before.version() + 1).array();
+    transaction.put(versionKey(), next);
     for (Descriptor descriptor : written) {
-      transaction.put(object(descriptor.id()), format(descriptor));
+      transaction.put(objectKey(descriptor.id()), format(descriptor));
     }
     for (int id : removed) {
-      transaction.delete(object(id));
+      transaction.delete(objectKey(id));
+    }
+    CatalogSnapshot after = before.with(written, removed);
+    for (int id : Concerned.tables(before, after)) {
+      if (after.find(id) instanceof TableDescriptor table
+          && table.version() == before.table(id).version()) {
+        transaction.put(objectKey(id), format(table.next()));
+      }
     }
   }
 
@@ -95,7 +121,8 @@ public final class CatalogStore {
     return index.key().distributedBy(0, 0).toBytes();
   }
 
-  private static byte[] object(int id) {
+  /// Returns the key under which an object is stored.
+  public static byte[] objectKey(int id) {
     return CatalogIndex.OBJECTS
         .key()
         .appendInt4(id, KeyOrder.ASC_NULLS_LAST)

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,33 @@ final class CatalogLeases {
       askInBackground(now);
     }
     // The local clock decides nothing but whether it is worth trying.
-    return lease != null && age <= length.toNanos() / 4 * 3 && lease.enter() ? lease : null;
+    return lease != null && age <= usableNanos() && lease.enter() ? lease : null;
+  }
+
+  private long usableNanos() {
+    return length.toNanos() / 4 * 3;
+  }
+
+  /// Returns whether a lease keeps changes away for a while yet, as far as the local clock tells.
+  boolean lasts(Lease lease) {
+    return nanoTime.getAsLong() - lease.takenNanos() <= usableNanos();
+  }
+
+  /// Has those lock their tables who are still in a lease when it is about to run out, so that
+  /// changes of the schema go on waiting for them.
+  private void handOverInTime(Lease lease, long taken) {
+    Thread.ofVirtual()
+        .name("halcyon-sql-catalog-lease")
+        .start(() -> {
+          for (long left = usableNanos() - (nanoTime.getAsLong() - taken);
+              left >= 0;
+              left = usableNanos() - (nanoTime.getAsLong() - taken)) {
+            LockSupport.parkNanos(left + 1);
+          }
+          if (lease.takenNanos() == taken) {
+            lease.sheltered().forEach(claims -> Thread.startVirtualThread(claims::lockFree));
+          }
+        });
   }
 
   private void askInBackground(long now) {
@@ -132,8 +159,10 @@ final class CatalogLeases {
       if (lease != null) {
         retire(lease);
       }
-      current = new Lease(read, until, asked);
+      lease = new Lease(read, until, asked);
+      current = lease;
     }
+    handOverInTime(lease, asked);
   }
 
   /// Uses a lease no more; it is given back when its last user has left.
@@ -143,8 +172,8 @@ final class CatalogLeases {
   }
 
   /// A user has left.
-  void left(Lease lease) {
-    lease.leave();
+  void left(Lease lease, Claims claims) {
+    lease.leave(claims);
     if (lease.closed() && !lease.used()) {
       Thread.ofVirtual().name("halcyon-sql-catalog-lease").start(this::giveBack);
     }

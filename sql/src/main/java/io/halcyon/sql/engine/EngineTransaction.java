@@ -1,72 +1,80 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.core.hlc.PhysicalClock;
+import static io.halcyon.sql.engine.SchemaBoundTransaction.isShared;
+
 import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.catalog.LeaseStore;
-import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.Concerned;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.table.TableLayout;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session's transaction: the storage's, and the catalog as it sees and changes it. Owned by the
 /// session's thread.
 public final class EngineTransaction {
-  private final StorageTransaction storage;
-  private final @Nullable LeasedTransaction leased;
-  private final PhysicalClock clock;
+  private final StoredEngine engine;
+  private final SchemaBoundTransaction storage;
+  private final Supplier<Patience> patience;
   private final long begunNanos;
-  private TransactionMode mode;
-  private final LayoutCache committed;
   private final TemporaryTables temporary;
   private final CatalogEdit edit;
   private final StoredTables tables;
   private final Changes changes;
   private final List<Integer> drafts = new ArrayList<>();
-  private final long bytesMax;
+  private TransactionMode mode;
+  private LayoutCache committed;
   private LayoutCache layouts;
 
-  /// @param bytesMax what one statement may keep in memory
+  /// Whether it has begun to change the schema, and so depends on all of the catalog.
+  private boolean changing;
+
+  private @Nullable SchemaChange room;
+
+  /// @param patience that of the statement under way
   EngineTransaction(
-      StorageTransaction storage,
+      StoredEngine engine,
+      SchemaBoundTransaction storage,
       TransactionMode mode,
-      LayoutCache committed,
       TemporaryTables temporary,
-      KnownStatistics statistics,
-      PhysicalClock clock,
-      long bytesMax) {
-    this.bytesMax = bytesMax;
-    this.clock = clock;
-    this.begunNanos = clock.monotonicNanos();
+      Supplier<Patience> patience) {
+    this.engine = engine;
     this.storage = storage;
-    this.leased = storage instanceof LeasedTransaction held ? held : null;
+    this.patience = patience;
+    this.begunNanos = engine.clock().monotonicNanos();
     this.mode = mode;
-    this.committed = committed;
     this.temporary = temporary;
+    this.committed = temporary.over(storage.latest());
     this.edit = new CatalogEdit(committed.snapshot());
     this.layouts = committed;
-    this.tables = new StoredTables(storage, this::layout, statistics, this::mayLock);
+    this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
     this.changes =
         new Changes(
             storage,
             this::snapshot,
-            this::layout,
+            this::used,
             tables,
             mode.isolation() == TransactionMode.Isolation.SERIALIZABLE);
+  }
+
+  /// Returns the layout of a table that is read or written.
+  private TableLayout used(long id) {
+    storage.use((int) id, committed.snapshot());
+    return layout(id);
   }
 
   private void mayLock(LockStrength strength) {
@@ -110,15 +118,136 @@ public final class EngineTransaction {
     changes.release(name);
   }
 
-  /// A statement begins. If it has a snapshot of its own, the catalog must be the same there as in
-  /// the transaction's first: a lease promises that, or the version tells.
+  /// A statement begins: it goes by the newest catalog that is known at its snapshot.
   void statementBegins() {
     if (readsAnew()) {
       storage.newSnapshot();
-      boolean promised = leased != null && leased.held();
-      if (!promised && CatalogStore.version(storage) != committed.snapshot().version()) {
-        throw CatalogStore.changedMeanwhile();
+      if (mode.readOnly() && changes.touched().isEmpty()) {
+        storage.forgetTables();
       }
+      if (!storage.sheltered()) {
+        storage.catchUp();
+      }
+    }
+    var _ = adopt();
+  }
+
+  /// Goes by the last catalog that is known from now on; returns whether that is another one.
+  private boolean adopt() {
+    if (storage.latest().snapshot().version() == committed.snapshot().version()) {
+      return false;
+    }
+    if (changing) {
+      throw CatalogStore.changedMeanwhile();
+    }
+    committed = temporary.over(storage.latest());
+    edit.rebase(committed.snapshot());
+    layouts = committed;
+    return true;
+  }
+
+  /// Moves the snapshot up to now, as far as the isolation lets it.
+  void advance() {
+    storage.advance(now());
+    storage.catchUp();
+  }
+
+  /// Returns a timestamp at which all can be read that was acknowledged before.
+  long now() {
+    return engine.now();
+  }
+
+  /// A statement is about to use tables: changes of their schema wait from now on until the
+  /// transaction has ended, and it waits for those under way.
+  ///
+  /// @return false if one has changed: the transaction goes by another catalog then
+  /// @throws io.halcyon.sql.error.SqlError 40001, if it cannot
+  boolean claim(Collection<Integer> ids) {
+    CatalogSnapshot seen = committed.snapshot();
+    List<Integer> shared = ids.stream().filter(id -> isShared(seen, id)).toList();
+    // One that changes the schema loses to any other change, and must not wait at its own gates.
+    if (mode.readOnly() || changing || !storage.claim(shared, patience())) {
+      return true;
+    }
+    CatalogSnapshot newest = engine.catalog();
+    for (int id : shared) {
+      if (!seen.sameTable(id, newest)) {
+        advance();
+        if (seen.sameTable(id, storage.latest().snapshot())) {
+          throw CatalogStore.changedMeanwhile(seen.table(id));
+        }
+        return !adopt();
+      }
+    }
+    return true;
+  }
+
+  Patience patience() {
+    return patience.get();
+  }
+
+  /// Returns whether others may write to a table meanwhile, and the transaction has not.
+  boolean leavesToOthers(TableDescriptor table) {
+    return isShared(committed.snapshot(), table.id())
+        && !changes.touched().contains(table.id())
+        && (room == null || !room.hasClosed(List.of(table.id())));
+  }
+
+  /// Waits until no other transaction uses tables, keeps it so, and moves the snapshot up to there.
+  ///
+  /// @param meanwhile is run before each try to keep them away
+  public void keepOthersAway(Collection<Integer> ids, Runnable meanwhile) {
+    List<Integer> shared = ids.stream().filter(id -> isShared(committed.snapshot(), id)).toList();
+    if (shared.isEmpty() || room().hasClosed(shared)) {
+      return;
+    }
+    // It must not wait for itself.
+    storage.catchUp();
+    storage.giveUpClaims();
+    room().closeGates(shared, storage.usesTables(), patience(), meanwhile);
+    advance();
+    var _ = adopt();
+  }
+
+  private SchemaChange room() {
+    if (room == null) {
+      room = engine.schemaChange(storage::locking);
+    }
+    return room;
+  }
+
+  /// Commits, and returns the timestamp.
+  long commit() {
+    if (!edit.changed()) {
+      giveUpRoom();
+      return storage.commit();
+    }
+    for (int draft : drafts) {
+      if (edit.snapshot().leadsTo(draft)) {
+        StorageNumbers.publish(storage, draft);
+      }
+    }
+    edit.write(storage);
+    Set<Integer> concerned = Concerned.tables(committed.snapshot(), edit.snapshot());
+    room().closeGates(concerned, storage.usesTables(), patience(), () -> {});
+    room().keepLeasesAway(Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos));
+    return storage.commit(room().notAfter());
+  }
+
+  /// Ends it, without effect unless it has committed.
+  void end() {
+    try {
+      storage.rollback();
+    } finally {
+      giveUpRoom();
+    }
+  }
+
+  private void giveUpRoom() {
+    SchemaChange made = room;
+    room = null;
+    if (made != null) {
+      made.close();
     }
   }
 
@@ -129,7 +258,7 @@ public final class EngineTransaction {
   }
 
   long bytesMax() {
-    return bytesMax;
+    return engine.config().statementBytesMax();
   }
 
   /// Says whether it is one statement's, and whether that has lost before.
@@ -154,50 +283,26 @@ public final class EngineTransaction {
     return !known && !changes.touched().contains(table.id());
   }
 
-  /// Writes the changed catalog, and that it leads to what was drafted.
-  void writeCatalog() {
-    for (int draft : drafts) {
-      if (edit.snapshot().leadsTo(draft)) {
-        StorageNumbers.publish(storage, draft);
-      }
+  /// Goes by the newest catalog if it can; returns whether that is another one.
+  boolean seeNewestCatalog() {
+    boolean stays = changing || mode.asOfMicros() != null;
+    if (stays || engine.catalog().version() == committed.snapshot().version()) {
+      return false;
     }
-    edit.write(storage);
+    advance();
+    return adopt();
   }
 
-  /// Returns how long ago it began.
-  Duration age() {
-    return Duration.ofNanos(clock.monotonicNanos() - begunNanos);
-  }
-
-  /// Makes sure that the catalog is still as this transaction sees it, if it is so by a lease only.
+  /// Makes sure that the catalog is as the statement under way sees it, unless something was read
+  /// that would have shown that a lease has passed.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001, if it has changed
-  void confirm() {
-    if (leased != null) {
-      leased.confirm();
-    }
-  }
-
-  /// As {@link #confirm}, unless something was read that would have shown it.
   void confirmUnlessRead() {
-    if (leased != null && leased.unconfirmed()) {
-      leased.confirm();
-    }
-  }
-
-  /// Waits, before the commit, for changes of the schema of tables that were written to, unless a
-  /// lease keeps these away.
-  void passGates() {
-    if (leased != null && leased.held()) {
-      return;
-    }
-    List<byte[]> gates =
-        changes.touched().stream()
-            .filter(id -> !SchemaDescriptor.isTemporary(snapshot().find(id)))
-            .map(LeaseStore::gate)
-            .toList();
-    if (!gates.isEmpty()) {
-      storage.lock(gates, LockStrength.SHARE, LockWait.WAIT);
+    if (storage.unconfirmed()) {
+      storage.catchUp();
+      if (adopt()) {
+        throw CatalogStore.changedMeanwhile();
+      }
     }
   }
 
@@ -210,7 +315,15 @@ public final class EngineTransaction {
   /// A change of the schema begins: it goes by the version itself, and what it reads must stay so,
   /// also under weaker isolation.
   void changesSchema() {
-    confirm();
+    if (changing) {
+      return;
+    }
+    storage.giveUpClaims();
+    storage.catchUp();
+    if (CatalogStore.version(storage) != committed.snapshot().version()) {
+      throw CatalogStore.changedMeanwhile();
+    }
+    changing = true;
     storage.validateReads();
   }
 
@@ -233,6 +346,11 @@ public final class EngineTransaction {
 
   public StoredTables tables() {
     return tables;
+  }
+
+  /// Returns its tables as another transaction sees their rows.
+  StoredTables tablesIn(StorageTransaction other) {
+    return new StoredTables(other, this::layout, engine.statistics(), this::mayLock);
   }
 
   public Changes changes() {

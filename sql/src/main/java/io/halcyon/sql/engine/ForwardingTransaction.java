@@ -1,9 +1,11 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A transaction over another one: what is not overridden is passed on as it is. Owned by one
 /// thread at a time, except {@link #cancel}.
@@ -20,8 +22,18 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
-  public void relyOn(byte[] key, long until) {
-    inner.relyOn(key, until);
+  public byte @Nullable [] peek(byte[] key) {
+    return inner.peek(key);
+  }
+
+  @Override
+  public void advance(long timestamp) {
+    inner.advance(timestamp);
+  }
+
+  @Override
+  public void relyOn(KeyRange keys, long until) {
+    inner.relyOn(keys, until);
   }
 
   @Override

@@ -1,10 +1,15 @@
 package io.halcyon.sql.engine;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
 /// A promise that the catalog stays at one version up to a timestamp: transactions that read and
 /// commit at or below it need not look at the version. Used by many at a time; they are counted, so
 /// that it can be given back when the last has ended. Thread-safe.
 final class Lease {
   private final LayoutCache layouts;
+  private final Set<Claims> sheltered = new HashSet<>();
   private long until;
   private long takenNanos;
   private int users;
@@ -50,8 +55,18 @@ final class Lease {
     return true;
   }
 
-  synchronized void leave() {
+  /// Keeps the claims of a user, to be locked if it runs out before that has left.
+  synchronized void shelter(Claims claims) {
+    sheltered.add(claims);
+  }
+
+  synchronized List<Claims> sheltered() {
+    return List.copyOf(sheltered);
+  }
+
+  synchronized void leave(Claims claims) {
     users--;
+    sheltered.remove(claims);
   }
 
   /// Lets nobody else use it.

@@ -59,7 +59,8 @@ final class Preparation {
             Origins.of(bound.query(), within.snapshot()),
             true,
             new PreparedStatement.OfQuery(bound.query(), bound.changes()),
-            guard.uses());
+            guard.uses(),
+            guard.tables());
       }
       case DataStatement.Truncate _, DataStatement.Lock _ ->
           PreparedStatement.ofSchema(statement, declared, within.snapshot());
@@ -78,7 +79,8 @@ final class Preparation {
             bound.change().returning().columns(),
             bound.change().returning().given(),
             new PreparedStatement.OfChange(bound.change(), bound.beside()),
-            guard.uses());
+            guard.uses(),
+            guard.tables());
       }
       case TableStatement.CreateTableAs as when as.source() instanceof Query query -> {
         QueryBinder.Bound bound = QueryBinder.prepare(query, guard, targets, context, declared);
@@ -106,7 +108,8 @@ final class Preparation {
             options.columns(),
             true,
             new PreparedStatement.OfExplain(explained, options),
-            guard.uses());
+            guard.uses(),
+            guard.tables());
       }
       case TableStatement _, ObjectStatement _, MaintenanceStatement _, RoleStatement _ ->
           PreparedStatement.ofSchema(statement, declared, within.snapshot());
@@ -142,6 +145,7 @@ final class Preparation {
         List.of(),
         false,
         meaning,
-        guard.uses());
+        guard.uses(),
+        guard.tables());
   }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param declared types that were given for its first parameters
 /// @param uses what it needs privileges for
+/// @param tables ids of those that it may touch
 record PreparedStatement(
     Statement statement,
     List<SqlType> declared,
@@ -28,7 +29,8 @@ record PreparedStatement(
     List<OutputColumn> columns,
     boolean returnsRows,
     Meaning meaning,
-    List<TableUse> uses)
+    List<TableUse> uses,
+    List<Integer> tables)
     implements Prepared {
   /// What is to be done.
   sealed interface Meaning {}
@@ -67,7 +69,8 @@ record PreparedStatement(
   static PreparedStatement withoutRows(
       Statement statement, List<SqlType> declared, CatalogSnapshot catalog, Meaning meaning) {
     return new PreparedStatement(
-        statement, declared, catalog, List.of(), List.of(), List.of(), false, meaning, List.of());
+        statement, declared, catalog, List.of(), List.of(), List.of(), false, meaning, List.of(),
+        List.of());
   }
 
   /// Returns whether it reads and changes no table.

@@ -9,8 +9,6 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.table.TableLoad;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -54,7 +52,6 @@ public final class RowLoad implements AutoCloseable {
   private int count;
   private long bytes;
   private @Nullable TableLoad load;
-  private int number;
 
   private RowLoad(
       EngineTransaction transaction,
@@ -196,7 +193,7 @@ public final class RowLoad implements AutoCloseable {
   }
 
   private void begin() {
-    number = StorageNumbers.draft(storage);
+    int number = StorageNumbers.draft(storage);
     TableDescriptor before = transaction.snapshot().table(table);
     TableDescriptor after =
         index == IndexDescriptor.PRIMARY
@@ -218,15 +215,19 @@ public final class RowLoad implements AutoCloseable {
     gathered.forEach(rows -> write(rows, loading));
   }
 
+  /// Returns whether the rows have been enough to be loaded beside the transaction.
+  boolean isBeside() {
+    return load != null;
+  }
+
   /// Writes what is left, and waits until all is there.
   public void finish() {
     TableLoad loading = load;
     if (loading == null) {
       writeGathered();
     } else {
-      byte[] mark = loading.mark(number);
-      // The newest version of what is locked is read, and so everything from here on.
-      var _ = transaction.storage().lock(List.of(mark), LockStrength.SHARE, LockWait.WAIT);
+      loading.finish();
+      transaction.advance();
     }
   }
 

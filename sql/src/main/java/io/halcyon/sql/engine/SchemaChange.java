@@ -3,23 +3,26 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.LeaseStore;
+import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.storage.Storage;
-import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps others out of the way of a change of the schema (docs/adr/0016).
+/// Keeps others out of the way of a change of the schema (docs/adr/0016, 0048).
 ///
 /// First a fence is stored, so that nobody takes a lease of the catalog; then this process gives
 /// its own back, and waits until the others have done the same or theirs have passed. What reads
@@ -27,26 +30,49 @@ import org.slf4j.LoggerFactory;
 /// comes above `s` (T1), and above all that was done under any lease. It must commit before the
 /// fence has passed.
 ///
-/// From then on whoever writes rows locks the gate of their table when it commits. A change that
-/// reads a table's rows locks the gate first, in a transaction of its own, and only then takes its
-/// snapshot: so writers wait for it, instead of making it lose.
+/// From then on transactions hold the gates of the tables that they use, shared. The change closes
+/// those of the tables that it concerns: it waits for who has them, and newcomers wait for it,
+/// instead of one making the other lose.
 ///
-/// Owned by the session's thread, except {@link #cancel}.
+/// Owned by the session's thread. A thread of its own keeps the fence up.
 final class SchemaChange implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SchemaChange.class);
   private static final long FENCE_MILLIS = 10_000;
   private static final long PAUSE_MILLIS_MAX = 50;
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final int TICKS_OF_RENEWAL = 3;
+
+  /// For so many ticks the change may wait for locks of rows while its gates are closed.
+  private static final int TICKS_OF_LOCKING = 3;
+
+  /// How long newcomers are held up by a change that waits for others: at first, and at most.
+  private static final Duration TRY_MIN = Duration.ofSeconds(1);
+
+  private static final Duration TRY_MAX = Duration.ofSeconds(16);
+
+  /// So many times as long they are left alone before the next try.
+  private static final int REST = 4;
 
   private final Storage storage;
   private final long id = Randomness.identity();
   private final CatalogLeases own;
-  private long fenceTicks;
-  private long fence;
-  private volatile @Nullable StorageTransaction gatekeeper;
+  private final PhysicalClock clock;
+  private final BooleanSupplier locking;
+  private final CountDownLatch over = new CountDownLatch(1);
+  private final Set<Integer> closed = new HashSet<>();
+  private boolean kept;
+  private long notAfter;
 
-  SchemaChange(Storage storage, CatalogLeases own) {
+  // Guarded by this. The fence is as it is stored; 0 if it is not.
+  private final List<Gates> gates = new ArrayList<>();
+  private long fence;
+
+  /// @param locking whether the change's transaction may be waiting for a lock; asked by any thread
+  SchemaChange(Storage storage, CatalogLeases own, PhysicalClock clock, BooleanSupplier locking) {
     this.storage = storage;
     this.own = own;
+    this.clock = clock;
+    this.locking = locking;
   }
 
   /// Returns when no lease holds any more; call {@link #close} after the commit.
@@ -54,57 +80,155 @@ final class SchemaChange implements AutoCloseable {
   /// @param age of the transaction that makes the change: one that took long to make takes long to
   ///   commit
   void keepLeasesAway(Duration age) {
-    fenceTicks = HlcTimestamp.packMillis(FENCE_MILLIS + 2 * age.toMillis());
-    raise();
+    long ticks = HlcTimestamp.packMillis(FENCE_MILLIS + 2 * age.toMillis());
+    long raised = raise(ticks);
+    if (!kept) {
+      kept = true;
+      Thread.ofVirtual().name("halcyon-sql-schema-change").start(this::keep);
+    }
     own.surrender();
     long pause = 1;
     long at = withoutLeases();
     // If waiting takes most of it, it is raised again; who has passed the old one is seen by the
     // next look.
-    while (at == 0 || fence - at < fenceTicks / 2) {
+    while (at == 0 || raised - at < ticks / 2) {
       if (at == 0) {
         pause(pause);
         pause = Math.min(2 * pause, PAUSE_MILLIS_MAX);
       } else {
-        raise();
+        raised = raise(ticks);
       }
       at = withoutLeases();
     }
+    // Not what it is renewed to later: nobody looks whether a lease has slipped in before that.
+    notAfter = raised;
   }
 
-  /// Returns when nobody writes to tables any more, and keeps it so until {@link #close}.
+  /// Returns whether the gates of tables have been closed, or given up on.
+  boolean hasClosed(Collection<Integer> tables) {
+    return closed.containsAll(tables);
+  }
+
+  /// Returns when no other transaction uses tables any more, and keeps it so until {@link #close}.
+  /// While it waits for a long one, it lets the others pass most of the time.
   ///
-  /// @param tables finds their ids in the catalog that a transaction sees
-  void keepWritersAway(Function<StorageTransaction, List<Integer>> tables) {
-    StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
-    gatekeeper = transaction;
-    List<byte[]> gates = tables.apply(transaction).stream().map(LeaseStore::gate).toList();
-    if (!gates.isEmpty()) {
-      transaction.lock(gates, LockStrength.UPDATE, LockWait.WAIT);
+  /// A change that may have something which those wait for would wait for ever: it tries once, and
+  /// then goes on. One of them will lose.
+  ///
+  /// @param holdsRows whether its transaction may have locked rows
+  /// @param meanwhile is run before each try
+  void closeGates(
+      Collection<Integer> tables, boolean holdsRows, Patience patience, Runnable meanwhile) {
+    if (hasClosed(tables)) {
+      return;
+    }
+    boolean once = holdsRows || !closed.isEmpty();
+    List<Integer> open = tables.stream().filter(table -> !closed.contains(table)).toList();
+    Runnable waiting = patience.begin();
+    Duration span = TRY_MIN;
+    while (true) {
+      keepLeasesAway(Duration.ZERO);
+      meanwhile.run();
+      if (tryToClose(open, within(span, waiting)) || once) {
+        closed.addAll(open);
+        return;
+      }
+      lower();
+      rest(open, within(span.multipliedBy(REST), waiting));
+      span = span.compareTo(TRY_MAX) < 0 ? span.multipliedBy(2) : span;
     }
   }
 
-  /// Makes waiting for writers fail. Any thread.
-  void cancel() {
-    StorageTransaction transaction = gatekeeper;
-    if (transaction != null) {
-      transaction.cancel();
+  private BooleanSupplier within(Duration span, Runnable waiting) {
+    long since = clock.monotonicNanos();
+    return () -> {
+      waiting.run();
+      return clock.monotonicNanos() - since < span.toNanos();
+    };
+  }
+
+  private boolean tryToClose(List<Integer> tables, BooleanSupplier goOn) {
+    Gates taken = new Gates(storage, LockStrength.UPDATE);
+    boolean all = false;
+    try {
+      all = taken.take(tables, goOn);
+      return all;
+    } finally {
+      if (all) {
+        synchronized (this) {
+          gates.add(taken);
+        }
+      } else {
+        taken.close();
+      }
+    }
+  }
+
+  /// Returns when each of the gates has been seen free, or `goOn` says no.
+  private void rest(List<Integer> tables, BooleanSupplier goOn) {
+    List<Integer> busy = tables;
+    while (!busy.isEmpty() && goOn.getAsBoolean()) {
+      pause(PAUSE_MILLIS_MAX);
+      try (Gates look = new Gates(storage, LockStrength.UPDATE)) {
+        busy = look.takeFree(busy);
+      }
     }
   }
 
   /// Returns the timestamp by which the change must commit.
   long notAfter() {
-    return fence;
+    return notAfter;
   }
 
-  private void raise() {
+  private synchronized long raise(long ticks) {
+    long before = fence;
     fence =
         storage.transact(transaction -> {
-          var _ = CatalogStore.version(transaction);
-          long until = transaction.readTimestamp() + fenceTicks;
+          var _ = CatalogStore.peekVersion(transaction);
+          long until = Math.max(before, transaction.readTimestamp() + ticks);
           LeaseStore.putFence(transaction, id, until);
           return until;
         });
+    return fence;
+  }
+
+  /// Renews the fence, without which writers would take leases and pass by the gates. Opens these
+  /// if the change waits for a row: who has that may be waiting at them, and nobody would notice.
+  private void keep() {
+    int locked = 0;
+    try {
+      // A session may forget its transaction.
+      long ticks = StorageNumbers.LIFETIME_MILLIS / TICK.toMillis();
+      for (int tick = 1;
+          tick < ticks && !over.await(TICK.toMillis(), TimeUnit.MILLISECONDS);
+          tick++) {
+        locked = locking.getAsBoolean() ? locked + 1 : 0;
+        if (locked >= TICKS_OF_LOCKING) {
+          openGates();
+        }
+        if (tick % TICKS_OF_RENEWAL == 0) {
+          renew();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized void renew() {
+    try {
+      if (fence != 0) {
+        var _ = raise(HlcTimestamp.packMillis(FENCE_MILLIS));
+      }
+    } catch (HalcyonException e) {
+      // There are more tries before it passes.
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("a fence was not renewed");
+    }
+  }
+
+  private synchronized void openGates() {
+    gates.forEach(Gates::close);
+    gates.clear();
   }
 
   /// Returns a snapshot in which no lease holds; 0 if one does.
@@ -130,16 +254,16 @@ final class SchemaChange implements AutoCloseable {
   /// Opens the gates and takes the fence away.
   @Override
   public void close() {
-    StorageTransaction keeper = gatekeeper;
-    if (keeper != null) {
-      keeper.rollback();
-    }
-    if (fence != 0) {
-      removeFence();
-    }
+    over.countDown();
+    openGates();
+    lower();
   }
 
-  private void removeFence() {
+  private synchronized void lower() {
+    if (fence == 0) {
+      return;
+    }
+    fence = 0;
     try {
       storage.change(transaction -> LeaseStore.removeFence(transaction, id));
     } catch (HalcyonException e) {

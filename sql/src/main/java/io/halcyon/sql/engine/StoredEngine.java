@@ -13,14 +13,14 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /// SQL over a store of keys. Thread-safe.
 ///
-/// A transaction goes by a copy of the catalog of one version, and commits only if the schema has
-/// not changed under it: either this process has a lease of that version, or the transaction reads
-/// the version as its first act.
+/// A transaction goes by a copy of the catalog of one version, and commits only if the tables that
+/// it has used have not changed under it: see {@link SchemaBoundTransaction}.
 public final class StoredEngine implements SqlEngine {
   private final Storage storage;
   private final EngineConfig config;
@@ -87,7 +87,7 @@ public final class StoredEngine implements SqlEngine {
   ///
   /// @return what came of it
   public <R> R changeCatalog(Function<StorageTransaction, R> change) {
-    try (SchemaChange making = schemaChange()) {
+    try (SchemaChange making = schemaChange(() -> false)) {
       making.keepLeasesAway(Duration.ZERO);
       StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
       try {
@@ -120,12 +120,7 @@ public final class StoredEngine implements SqlEngine {
   /// @throws io.halcyon.core.failure.HalcyonException if the catalog cannot be read; with
   ///   `OutOfRange` if it is no longer known
   public FedSchema schemaAt(long timestamp) {
-    StorageTransaction transaction = storage.beginAt(timestamp);
-    try {
-      return new FedSchema(layouts(transaction));
-    } finally {
-      transaction.rollback();
-    }
+    return new FedSchema(layoutsAt(timestamp));
   }
 
   /// Returns the memory and the disk space for the rows of all statements.
@@ -165,46 +160,41 @@ public final class StoredEngine implements SqlEngine {
     return leases;
   }
 
-  /// Begins a transaction that sees nothing temporary.
+  /// Begins a transaction that sees nothing temporary, and that nobody cancels.
   EngineTransaction begin(TransactionMode mode) {
-    return begin(mode, new TemporaryTables(0));
+    return begin(mode, new TemporaryTables(0), this::endless);
   }
 
   /// Begins a transaction of a session.
-  EngineTransaction begin(TransactionMode mode, TemporaryTables temporary) {
+  EngineTransaction begin(
+      TransactionMode mode, TemporaryTables temporary, Supplier<Patience> patience) {
     upkeep.used();
     // A lease is of the present.
-    Lease lease = mode.asOfMicros() == null ? leases.enter() : null;
-    return lease == null ? beginWithoutLease(mode, temporary) : begin(mode, lease, temporary);
+    return begin(mode, temporary, patience, mode.asOfMicros() == null);
   }
 
-  private EngineTransaction begin(TransactionMode mode, Lease lease, TemporaryTables temporary) {
-    @Nullable EngineTransaction begun = null;
-    try {
-      StorageTransaction transaction =
-          new LeasedTransaction(temporary.within(storage.begin(mode)), leases, lease);
-      begun = transaction(transaction, mode, lease.layouts(), temporary);
-      return begun;
-    } finally {
-      if (begun == null) {
-        leases.left(lease);
-      }
-    }
-  }
-
-  /// Begins a transaction that reads the catalog's version, and sees nothing temporary.
+  /// As {@link #begin(TransactionMode)}; it reads the catalog's version.
   EngineTransaction beginWithoutLease(TransactionMode mode) {
-    return beginWithoutLease(mode, new TemporaryTables(0));
+    return begin(mode, new TemporaryTables(0), this::endless, false);
   }
 
-  /// Begins a session's transaction that reads the catalog's version.
-  EngineTransaction beginWithoutLease(TransactionMode mode, TemporaryTables temporary) {
+  private EngineTransaction begin(
+      TransactionMode mode,
+      TemporaryTables temporary,
+      Supplier<Patience> patience,
+      boolean leased) {
     StorageTransaction transaction = temporary.within(storage.begin(mode));
     boolean begun = false;
     try {
-      LayoutCache layouts = layouts(transaction);
+      Lease lease = leased ? leases.enter() : null;
+      transaction =
+          new SchemaBoundTransaction(
+              transaction, leases, this::layoutsUnvalidated, new Claims(storage), lease);
+      EngineTransaction made =
+          new EngineTransaction(
+              this, (SchemaBoundTransaction) transaction, mode, temporary, patience);
       begun = true;
-      return transaction(transaction, mode, layouts, temporary);
+      return made;
     } finally {
       if (!begun) {
         transaction.rollback();
@@ -212,20 +202,37 @@ public final class StoredEngine implements SqlEngine {
     }
   }
 
-  private EngineTransaction transaction(
-      StorageTransaction over, TransactionMode mode, LayoutCache committed, TemporaryTables own) {
-    return new EngineTransaction(
-        over, mode, own.over(committed), own, statistics, clock, config.statementBytesMax());
+  private Patience endless() {
+    return new Patience(clock, () -> false, 0);
   }
 
   /// Returns what makes room for a change of the schema.
-  SchemaChange schemaChange() {
-    return new SchemaChange(storage, leases);
+  ///
+  /// @param locking whether that may be waiting for a lock
+  SchemaChange schemaChange(BooleanSupplier locking) {
+    return new SchemaChange(storage, leases, clock, locking);
   }
 
   /// Returns the catalog that a transaction sees.
   CatalogSnapshot snapshot(StorageTransaction transaction) {
     return layouts(transaction).snapshot();
+  }
+
+  private LayoutCache layoutsUnvalidated(StorageTransaction transaction) {
+    LayoutCache known = newest;
+    if (known.snapshot().version() == CatalogStore.peekVersion(transaction)) {
+      return known;
+    }
+    return layoutsAt(transaction.readTimestamp());
+  }
+
+  private LayoutCache layoutsAt(long timestamp) {
+    StorageTransaction transaction = storage.beginAt(timestamp);
+    try {
+      return layouts(transaction);
+    } finally {
+      transaction.rollback();
+    }
   }
 
   private LayoutCache layouts(StorageTransaction transaction) {

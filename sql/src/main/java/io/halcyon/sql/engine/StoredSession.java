@@ -2,7 +2,8 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.ast.Statement;
-import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -19,10 +20,8 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.type.SqlType;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,6 @@ final class StoredSession implements EngineSession {
   private boolean implicit;
   private boolean again;
   private volatile @Nullable EngineTransaction transaction;
-  private volatile @Nullable SchemaChange change;
   private volatile boolean cancelled;
   private final StoredServices services;
   private TemporaryTables temporary;
@@ -54,23 +52,16 @@ final class StoredSession implements EngineSession {
   public Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context) {
     return guarded(() -> {
       if (begun) {
-        return prepareUpToDate(statement, declared, context, transaction());
+        EngineTransaction now = transaction();
+        PreparedStatement prepared = prepareUpToDate(statement, declared, context, now);
+        // What the client is told of it must still hold when it is run.
+        return blank ? prepared : claimed(prepared, now, context);
       }
-      EngineTransaction look = engine.begin(TransactionMode.LOOK, temporary);
+      EngineTransaction look = engine.begin(TransactionMode.LOOK, temporary, this::patience);
       try {
         return prepareUpToDate(statement, declared, context, look);
-      } catch (SqlError e) {
-        if (!e.sqlState().equals(SqlState.SERIALIZATION_FAILURE)) {
-          throw e;
-        }
       } finally {
-        look.storage().rollback();
-      }
-      EngineTransaction again = engine.beginWithoutLease(TransactionMode.LOOK, temporary);
-      try {
-        return prepare(statement, declared, context, again);
-      } finally {
-        again.storage().rollback();
+        look.end();
       }
     });
   }
@@ -81,8 +72,13 @@ final class StoredSession implements EngineSession {
     try {
       return prepare(statement, declared, above, within);
     } catch (SqlError e) {
-      within.confirmUnlessRead();
-      throw e;
+      if (within.readsAnew()) {
+        open.settle();
+      }
+      if (!within.seeNewestCatalog()) {
+        throw e;
+      }
+      return prepare(statement, declared, above, within);
     }
   }
 
@@ -112,7 +108,6 @@ final class StoredSession implements EngineSession {
       PreparedStatement given = (PreparedStatement) prepared;
       beginAnewIfBlank();
       mode = mode.heeding(above.services());
-      makeRoom(given, above);
       // What a change of the schema reads is validated in any case, and only so can it load rows.
       EngineTransaction now =
           transaction(implicit && given.changesSchema() ? mode.serializable() : mode);
@@ -120,12 +115,10 @@ final class StoredSession implements EngineSession {
         open.settle();
       }
       now.statementBegins();
+      makeRoom(given, now, above);
+      PreparedStatement statement = claimed(given, now, above);
       SessionContext context = served(above, now);
       last = context;
-      PreparedStatement statement =
-          given.fits(now.snapshot(), context.searchPath())
-              ? given
-              : prepare(given.statement(), given.parameters(), context, now);
       if (parameters.length < statement.parameters().size()) {
         throw new SqlError(
             SqlState.PROTOCOL_VIOLATION,
@@ -141,13 +134,28 @@ final class StoredSession implements EngineSession {
     });
   }
 
+  /// Returns a statement as it is to be run, with its tables claimed.
+  private PreparedStatement claimed(
+      PreparedStatement given, EngineTransaction now, SessionContext above) {
+    while (true) {
+      PreparedStatement statement =
+          given.fits(now.snapshot(), above.searchPath())
+              ? given
+              : prepare(given.statement(), given.parameters(), above, now);
+      // What only reads, and that once, has nothing to lose.
+      if ((implicit && statement.onlyReads()) || now.claim(statement.tables())) {
+        return statement;
+      }
+    }
+  }
+
   /// A transaction that has read nothing yet takes its snapshot with the next statement: so whoever
   /// waits for an advisory lock first sees what its last holder has done.
   private void beginAnewIfBlank() {
     EngineTransaction now = transaction;
-    if (now != null && blank && change == null) {
+    if (now != null && blank) {
       transaction = null;
-      now.storage().rollback();
+      now.end();
     }
   }
 
@@ -223,6 +231,11 @@ final class StoredSession implements EngineSession {
       EngineTransaction now = transaction();
       blank = false;
       open.settle();
+      now.statementBegins();
+      while (now.view(above).find(table) instanceof TableDescriptor target
+          && !now.claim(now.snapshot().reachedFrom(target.id()))) {
+        // The name may mean another one by now.
+      }
       SessionContext context = served(above, now);
       last = context;
       return new GuardedSink(this, TableSink.open(now, table, columns, context, engine.storage()));
@@ -257,6 +270,10 @@ final class StoredSession implements EngineSession {
     again = true;
   }
 
+  private Patience patience() {
+    return new Patience(engine.clock(), () -> cancelled, mode.lockTimeoutMillis());
+  }
+
   private EngineTransaction transaction() {
     return transaction(mode);
   }
@@ -264,7 +281,7 @@ final class StoredSession implements EngineSession {
   private EngineTransaction transaction(TransactionMode ifNew) {
     EngineTransaction now = transaction;
     if (now == null) {
-      now = engine.begin(ifNew, temporary);
+      now = engine.begin(ifNew, temporary, this::patience);
       now.ofOneStatement(implicit, again);
       transaction = now;
       blank = true;
@@ -293,18 +310,7 @@ final class StoredSession implements EngineSession {
         }
         temporary.committing(now);
         notifications().committing(now.storage(), now.mode().readOnly());
-        long at;
-        if (now.edit().changed()) {
-          SchemaChange making = change == null ? engine.schemaChange() : change;
-          change = making;
-          now.writeCatalog();
-          making.keepLeasesAway(now.age());
-          at = now.storage().commit(making.notAfter());
-        } else {
-          changesNoSchema();
-          now.passGates();
-          at = now.storage().commit();
-        }
+        long at = now.commit();
         temporary.committed(now);
         notifications().committed(at);
         open.committed();
@@ -324,40 +330,28 @@ final class StoredSession implements EngineSession {
     open.ended();
     try {
       if (now != null) {
-        now.storage().rollback();
+        now.end();
       }
     } finally {
-      changesNoSchema();
       notifications().ended();
       services.locks().transactionEnded();
     }
   }
 
-  private void changesNoSchema() {
-    SchemaChange making = change;
-    change = null;
-    if (making != null) {
-      making.close();
-    }
-  }
-
-  /// Makes room for a change of the schema, if nothing was done yet that would be of an older
-  /// snapshot.
-  private void makeRoom(PreparedStatement prepared, SessionContext context) {
-    boolean first = transaction == null && change == null && !mode.readOnly();
-    if (!first || !(prepared.meaning() instanceof PreparedStatement.OfSchema(var statement))) {
+  /// Keeps others away from the tables whose rows a change of the schema goes by.
+  private static void makeRoom(
+      PreparedStatement prepared, EngineTransaction now, SessionContext context) {
+    if (now.mode().readOnly()
+        || !(prepared.meaning() instanceof PreparedStatement.OfSchema(var statement))) {
       return;
     }
-    List<List<String>> names =
-        ReadTables.of(statement).stream().filter(name -> !temporary.has(name)).toList();
-    if (!names.isEmpty()) {
-      SchemaChange making = engine.schemaChange();
-      change = making;
-      making.keepLeasesAway(Duration.ZERO);
-      making.keepWritersAway(reader -> {
-        CatalogView view = new CatalogView(engine.snapshot(reader), context.searchPath(), Map.of());
-        return ReadTables.ids(names, view);
-      });
+    List<Integer> tables =
+        ReadTables.of(statement, now.view(context), Authority.of(now.snapshot(), context));
+    // It does so itself, as late as it can.
+    boolean online =
+        statement instanceof TableStatement.CreateIndex && OnlineFill.suits(now.mode());
+    if (!online) {
+      now.keepOthersAway(tables, () -> {});
     }
   }
 
@@ -437,10 +431,6 @@ final class StoredSession implements EngineSession {
   @Override
   public void cancel() {
     cancelled = true;
-    SchemaChange making = change;
-    if (making != null) {
-      making.cancel();
-    }
     EngineTransaction now = transaction;
     if (now != null) {
       now.storage().cancel();

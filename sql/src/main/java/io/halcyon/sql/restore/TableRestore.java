@@ -102,7 +102,7 @@ public final class TableRestore {
       saved.takeIds(transaction);
     }
     List<Descriptor> objects = wanted.objects().stream().map(renumbering::of).toList();
-    CatalogStore.write(transaction, now.version(), objects, List.of());
+    CatalogStore.write(transaction, now, objects, List.of());
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }
 

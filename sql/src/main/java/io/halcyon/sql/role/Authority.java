@@ -121,7 +121,7 @@ public final class Authority {
   }
 
   /// @throws SqlError 42501 if the user does not own an object
-  void requireOwner(int object) {
+  public void requireOwner(int object) {
     if (!owns(object)) {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "must be owner of " + described(object));
     }

@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.session.Oversight;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ public final class ReadingGuard implements Catalog {
   private final Oversight log;
   private final List<RelationDescriptor> read = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
+  private final Set<Integer> tables = new TreeSet<>();
   private int views;
 
   /// @param session whose user is to be allowed what is done, and whose log is told what is refused
@@ -59,6 +62,10 @@ public final class ReadingGuard implements Catalog {
   @Override
   public @Nullable RelationDescriptor relation(List<String> name) {
     RelationDescriptor found = catalog.relation(name);
+    if (found != null
+        && catalog.snapshot().find((int) found.id()) instanceof TableDescriptor table) {
+      tables.add(table.id());
+    }
     if (found != null && views == 0 && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
       read.add(found);
     }
@@ -68,6 +75,12 @@ public final class ReadingGuard implements Catalog {
   /// Returns which stored relations have been named so far, by id, each once.
   public List<Integer> relations() {
     return read.stream().map(relation -> (int) relation.id()).distinct().sorted().toList();
+  }
+
+  /// Returns the tables that running the statement may touch: by their names, through views, or by
+  /// foreign keys.
+  public List<Integer> tables() {
+    return List.copyOf(tables);
   }
 
   /// Returns whether one of {@link #relations} is a session's own.
@@ -85,7 +98,9 @@ public final class ReadingGuard implements Catalog {
   public Function<RelationDescriptor, Target> targets(Function<RelationDescriptor, Target> made) {
     return relation -> {
       read.removeLast(); // the binder has just looked it up
-      return made.apply(relation);
+      Target target = made.apply(relation);
+      tables.addAll(catalog.snapshot().reachedFrom((int) relation.id()));
+      return target;
     };
   }
 

@@ -15,6 +15,8 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.engine.EngineTransaction;
+import io.halcyon.sql.engine.OnlineFill;
 import io.halcyon.sql.engine.RowLoad;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -22,6 +24,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.table.KeyTypes;
+import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -30,7 +33,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// `CREATE INDEX`: the index and its entries, in one transaction.
+/// `CREATE INDEX`: the index and its entries, which others see at one moment.
 final class IndexMaker {
   private final Schema schema;
 
@@ -73,7 +76,18 @@ final class IndexMaker {
     TableDescriptor changed = table.withIndexes(indexes, table.nextIndex() + 1).next();
     schema.transaction().edit().put(changed);
     schema.transaction().catalogChanged();
-    fill(changed, index);
+    EvaluationContext context = Executor.contextWithoutTables(schema.session());
+    EngineTransaction transaction = schema.transaction();
+    if (!OnlineFill.fill(
+        transaction,
+        schema.storage(),
+        changed,
+        index.number(),
+        context,
+        tables -> open(tables, changed, context))) {
+      transaction.keepOthersAway(List.of(table.id()), () -> {});
+      fill(changed, index);
+    }
     return "CREATE INDEX";
   }
 
@@ -223,6 +237,10 @@ final class IndexMaker {
 
   /// Opens all rows of a table by its primary index, as it is now.
   BatchSource open(TableDescriptor table, EvaluationContext context) {
+    return open(schema.transaction().tables(), table, context);
+  }
+
+  private BatchSource open(StoredTables tables, TableDescriptor table, EvaluationContext context) {
     RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
     TableAccess access =
         new TableAccess(
@@ -232,6 +250,6 @@ final class IndexMaker {
             Long.MAX_VALUE,
             null);
     AccessPath path = new AccessPath("Seq Scan", IndexDescriptor.PRIMARY, false, 1, 1, List.of());
-    return schema.transaction().tables().open(access, path, context);
+    return tables.open(access, path, context);
   }
 }

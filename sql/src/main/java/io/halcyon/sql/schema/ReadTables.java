@@ -4,57 +4,86 @@ import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
-import java.util.ArrayList;
+import io.halcyon.sql.role.Authority;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 
 /// Which tables' rows a change of the schema goes by, so that nobody should write to them
 /// meanwhile.
+///
+/// Its user's rights on them are checked here, ahead of the judgement of its result: by then it
+/// would have held others up, and its errors would have told of the rows.
 public final class ReadTables {
-  private ReadTables() {}
+  private final CatalogView view;
+  private final Authority user;
+  private final Set<Integer> ids = new TreeSet<>();
 
-  /// Returns their names, or those of domains that they have columns of.
-  public static List<List<String>> of(Statement statement) {
-    return switch (statement) {
-      case TableStatement.CreateIndex create -> List.of(create.table().name().parts());
-      case TableStatement.AlterTable alter when alter.kind() == ObjectKind.TABLE -> of(alter);
-      case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->
-          List.of(alter.name().parts());
-      case DataStatement.Truncate truncate ->
-          truncate.tables().stream().map(relation -> relation.name().parts()).toList();
-      default -> List.of();
-    };
-  }
-
-  private static List<List<String>> of(TableStatement.AlterTable alter) {
-    List<List<String>> names = new ArrayList<>();
-    names.add(alter.name().parts());
-    for (AlterAction action : alter.actions()) {
-      if (action instanceof AlterAction.AddConstraint(_, Constraint constraint)
-          && constraint.body() instanceof Constraint.ForeignKey key) {
-        names.add(key.table().parts());
-      }
-    }
-    return names;
+  private ReadTables(CatalogView view, Authority user) {
+    this.view = view;
+    this.user = user;
   }
 
   /// Returns the ids of those that are there, each once, in order.
-  public static List<Integer> ids(List<List<String>> names, CatalogView view) {
-    Set<Integer> ids = new TreeSet<>();
-    for (List<String> name : names) {
-      if (view.find(name) instanceof TableDescriptor table) {
-        ids.add(table.id());
-      }
-      if (view.ownType(name) instanceof DomainDescriptor domain) {
-        view.snapshot().having(domain).forEach(table -> ids.add(table.id()));
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 42501 if the user may not do that with them
+  public static List<Integer> of(Statement statement, CatalogView view, Authority user) {
+    ReadTables read = new ReadTables(view, user);
+    switch (statement) {
+      case TableStatement.CreateIndex create ->
+          read.table(create.table().name(), user::requireOwner);
+      case TableStatement.AlterTable alter when alter.kind() == ObjectKind.TABLE ->
+          read.altered(alter);
+      case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->
+          read.domain(alter.name());
+      case DataStatement.Truncate truncate ->
+          truncate
+              .tables()
+              .forEach(
+                  table -> read.table(table.name(), id -> user.requireOn(Privilege.TRUNCATE, id)));
+      default -> {
+        // It goes by no rows.
       }
     }
-    return List.copyOf(ids);
+    return List.copyOf(read.ids);
+  }
+
+  private void table(QualifiedName name, IntConsumer allowed) {
+    if (view.find(name.parts()) instanceof TableDescriptor table) {
+      allowed.accept(table.id());
+      ids.add(table.id());
+    }
+  }
+
+  private void altered(TableStatement.AlterTable alter) {
+    table(alter.name(), user::requireOwner);
+    for (AlterAction action : alter.actions()) {
+      List<Constraint> constraints =
+          switch (action) {
+            case AlterAction.AddConstraint(_, Constraint constraint) -> List.of(constraint);
+            case AlterAction.AddColumn add -> add.column().constraints();
+            default -> List.of();
+          };
+      for (Constraint constraint : constraints) {
+        if (constraint.body() instanceof Constraint.ForeignKey key) {
+          table(key.table(), id -> user.requireOn(Privilege.REFERENCES, id));
+        }
+      }
+    }
+  }
+
+  private void domain(QualifiedName name) {
+    if (view.ownType(name.parts()) instanceof DomainDescriptor domain) {
+      user.requireOwner(domain.id());
+      view.snapshot().having(domain).forEach(table -> ids.add(table.id()));
+    }
   }
 }

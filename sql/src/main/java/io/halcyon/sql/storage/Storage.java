@@ -1,6 +1,7 @@
 package io.halcyon.sql.storage;
 
 import io.halcyon.sql.engine.TransactionMode;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -15,6 +16,16 @@ public interface Storage {
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction beginAt(long timestamp);
+
+  /// Begins a transaction that only keeps locks on behalf of another one, so that it is not ended
+  /// for being idle.
+  ///
+  /// @param lockTimeout after which a call that waits for a lock is refused
+  /// @throws io.halcyon.core.failure.HalcyonException if that is refused
+  StorageTransaction keeper(Duration lockTimeout);
+
+  /// Begins to find out which keys of a prefix are written or removed after a timestamp.
+  KeyWatch watch(byte[] prefix, long after);
 
   /// Writes keys that nobody else knows of.
   KeyLoad load();

@@ -24,6 +24,14 @@ public interface StorageTransaction {
   /// commit, whatever the isolation.
   byte @Nullable [] getValidated(byte[] key);
 
+  /// Returns the value of a key, null if it is absent. The transaction may commit, and its snapshot
+  /// may move, though that has changed since.
+  byte @Nullable [] peek(byte[] key);
+
+  /// Moves the snapshot up to a timestamp at which another transaction has read; loses if what has
+  /// to be unchanged is not. With `SNAPSHOT` it stays where it is once something has been read.
+  void advance(long timestamp);
+
   /// A statement begins: with `READ_COMMITTED` it reads what is committed by now. Nothing changes
   /// with other isolations.
   void newSnapshot();
@@ -65,9 +73,9 @@ public interface StorageTransaction {
 
   void release(String name);
 
-  /// Relies on a key being unchanged up to a timestamp, without reading it. A commit that comes
-  /// later checks that it still is.
-  void relyOn(byte[] key, long until);
+  /// Relies on keys being unchanged up to a timestamp, without reading them. A commit that comes
+  /// later checks that they still are.
+  void relyOn(KeyRange keys, long until);
 
   /// Commits; the transaction is over whatever this throws. Returns its timestamp, 0 if it wrote
   /// nothing.

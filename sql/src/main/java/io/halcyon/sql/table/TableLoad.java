@@ -1,6 +1,5 @@
 package io.halcyon.sql.table;
 
-import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.Storage;
@@ -11,8 +10,6 @@ import io.halcyon.sql.value.Batch;
 public final class TableLoad implements AutoCloseable {
   /// What a remembered unique key takes, at the worst.
   private static final int HASH_BYTES = 16;
-
-  private static final int MARKS = 0;
 
   private final KeyLoad load;
   private final TableWriter writer;
@@ -51,16 +48,9 @@ public final class TableLoad implements AutoCloseable {
     writer.fill(index, rows);
   }
 
-  /// Waits until all is written, then writes a key under a number, whose version is above those of
-  /// all others so far.
-  ///
-  /// @return the key
-  public byte[] mark(int number) {
+  /// Waits until all is written.
+  public void finish() {
     load.finish();
-    byte[] key = new KeyEncoder().tablePrefix(number, MARKS).distributedBy(0, 0).toBytes();
-    load.put(key, new byte[0]);
-    load.finish();
-    return key;
   }
 
   @Override

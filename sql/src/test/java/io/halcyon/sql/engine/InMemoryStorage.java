@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Storage;
@@ -11,6 +12,7 @@ import io.halcyon.sql.table.FragmentRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -46,12 +48,31 @@ final class InMemoryStorage implements Storage {
 
   @Override
   public synchronized StorageTransaction begin(TransactionMode mode) {
-    return new InMemoryTransaction();
+    return new InMemoryTransaction(true);
   }
 
   @Override
   public StorageTransaction beginAt(long timestamp) {
     return begin(TransactionMode.LOOK);
+  }
+
+  @Override
+  public StorageTransaction keeper(Duration lockTimeout) {
+    return new InMemoryTransaction(false);
+  }
+
+  /// Nobody writes beside a change of the schema.
+  @Override
+  public KeyWatch watch(byte[] prefix, long after) {
+    return new KeyWatch() {
+      @Override
+      public Round next(long wanted, Runnable waiting) {
+        return new Round(List.of(), wanted);
+      }
+
+      @Override
+      public void close() {}
+    };
   }
 
   @Override
@@ -78,11 +99,19 @@ final class InMemoryStorage implements Storage {
   }
 
   private final class InMemoryTransaction implements StorageTransaction {
-    private final NavigableMap<byte[], byte[]> base = new TreeMap<>(committed);
-    private NavigableMap<byte[], byte[]> now = new TreeMap<>(base);
+    private final boolean sees;
+    private final NavigableMap<byte[], byte[]> base;
+    private NavigableMap<byte[], byte[]> now;
     private final Savepoints<NavigableMap<byte[], byte[]>> savepoints = new Savepoints<>();
     // Some may be younger than the snapshot.
     private final List<byte[]> deleted = new ArrayList<>();
+
+    /// @param sees false for one that only locks
+    InMemoryTransaction(boolean sees) {
+      this.sees = sees;
+      this.base = sees ? new TreeMap<>(committed) : new TreeMap<>(Arrays::compareUnsigned);
+      this.now = new TreeMap<>(base);
+    }
 
     @Override
     public List<byte @Nullable []> get(List<byte[]> keys) {
@@ -104,7 +133,24 @@ final class InMemoryStorage implements Storage {
     public void validateReads() {}
 
     @Override
-    public void relyOn(byte[] key, long until) {}
+    public byte @Nullable [] peek(byte[] key) {
+      return now.get(key);
+    }
+
+    /// Sees keys that are new.
+    @Override
+    public void advance(long timestamp) {
+      synchronized (InMemoryStorage.this) {
+        committed.forEach((key, value) -> {
+          if (base.putIfAbsent(key, value) == null) {
+            now.put(key, value);
+          }
+        });
+      }
+    }
+
+    @Override
+    public void relyOn(KeyRange keys, long until) {}
 
     @Override
     public ScanPage scan(ScanRequest request) {
@@ -194,14 +240,11 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
-      // The newest versions are locked, so the snapshot moves up to them.
-      synchronized (InMemoryStorage.this) {
-        committed.forEach((key, value) -> {
-          if (base.putIfAbsent(key, value) == null) {
-            now.put(key, value);
-          }
-        });
+      if (!sees) {
+        return new LockedRows(Collections.nCopies(keys.size(), null), new boolean[keys.size()]);
       }
+      // The newest versions are locked, so the snapshot moves up to them.
+      advance(0);
       return new LockedRows(get(keys), new boolean[keys.size()]);
     }
 

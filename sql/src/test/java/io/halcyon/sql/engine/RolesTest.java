@@ -41,6 +41,22 @@ class RolesTest {
   }
 
   @Test
+  void whoMayNotChangeATableLearnsNothingOfItsRowsByTrying() {
+    owner.run("insert into orders values (3, 'a')");
+    for (String sql :
+        List.of(
+            "alter table orders alter note type int using note::int",
+            "create unique index on orders (note)",
+            "create index on orders ((note::int))",
+            "alter table orders add check (note <> 'a')")) {
+      refused(alice, sql, "42501", "must be owner of table orders");
+    }
+    owner.run("grant create on schema public to alice");
+    alice.run("create table guesses as select 7 as id");
+    denied("alter table guesses add foreign key (id) references orders");
+  }
+
+  @Test
   void eachPrivilegeAllowsItsOwnStatements() {
     denied("select * from orders");
     denied("insert into orders values (3, 'c')");

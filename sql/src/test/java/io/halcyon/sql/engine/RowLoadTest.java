@@ -93,8 +93,7 @@ class RowLoadTest {
     assertThat(sql.run("select count(*) from big where part = 7")).containsExactly("120");
     assertThat(unused()).singleElement().satisfies(draft -> assertThat(draft.draft()).isTrue());
     Unused draft = unused().getFirst();
-    // And the key that was locked.
-    assertThat(sql.storage.committed.subMap(draft.start(), draft.end())).hasSize(ROWS + 1);
+    assertThat(sql.storage.committed.subMap(draft.start(), draft.end())).hasSize(ROWS);
     sql.storage.now += 1L << 60;
     assertThat(sql.engine.upkeep().removeUnused()).isEqualTo(1);
     assertThat(sql.storage.committed.subMap(draft.start(), draft.end())).isEmpty();

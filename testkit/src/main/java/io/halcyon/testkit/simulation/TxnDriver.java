@@ -198,7 +198,8 @@ final class TxnDriver {
     Key key = TxnScene.KEYS.get((hash >>> 3) % TxnScene.KEYS.size());
     boolean relies = snapshot > 0 && (hash & 7) == 1 && !touched().contains(key);
     reliedOn = relies ? new Check(Span.point(key), snapshot + LEEWAY) : null;
-    return new Statement.Commit(report(), remember, notAfter, reliedOn);
+    return new Statement.Commit(
+        report(), remember, notAfter, reliedOn == null ? List.of() : List.of(reliedOn));
   }
 
   private void track(Statement statement) {
@@ -217,6 +218,7 @@ final class TxnDriver {
           Statement.Ranges _,
           Statement.Lock _,
           Statement.NewSnapshot _,
+          Statement.Advance _,
           Statement.ReleaseSavepoint _,
           Statement.Commit _,
           Statement.Rollback _,

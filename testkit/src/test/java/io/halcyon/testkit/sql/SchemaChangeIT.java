@@ -142,7 +142,7 @@ class SchemaChangeIT {
     AtomicBoolean over = new AtomicBoolean();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Integer>> writers = new ArrayList<>();
-      for (int writer = 0; writer < 6; writer++) {
+      for (int writer = 0; writer < 8; writer++) {
         int number = writer;
         writers.add(threads.submit(() -> write(number, over)));
       }
@@ -188,15 +188,15 @@ class SchemaChangeIT {
     }
   }
 
-  /// Writes rows of its own until it is over: statements by themselves, which must not fail, and
-  /// blocks under weaker isolation, which may have to be repeated. Returns how many took effect.
+  /// Writes rows of its own until it is over, by statements alone or in blocks, none of which may
+  /// fail. Returns how many there were.
   private static int write(int number, AtomicBoolean over) throws SQLException {
     Random random = new Random(number);
     int written = 0;
     try (Connection connection = number % 2 == 0 ? first() : second()) {
       boolean block = number >= 2;
       connection.setAutoCommit(!block);
-      if (block) {
+      if (block && number < 6) {
         connection.setTransactionIsolation(
             number < 4
                 ? Connection.TRANSACTION_READ_COMMITTED
@@ -212,18 +212,11 @@ class SchemaChangeIT {
                   "insert into t (id, v, w) values (%d, %d, 'w') on conflict (id) do nothing"
                       .formatted(id, random.nextInt(50));
             };
-        try {
-          run(connection, sql);
-          if (block) {
-            connection.commit();
-          }
-          written++;
-        } catch (SQLException e) {
-          if (!block || !SERIALIZATION_FAILURE.equals(e.getSQLState())) {
-            throw e;
-          }
-          connection.rollback();
+        run(connection, sql);
+        if (block) {
+          connection.commit();
         }
+        written++;
       }
     }
     return written;

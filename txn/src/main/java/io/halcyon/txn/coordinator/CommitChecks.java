@@ -2,21 +2,21 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.participant.Request.Check;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// What must be unchanged for a transaction to commit, and up to when that is known already.
 final class CommitChecks {
   private final Desk desk;
   private final Statement.Commit commit;
-  // Null once it is checked as what was read.
-  private @Nullable Check reliedOn;
+  // Without what is checked as if it had been read.
+  private final List<Check> reliedOn;
 
   CommitChecks(Desk desk, Statement.Commit commit) {
     this.desk = desk;
     this.commit = commit;
-    this.reliedOn = commit.reliedOn();
+    this.reliedOn = new ArrayList<>(commit.reliedOn());
   }
 
   /// Returns what was read and is not written, by shard.
@@ -33,16 +33,21 @@ final class CommitChecks {
 
   /// The commit is to be at a timestamp: what was relied on for less is from now on checked, too.
   void goUpTo(long at) {
-    Check relied = reliedOn;
-    if (relied != null && at > relied.from()) {
-      desk.attempt().reads().read(relied.span(), relied.from());
-      reliedOn = null;
+    for (Check relied : reliedOn) {
+      if (at > relied.from()) {
+        desk.attempt().reads().read(relied.span(), relied.from());
+      }
     }
+    reliedOn.removeIf(relied -> at > relied.from());
   }
 
   /// Returns the greatest timestamp for which nothing more has to be checked.
   long notAfter() {
-    return reliedOn == null ? commit.notAfter() : Math.min(commit.notAfter(), reliedOn.from());
+    long notAfter = commit.notAfter();
+    for (Check relied : reliedOn) {
+      notAfter = Math.min(notAfter, relied.from());
+    }
+    return notAfter;
   }
 
   /// Returns the greatest timestamp at which the anchor may decide without asking again, if all is

@@ -271,6 +271,7 @@ public final class Coordinator {
         attempt.beginsSnapshot();
         desk.tell(turn, new Answer.Done());
       }
+      case Statement.Advance advance -> advance(turn, advance.to());
       case Statement.Savepoint savepoint -> {
         attempt.writes().savepoint(savepoint.name());
         desk.tell(turn, new Answer.Done());
@@ -314,6 +315,17 @@ public final class Coordinator {
     if (desk.attempt().isolation() == Isolation.READ_COMMITTED
         && !desk.attempt().sharesSnapshots()) {
       desk.attempt().readAt(0);
+    }
+  }
+
+  private void advance(Turn turn, long to) {
+    Attempt attempt = desk.attempt();
+    attempt.beginsSnapshot();
+    boolean stays = attempt.isolation() == Isolation.SNAPSHOT && attempt.hasRead();
+    if (stays || attempt.readAt() == 0 || attempt.readAt() >= to) {
+      desk.tell(turn, new Answer.Done());
+    } else {
+      refresher.advance(turn, to, next -> desk.tell(next, new Answer.Done()));
     }
   }
 

@@ -192,23 +192,7 @@ final class LockTask {
       desk.lose(turn, Conflict.of(Conflict.Kind.WRITE_CHANGED, null, changed, latest));
       return;
     }
-    long target = Math.max(before, latest);
-    refresher.refresh(
-        turn,
-        target,
-        _ -> false,
-        new Refresher.Refreshed() {
-          @Override
-          public void unchanged(Turn next) {
-            attempt.readAt(target);
-            done(next);
-          }
-
-          @Override
-          public void changed(Turn next, Conflict conflict) {
-            desk.lose(next, conflict);
-          }
-        });
+    refresher.advance(turn, Math.max(before, latest), this::done);
   }
 
   private void done(Turn turn) {

@@ -101,8 +101,10 @@ final class ReadTask {
       } else {
         rows.add(row == null ? new Row(key, Version.ABSENT) : row);
       }
-      if (own == null && desk.attempt().reads().lockedAt(key) == null) {
-        read(Span.point(key), get.validated());
+      if (own == null
+          && get.validation() != Statement.Validation.NEVER
+          && desk.attempt().reads().lockedAt(key) == null) {
+        read(Span.point(key), get.validation() == Statement.Validation.ALWAYS);
       }
     }
     desk.tell(turn, asLocked ? new Answer.Locked(at, rows, List.of()) : new Answer.Rows(at, rows));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Moves what a transaction has read and locked to a later timestamp, if nobody has changed it.
@@ -48,6 +49,26 @@ final class Refresher {
     Run run = new Run(upTo, count, then, held);
     pieces.forEach(
         (shard, split) -> split.forEach(piece -> run.send(turn, shard, piece, List.of())));
+  }
+
+  /// Moves the snapshot up and goes on; or loses.
+  void advance(Turn turn, long to, Consumer<Turn> then) {
+    refresh(
+        turn,
+        to,
+        _ -> false,
+        new Refreshed() {
+          @Override
+          public void unchanged(Turn next) {
+            desk.attempt().readAt(to);
+            then.accept(next);
+          }
+
+          @Override
+          public void changed(Turn next, Conflict conflict) {
+            desk.lose(next, conflict);
+          }
+        });
   }
 
   private final class Run {

@@ -12,18 +12,23 @@ import org.jspecify.annotations.Nullable;
 /// What a session says to its transaction, one at a time. Any of them may be answered with
 /// `MustRestart` or `Failed`, too.
 public sealed interface Statement {
+  /// Whether the commit checks that what was read is unchanged.
+  enum Validation {
+    BY_ISOLATION,
+    ALWAYS,
+    /// The read does not keep the snapshot from moving either.
+    NEVER
+  }
+
   /// Reads keys. Answer: `Rows`; `Failed` with `INVALID` if their values are larger than
   /// `bytesMax`, and the transaction goes on.
-  ///
-  /// @param validated whether the commit is to check that it is unchanged, also where the isolation
-  ///   does not ask for that
-  record Get(List<Key> keys, long bytesMax, boolean validated) implements Statement {
+  record Get(List<Key> keys, long bytesMax, Validation validation) implements Statement {
     public Get {
       keys = List.copyOf(keys);
     }
 
     public Get(List<Key> keys, long bytesMax) {
-      this(keys, bytesMax, false);
+      this(keys, bytesMax, Validation.BY_ISOLATION);
     }
 
     /// Without a bound.
@@ -35,7 +40,7 @@ public sealed interface Statement {
   /// Reads a range in key order. Answer: `Rows`; fewer than `limit` if those read so far have
   /// reached `bytesMax`, but at least one.
   ///
-  /// @param validated as in `Get`
+  /// @param validated whether the commit is to check that it is unchanged, whatever the isolation
   /// @param whole whether all of the range counts as read, because the session reads the rest by
   ///   other means at the same snapshot: all its shards have taken note of it
   record Scan(
@@ -62,7 +67,7 @@ public sealed interface Statement {
   /// @param limit about how many rows are wanted now
   /// @param limitEach most rows of each range: the others are not wanted. What is left of a range
   ///   counts anew
-  /// @param validated as in `Get`
+  /// @param validated as in `Scan`
   record Ranges(List<Span> spans, int limit, int limitEach, boolean reverse, boolean validated)
       implements Statement {
     public Ranges {
@@ -87,6 +92,11 @@ public sealed interface Statement {
   /// new; without any, each read has its own. Answer: `Done`.
   record NewSnapshot() implements Statement {}
 
+  /// Moves the snapshot up to a timestamp that a shard has read at, and loses if what must be
+  /// unchanged is not. That of `SNAPSHOT` stays once it has read; that of `READ_COMMITTED` is a new
+  /// one. Answer: `Done`.
+  record Advance(long to) implements Statement {}
+
   /// Answer: `Done`.
   record Savepoint(String name) implements Statement {}
 
@@ -103,12 +113,16 @@ public sealed interface Statement {
   ///   request that may be repeated and whose answer could then differ (T3)
   /// @param notAfter the greatest timestamp at which it may write; beyond it is `MustRestart`
   /// @param reliedOn what is known to be unchanged up to `from` without having been read, and is
-  ///   checked if it commits later; null for nothing
-  record Commit(Value answer, boolean remember, long notAfter, @Nullable Check reliedOn)
+  ///   checked if it commits later
+  record Commit(Value answer, boolean remember, long notAfter, List<Check> reliedOn)
       implements Statement {
+    public Commit {
+      reliedOn = List.copyOf(reliedOn);
+    }
+
     /// Without a bound on the timestamp.
     public Commit(Value answer, boolean remember) {
-      this(answer, remember, Long.MAX_VALUE, null);
+      this(answer, remember, Long.MAX_VALUE, List.of());
     }
   }
 

@@ -31,7 +31,7 @@ class CommitBoundTest {
     txn.say(put("a2", "mine"));
     read("a2");
 
-    Answer answer = txn.say(new Statement.Commit(Value.EMPTY, false, readAt, null));
+    Answer answer = txn.say(new Statement.Commit(Value.EMPTY, false, readAt, List.of()));
 
     assertThat(answer)
         .isInstanceOfSatisfying(
@@ -48,7 +48,7 @@ class CommitBoundTest {
     txn.say(put("b2", "mine"));
     read("b2");
 
-    Answer answer = txn.say(new Statement.Commit(Value.EMPTY, false, readAt, null));
+    Answer answer = txn.say(new Statement.Commit(Value.EMPTY, false, readAt, List.of()));
 
     assertThat(answer)
         .isInstanceOfSatisfying(
@@ -64,13 +64,13 @@ class CommitBoundTest {
     txn.say(put("a2", "mine"));
     txn.say(put("b2", "mine"));
 
-    assertThat(txn.say(new Statement.Commit(Value.EMPTY, false, readAt + (1L << 40), null)))
+    assertThat(txn.say(new Statement.Commit(Value.EMPTY, false, readAt + (1L << 40), List.of())))
         .isInstanceOf(Answer.Committed.class);
   }
 
   private static Statement reliesOn(String key, long until) {
     return new Statement.Commit(
-        Value.EMPTY, false, Long.MAX_VALUE, new Check(Span.point(Key.of(key)), until));
+        Value.EMPTY, false, Long.MAX_VALUE, List.of(new Check(Span.point(Key.of(key)), until)));
   }
 
   @Test
@@ -104,10 +104,41 @@ class CommitBoundTest {
   }
 
   @Test
+  void aReadThatIsNeverValidatedMayHaveChanged() {
+    cluster.put("a1", "old");
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    txn.say(new Statement.Get(List.of(Key.of("a1")), Long.MAX_VALUE, Statement.Validation.NEVER));
+    txn.say(put("b1", "mine"));
+    cluster.put("a1", "new");
+    read("b1");
+    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+  }
+
+  @Test
+  void aSnapshotAdvancesAsFarAsItsIsolationAndItsReadsAllow() {
+    cluster.put("a1", "old");
+    cluster.put("a2", "old");
+    Session serializable = cluster.begin(Isolation.SERIALIZABLE);
+    Session snapshot = cluster.begin(Isolation.SNAPSHOT);
+    Session outdated = cluster.begin(Isolation.SERIALIZABLE);
+    serializable.say(get("a1"));
+    snapshot.say(get("a1"));
+    outdated.say(get("a2"));
+    cluster.put("a2", "new");
+    long now = ((Answer.Rows) cluster.begin(Isolation.SNAPSHOT).say(get("a2"))).readAt();
+
+    serializable.say(new Statement.Advance(now));
+    assertThat(((Answer.Rows) serializable.say(get("a2"))).readAt()).isEqualTo(now);
+    snapshot.say(new Statement.Advance(now));
+    assertThat(((Answer.Rows) snapshot.say(get("a2"))).readAt()).isLessThan(now);
+    assertThat(outdated.say(new Statement.Advance(now))).isInstanceOf(Answer.MustRestart.class);
+  }
+
+  @Test
   void aValidatedReadIsCheckedUnderASnapshotToo() {
     cluster.put("a1", "old");
     Session txn = cluster.begin(Isolation.SNAPSHOT);
-    txn.say(new Statement.Get(List.of(Key.of("a1")), Long.MAX_VALUE, true));
+    txn.say(new Statement.Get(List.of(Key.of("a1")), Long.MAX_VALUE, Statement.Validation.ALWAYS));
     txn.say(put("b1", "mine"));
     cluster.put("a1", "new");
     read("b1");

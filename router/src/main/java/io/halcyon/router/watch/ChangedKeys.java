@@ -1,0 +1,173 @@
+package io.halcyon.router.watch;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.WatchEvent;
+import io.halcyon.proto.v1.WatchResponse;
+import io.halcyon.sql.storage.KeyWatch;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Gathers the keys of a prefix that change, for SQL. When it holds as many as it may, it stops
+/// watching, and goes on from there after the next round; likewise if its watch ends.
+///
+/// Thread-safe: the watch's event loop tells, the session's thread takes.
+public final class ChangedKeys implements KeyWatch {
+  private static final int PROGRESS_MILLIS = 20;
+  private static final long WAIT_MILLIS = 100;
+
+  /// Beyond it only the rest of one timestamp is taken, which a transaction's size bounds.
+  private static final long BYTES_MAX = 8 << 20;
+
+  private static final int KEY_OVERHEAD_BYTES = 80;
+
+  /// How often in a row a watch may end that has told nothing.
+  private static final int FRUITLESS_MAX = 10;
+
+  private final Watches watches;
+  private final ByteString prefix;
+
+  /// When each has changed last.
+  @GuardedBy("this")
+  private final NavigableMap<byte[], Long> changed = new TreeMap<>(Arrays::compareUnsigned);
+
+  @GuardedBy("this")
+  private long bytes;
+
+  @GuardedBy("this")
+  private long resolved;
+
+  /// Up to which the last round went.
+  @GuardedBy("this")
+  private long taken;
+
+  @GuardedBy("this")
+  private @Nullable Following following;
+
+  @GuardedBy("this")
+  private int fruitless;
+
+  @GuardedBy("this")
+  private @Nullable Failure failure;
+
+  private ChangedKeys(Watches watches, byte[] prefix, long after) {
+    this.watches = watches;
+    this.prefix = ByteString.copyFrom(prefix);
+    this.resolved = after;
+    this.taken = after;
+  }
+
+  /// Begins to watch.
+  ///
+  /// @throws HalcyonException if the router has too many watches
+  public static KeyWatch after(Watches watches, byte[] prefix, long timestamp) {
+    ChangedKeys keys = new ChangedKeys(watches, prefix, timestamp);
+    keys.follow();
+    return keys;
+  }
+
+  private synchronized void follow() {
+    if (following == null && !full()) {
+      Following begun = new Following();
+      Watch watch =
+          watches.open(
+              Watched.feed(List.of(prefix), Cursor.after(resolved), PROGRESS_MILLIS), begun);
+      begun.watch = watch;
+      following = begun;
+      watch.start();
+    }
+  }
+
+  @GuardedBy("this")
+  private boolean full() {
+    return bytes >= BYTES_MAX && resolved > taken;
+  }
+
+  @Override
+  public synchronized Round next(long wanted, Runnable waiting) {
+    while (resolved < wanted && !full()) {
+      if (failure != null) {
+        throw new HalcyonException(failure);
+      }
+      follow();
+      waiting.run();
+      try {
+        wait(WAIT_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new HalcyonException(new Failure.Unavailable("interrupted"));
+      }
+    }
+    Round round = new Round(List.copyOf(changed.keySet()), resolved);
+    changed.values().removeIf(at -> at <= round.upTo());
+    bytes = changed.keySet().stream().mapToLong(ChangedKeys::size).sum();
+    taken = resolved;
+    follow();
+    return round;
+  }
+
+  private static long size(byte[] key) {
+    return (long) key.length + KEY_OVERHEAD_BYTES;
+  }
+
+  private synchronized void heard(Following from, WatchResponse message) {
+    if (following != from) {
+      return;
+    }
+    for (WatchEvent event : message.getEventsList()) {
+      byte[] key = event.getKey().toByteArray();
+      bytes += changed.containsKey(key) ? 0 : size(key);
+      changed.merge(key, event.getTimestamp(), Math::max);
+    }
+    resolved = Math.max(resolved, message.getResolvedTimestamp());
+    fruitless = 0;
+    if (full()) {
+      close();
+    }
+    notifyAll();
+  }
+
+  private synchronized void ended(Following from, Failure why) {
+    if (following == from) {
+      following = null;
+      fruitless++;
+      if (why instanceof Failure.OutOfRange || fruitless > FRUITLESS_MAX) {
+        failure = why;
+      }
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    Watch watch = following == null ? null : following.watch;
+    following = null;
+    if (watch != null) {
+      watch.cancel();
+    }
+  }
+
+  /// One watch.
+  private final class Following implements WatchSink {
+    private @Nullable Watch watch;
+
+    @Override
+    public boolean ready() {
+      return true;
+    }
+
+    @Override
+    public void send(WatchResponse message) {
+      heard(this, message);
+    }
+
+    @Override
+    public void end(Failure why) {
+      ended(this, why);
+    }
+  }
+}

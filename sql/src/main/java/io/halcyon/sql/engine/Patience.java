@@ -1,0 +1,36 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/// How long a statement waits for others that have a table.
+///
+/// @param cancelled whether the statement is to end
+/// @param lockTimeoutMillis 0 for ever
+record Patience(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeoutMillis) {
+  /// Begins a wait. What is returned is to be called again and again, and throws when the wait must
+  /// end: 57014 or 55P03.
+  Runnable begin() {
+    long since = clock.monotonicNanos();
+    return () -> {
+      requireUncancelled();
+      long waited = Duration.ofNanos(clock.monotonicNanos() - since).toMillis();
+      if (lockTimeoutMillis > 0 && waited >= lockTimeoutMillis) {
+        throw new SqlError(SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout")
+            .withDetail(
+                "A change of a table's schema and the transactions that use the table wait for"
+                    + " each other.");
+      }
+    };
+  }
+
+  /// @throws SqlError 57014
+  void requireUncancelled() {
+    if (cancelled.getAsBoolean()) {
+      throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+    }
+  }
+}

@@ -1,0 +1,254 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.LockStrength;
+import io.halcyon.sql.storage.StorageTransaction.LockWait;
+import io.halcyon.sql.storage.StorageTransaction.LockedRows;
+import io.halcyon.sql.storage.StorageTransaction.RangePart;
+import io.halcyon.sql.storage.StorageTransaction.RangesRequest;
+import io.halcyon.sql.storage.StorageTransaction.ScanPage;
+import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction that is bound to the schema of the tables that it uses, and to no other
+/// (docs/adr/0016, 0048).
+///
+/// It knows a version of the catalog, and up to which timestamp that is the current one: by a
+/// lease, or because it has read the version then. When it reads beyond, it reads the version
+/// again, and loses if a table that it has used has changed. A commit beyond checks the same.
+///
+/// Owned by one thread at a time, except {@link #cancel}.
+final class SchemaBoundTransaction extends ForwardingTransaction {
+  private final CatalogLeases leases;
+  private final Function<StorageTransaction, LayoutCache> catalogs;
+  private final Claims claims;
+  private final Set<Integer> used = new HashSet<>();
+  private @Nullable Lease lease;
+  private LayoutCache latest;
+
+  /// Up to which `latest` is current, without a lease.
+  private long readUntil;
+
+  /// Whether a call is under way that may wait for the locks of others.
+  private volatile boolean locking;
+
+  /// @param catalogs returns the one that a transaction sees, without validating it
+  /// @param lease entered for this; null to read the version now
+  SchemaBoundTransaction(
+      StorageTransaction inner,
+      CatalogLeases leases,
+      Function<StorageTransaction, LayoutCache> catalogs,
+      Claims claims,
+      @Nullable Lease lease) {
+    super(inner);
+    this.leases = leases;
+    this.catalogs = catalogs;
+    this.claims = claims;
+    this.lease = lease;
+    this.latest = lease == null ? catalogs.apply(inner) : lease.layouts();
+    this.readUntil = inner.readTimestamp();
+  }
+
+  /// Returns the last catalog that it knows of; the tables used so far are the same there.
+  LayoutCache latest() {
+    return latest;
+  }
+
+  private long until() {
+    return lease == null ? readUntil : lease.until();
+  }
+
+  /// Returns whether a lease keeps changes of the schema away for a while yet.
+  boolean sheltered() {
+    return lease != null && leases.lasts(lease);
+  }
+
+  /// Returns whether nothing was read yet that would have shown that its lease has passed.
+  boolean unconfirmed() {
+    return lease != null && inner.readTimestamp() == 0;
+  }
+
+  /// Reads the version at its snapshot, and needs no lease any more.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001, if a table has changed that it has used
+  void catchUp() {
+    LayoutCache now = catalogs.apply(inner);
+    for (int table : used) {
+      requireAlike(latest.snapshot(), now.snapshot(), table);
+    }
+    latest = now;
+    readUntil = inner.readTimestamp();
+    if (lease != null) {
+      claims.lockFree();
+      leave();
+    }
+  }
+
+  /// A table is read or written as a catalog has it.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001, if it has changed since
+  void use(int table, CatalogSnapshot seen) {
+    if (!used.contains(table) && isShared(seen, table)) {
+      requireAlike(seen, latest.snapshot(), table);
+      used.add(table);
+    }
+  }
+
+  /// Returns whether a table is one that others know of, too.
+  static boolean isShared(CatalogSnapshot committed, int table) {
+    return committed.find(table) instanceof TableDescriptor known && !known.temporary();
+  }
+
+  private static void requireAlike(CatalogSnapshot before, CatalogSnapshot now, int table) {
+    if (!before.sameTable(table, now)) {
+      throw CatalogStore.changedMeanwhile(before.table(table));
+    }
+  }
+
+  boolean usesTables() {
+    return !used.isEmpty();
+  }
+
+  /// Nothing depends any more on the tables used so far.
+  void forgetTables() {
+    used.clear();
+  }
+
+  /// Keeps changes of the schema of tables away until it ends; waits for those under way.
+  ///
+  /// @return whether it has locked anything, so that a change may have come just before
+  boolean claim(Collection<Integer> tables, Patience patience) {
+    if (!claims.want(tables)) {
+      return false;
+    }
+    if (lease != null) {
+      // Before the look at the clock: the lease may be running out just now.
+      lease.shelter(claims);
+      if (sheltered()) {
+        return false;
+      }
+    }
+    Runnable waiting = patience.begin();
+    claims.lock(() -> {
+      waiting.run();
+      // Waiting is not being idle.
+      inner.newSnapshot();
+    });
+    return true;
+  }
+
+  void giveUpClaims() {
+    claims.close();
+  }
+
+  /// Returns whether it may be waiting for a lock of another transaction. Any thread.
+  boolean locking() {
+    return locking;
+  }
+
+  private void leave() {
+    Lease held = lease;
+    lease = null;
+    if (held != null) {
+      leases.left(held, claims);
+    }
+  }
+
+  /// What was read belongs to the catalog only if that is known to be current then.
+  private <R> R promised(R read) {
+    keepPromise();
+    return read;
+  }
+
+  private void keepPromise() {
+    if (inner.readTimestamp() > until()) {
+      catchUp();
+    }
+  }
+
+  @Override
+  public List<byte @Nullable []> get(List<byte[]> keys) {
+    return promised(inner.get(keys));
+  }
+
+  @Override
+  public byte @Nullable [] getValidated(byte[] key) {
+    byte @Nullable [] value = inner.getValidated(key);
+    keepPromise();
+    return value;
+  }
+
+  @Override
+  public ScanPage scan(ScanRequest request) {
+    return promised(inner.scan(request));
+  }
+
+  @Override
+  public List<RangePart> scanAll(RangesRequest request) {
+    return promised(inner.scanAll(request));
+  }
+
+  @Override
+  public @Nullable ShardScan scanAtShards(
+      byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
+    ShardScan scan = inner.scanAtShards(start, end, part, fragment);
+    keepPromise();
+    return scan;
+  }
+
+  @Override
+  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
+    locking = true;
+    try {
+      return promised(inner.lock(keys, strength, policy));
+    } finally {
+      locking = false;
+    }
+  }
+
+  @Override
+  public long commit(long notAfter) {
+    Lease held = lease;
+    boolean settled = false;
+    try {
+      long until = until();
+      for (int table : used) {
+        inner.relyOn(new KeyRange(CatalogStore.objectKey(table), null, null), until);
+      }
+      locking = usesTables();
+      long at = inner.commit(notAfter);
+      settled = true;
+      return at;
+    } catch (HalcyonException e) {
+      settled =
+          e.failure() instanceof Failure.MustRestart || e.failure() instanceof Failure.Conflicted;
+      throw e;
+    } finally {
+      if (!settled && held != null) {
+        leases.unsettled(held);
+      }
+      locking = false;
+      leave();
+      claims.close();
+    }
+  }
+
+  @Override
+  public void rollback() {
+    inner.rollback();
+    leave();
+    claims.close();
+  }
+}
