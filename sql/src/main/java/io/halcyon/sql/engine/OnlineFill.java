@@ -10,6 +10,7 @@ import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.IndexEntries;
 import io.halcyon.sql.table.IndexRound;
 import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.table.TableLayout;
@@ -134,7 +135,8 @@ public final class OnlineFill implements AutoCloseable {
     TableLayout layout = transaction.layout(table);
     String schema = transaction.snapshot().schemaName(layout.table().schema());
     Runnable waiting = transaction.patience()::requireUncancelled;
-    IndexRound entries = new IndexRound(storage, layout, index, schema, context, waiting);
+    IndexRound entries =
+        new IndexRound(storage, new IndexEntries(layout, index, schema, context), waiting);
     long rows = 0;
     while (at < timestamp) {
       KeyWatch.Round round = Objects.requireNonNull(changed).next(timestamp, waiting);

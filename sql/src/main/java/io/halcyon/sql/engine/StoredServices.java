@@ -4,6 +4,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -11,6 +12,8 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.notify.SessionNotifications;
@@ -18,14 +21,17 @@ import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.PrivilegeQuestion;
 import io.halcyon.sql.session.AdvisoryLock;
 import io.halcyon.sql.session.Oversight;
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.table.IndexEntries;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +93,32 @@ final class StoredServices implements SessionServices {
     while (engine.clock().monotonicNanos() - begun < seconds * 1e9) {
       requireNotCancelled();
       locks.pause(1 + (long) Math.min(PAUSE_MILLIS_MAX, seconds * 1_000));
+    }
+  }
+
+  @Override
+  public void checkIndex(long oid) {
+    EngineTransaction look = engine.beginWithoutLease(TransactionMode.LOOK);
+    try {
+      for (Descriptor object : look.snapshot().all()) {
+        if (object instanceof TableDescriptor table) {
+          for (IndexDescriptor index : table.indexes()) {
+            if (index.id() == oid) {
+              Objects.requireNonNull(authority).requireOwner(table.id());
+              String schema = look.snapshot().schemaName(table.schema());
+              EvaluationContext context = Executor.contextWithoutTables(SessionContext.FOR_TEXTS);
+              new IndexEntries(look.layout(table.id()), index.number(), schema, context)
+                  .check(look.storage(), this::requireNotCancelled);
+              return;
+            }
+          }
+        }
+      }
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE,
+          "\"%s\" is not a committed index".formatted(relationName(oid)));
+    } finally {
+      look.end();
     }
   }
 

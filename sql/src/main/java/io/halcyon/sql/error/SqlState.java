@@ -112,6 +112,7 @@ public final class SqlState {
   public static final String IO_ERROR = "58030";
   public static final String INTERNAL_ERROR = "XX000";
   public static final String DATA_CORRUPTED = "XX001";
+  public static final String INDEX_CORRUPTED = "XX002";
 
   private SqlState() {}
 }

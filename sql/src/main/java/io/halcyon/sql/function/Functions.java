@@ -16,7 +16,10 @@ public final class Functions {
   private static final Map<String, List<Function>> BY_NAME = new HashMap<>();
 
   static {
-    for (String[] row : CatalogResource.rows("functions")) {
+    List<String[]> rows = new ArrayList<>(CatalogResource.rows("functions"));
+    // Written by hand: what PostgreSQL has in extensions is built in here.
+    rows.addAll(CatalogResource.rows("extension-functions"));
+    for (String[] row : rows) {
       @Nullable Function function = parse(row);
       if (function != null) {
         BY_ID.put(function.id(), function);

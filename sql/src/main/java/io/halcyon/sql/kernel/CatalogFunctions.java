@@ -39,6 +39,13 @@ final class CatalogFunctions {
       table.any(size, (_, _) -> null);
     }
     table.any("pg_relation_size(regclass)", (_, _) -> null);
+    table.any(
+        "bt_index_check",
+        (a, session) -> {
+          session.services().checkIndex((Long) of(a[0]));
+          // What returns void is an empty text.
+          return "";
+        });
     table.one("pg_size_pretty", CatalogFunctions::pretty);
     table.any("PG_char_to_encoding", (a, _) -> encoding((String) of(a[0])));
     table.any("pg_get_function_result", (a, _) -> result((Long) of(a[0])));

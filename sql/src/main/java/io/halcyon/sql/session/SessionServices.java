@@ -148,6 +148,13 @@ public interface SessionServices {
     return 0;
   }
 
+  /// Compares an index with its table, as they are committed.
+  ///
+  /// @throws SqlError XX002 if they differ
+  default void checkIndex(long oid) {
+    throw SqlError.unsupported("checking an index outside of a session");
+  }
+
   /// Waits, unless the statement is cancelled.
   default void sleep(double seconds) {
     throw SqlError.unsupported("sleeping outside of a session");

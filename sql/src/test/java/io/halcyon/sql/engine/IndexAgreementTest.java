@@ -1,11 +1,16 @@
 package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.error.SqlError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,6 +27,35 @@ class IndexAgreementTest {
           "create index on indexed (a) where b > 2",
           "create index on indexed ((a + b), t desc)",
           "create index on indexed (n desc nulls last, t)");
+
+  private static final String CHECK_ALL = "select bt_index_check(indexrelid) from pg_index";
+
+  @Test
+  void theCheckOfAnIndexFindsMissingWrongAndSurplusEntries() {
+    EngineRunner engine = new EngineRunner();
+    engine.run("create table t (id int primary key, a int, b int)");
+    engine.run("create index by_a on t (a) include (b)");
+    engine.run("insert into t values (1, 1, 1), (2, 2, 2)");
+    NavigableMap<byte[], byte[]> stored = engine.storage.committed;
+    Map.Entry<byte[], byte[]> last = stored.pollLastEntry();
+    assertDiffers(engine, "is missing");
+    stored.put(last.getKey(), stored.lastEntry().getValue());
+    assertDiffers(engine, "is not its row's");
+    engine.run("delete from t where id = 2");
+    engine.run(CHECK_ALL);
+    stored.put(last.getKey(), last.getValue());
+    assertDiffers(engine, "2 entries for 1 rows");
+    assertThatThrownBy(() -> engine.as("stranger").run("select bt_index_check('by_a')"))
+        .hasMessage("must be owner of table t");
+    assertThatThrownBy(() -> engine.run("select bt_index_check('t')"))
+        .hasMessage("\"t\" is not a committed index");
+  }
+
+  private static void assertDiffers(EngineRunner engine, String how) {
+    assertThatThrownBy(() -> engine.run("select bt_index_check('by_a', heapallindexed => true)"))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.detail()).contains(how))
+        .hasMessage("index \"by_a\" differs from table \"t\"");
+  }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
@@ -48,6 +82,7 @@ class IndexAgreementTest {
           .as("seed %d, step %d: %s", seed, step, query)
           .isEqualTo(engine.run(query.replace("$table", "plain")));
     }
+    assertThat(engine.run(CHECK_ALL)).hasSize(INDEXES.size() + 2);
     engine.run("delete from indexed");
     engine.run("delete from plain");
     long left =

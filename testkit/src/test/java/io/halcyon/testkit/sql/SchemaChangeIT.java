@@ -170,6 +170,7 @@ class SchemaChangeIT {
       String byIndex = ask(connection, "select count(*), sum(v) from t where v >= 0");
       String byTable = ask(connection, "select count(*), sum(v) from t where v + 0 >= 0");
       assertThat(byIndex).isEqualTo(byTable);
+      run(connection, "select bt_index_check('t_v')");
       run(connection, "drop table t");
     }
   }

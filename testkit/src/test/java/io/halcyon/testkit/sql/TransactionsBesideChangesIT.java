@@ -253,6 +253,7 @@ class TransactionsBesideChangesIT {
     run(block, "update a set v = 1 where id = 2; update a set v = 2 where id = 5");
     run(block, "update a set v = 5 where id = 6; insert into a values (0, 6); commit");
     build.get();
+    run(third, "select bt_index_check('a_v')");
     String byIndex = "select id, v from a where v <> 5 and v between -5 and 100000 order by v";
     assertThat(ask(third, "explain " + byIndex)).contains("a_v");
     assertThat(ask(third, byIndex))
