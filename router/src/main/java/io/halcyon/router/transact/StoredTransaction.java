@@ -97,8 +97,10 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   @Override
-  public void validateReads() {
-    validating = true;
+  public boolean validateReads(boolean always) {
+    boolean before = validating;
+    validating = always;
+    return before;
   }
 
   /// Returns null if the values are too many bytes for one statement.

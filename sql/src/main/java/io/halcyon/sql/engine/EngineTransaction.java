@@ -62,13 +62,7 @@ public final class EngineTransaction {
     this.edit = new CatalogEdit(committed.snapshot());
     this.layouts = committed;
     this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
-    this.changes =
-        new Changes(
-            storage,
-            this::snapshot,
-            this::used,
-            tables,
-            mode.isolation() == TransactionMode.Isolation.SERIALIZABLE);
+    this.changes = new Changes(storage, this::snapshot, this::used, tables, mode.isolation());
   }
 
   /// Returns the layout of a table that is read or written.
@@ -204,7 +198,7 @@ public final class EngineTransaction {
     // It must not wait for itself.
     storage.catchUp();
     storage.giveUpClaims();
-    room().closeGates(shared, storage.usesTables(), patience(), meanwhile);
+    room().closeGates(shared, storage.hasLocked(), patience(), meanwhile);
     advance();
     var _ = adopt();
   }
@@ -229,7 +223,7 @@ public final class EngineTransaction {
     }
     edit.write(storage);
     Set<Integer> concerned = Concerned.tables(committed.snapshot(), edit.snapshot());
-    room().closeGates(concerned, storage.usesTables(), patience(), () -> {});
+    room().closeGates(concerned, storage.hasLocked(), patience(), () -> {});
     room().keepLeasesAway(Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos));
     return storage.commit(room().notAfter());
   }
@@ -324,7 +318,7 @@ public final class EngineTransaction {
       throw CatalogStore.changedMeanwhile();
     }
     changing = true;
-    storage.validateReads();
+    var _ = storage.validateReads(true);
   }
 
   /// Returns the catalog as it is changed here. After a change, call {@link #catalogChanged}.

@@ -37,8 +37,8 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
-  public void validateReads() {
-    inner.validateReads();
+  public boolean validateReads(boolean always) {
+    return inner.validateReads(always);
   }
 
   @Override

@@ -41,6 +41,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// Up to which `latest` is current, without a lease.
   private long readUntil;
 
+  private boolean hasLocked;
+
   /// Whether a call is under way that may wait for the locks of others.
   private volatile boolean locking;
 
@@ -117,8 +119,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
   }
 
-  boolean usesTables() {
-    return !used.isEmpty();
+  /// Returns whether others may be waiting for it.
+  boolean hasLocked() {
+    return hasLocked;
   }
 
   /// Nothing depends any more on the tables used so far.
@@ -210,6 +213,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   @Override
   public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
+    hasLocked = true;
     locking = true;
     try {
       return promised(inner.lock(keys, strength, policy));
@@ -227,7 +231,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       for (int table : used) {
         inner.relyOn(new KeyRange(CatalogStore.objectKey(table), null, null), until);
       }
-      locking = usesTables();
+      locking = !used.isEmpty();
       long at = inner.commit(notAfter);
       settled = true;
       return at;

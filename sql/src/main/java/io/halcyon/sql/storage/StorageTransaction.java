@@ -36,8 +36,10 @@ public interface StorageTransaction {
   /// with other isolations.
   void newSnapshot();
 
-  /// From now on all that is read is checked at the commit, whatever the isolation.
-  void validateReads();
+  /// Says whether all that is read from now on is checked at the commit, whatever the isolation.
+  ///
+  /// @return what was said before
+  boolean validateReads(boolean always);
 
   /// Returns a part of a range, in key order or, if `reverse`, against it.
   ScanPage scan(ScanRequest request);

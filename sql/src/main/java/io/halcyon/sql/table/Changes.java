@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.engine.TransactionMode.Isolation;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -15,8 +16,10 @@ import io.halcyon.sql.table.EntrySource.Manner;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +37,11 @@ public final class Changes {
   private final Supplier<CatalogSnapshot> catalog;
   private final LongFunction<TableLayout> layouts;
   private final StoredTables tables;
-  private final boolean serializable;
+  private final Isolation isolation;
   private final HeldWrites writes;
   private final ForeignKeys foreignKeys = new ForeignKeys(this);
-  // What else is to be done about rows that went, when writes are not held back any more.
-  private final List<Runnable> consequences = new ArrayList<>();
+  // What else is to be done about rows that went, when the statement has made its own changes.
+  private final Deque<Runnable> consequences = new ArrayDeque<>();
   private final Map<Integer, TableWriter> writers = new HashMap<>();
   // How many rows of each table were inserted, changed or removed.
   private final Map<Integer, Long> touched = new TreeMap<>();
@@ -51,13 +54,13 @@ public final class Changes {
       Supplier<CatalogSnapshot> catalog,
       LongFunction<TableLayout> layouts,
       StoredTables tables,
-      boolean serializable) {
+      Isolation isolation) {
     this.transaction = transaction;
     this.writes = new HeldWrites(transaction, tables);
     this.catalog = catalog;
     this.layouts = layouts;
     this.tables = tables;
-    this.serializable = serializable;
+    this.isolation = isolation;
   }
 
   /// A statement begins.
@@ -91,9 +94,10 @@ public final class Changes {
   /// A statement has made its changes.
   public void statementEnded() {
     writes.release();
-    List<Runnable> due = List.copyOf(consequences);
-    consequences.clear();
-    due.forEach(Runnable::run);
+    for (Runnable due = consequences.poll(); due != null; due = consequences.poll()) {
+      seeLatest();
+      due.run();
+    }
     foreignKeys.statementEnded();
   }
 
@@ -206,7 +210,7 @@ public final class Changes {
     if (catalog.get().referring(table.id()).isEmpty()) {
       return;
     }
-    if (writes.holding()) {
+    if (writes.holding() || isolation == Isolation.READ_COMMITTED) {
       consequences.add(() -> foreignKeys.parentsWent(table, before, after));
     } else {
       foreignKeys.parentsWent(table, before, after);
@@ -328,7 +332,16 @@ public final class Changes {
   }
 
   boolean serializable() {
-    return serializable;
+    return isolation == Isolation.SERIALIZABLE;
+  }
+
+  /// Under READ COMMITTED what is read from here on is what is committed by now: also the children
+  /// of those for whose parent the statement has waited. Nothing that was read before may still be
+  /// written, for a write is checked against the snapshot of its time.
+  void seeLatest() {
+    if (isolation == Isolation.READ_COMMITTED) {
+      transaction.newSnapshot();
+    }
   }
 
   EvaluationContext context() {

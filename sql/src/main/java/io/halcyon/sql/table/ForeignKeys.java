@@ -249,6 +249,9 @@ final class ForeignKeys {
   /// Makes checks on the rows that are there by now: those that were noted may be gone, and so may
   /// the constraint.
   private void make(List<Check> noted) {
+    if (noted.stream().anyMatch(Check::parentSide)) {
+      changes.seeLatest();
+    }
     List<Check> due = noted.stream().map(this::current).filter(Objects::nonNull).toList();
     for (Check check : withoutParent(due.stream().filter(each -> !each.parentSide()).toList())) {
       if (haveChildren(List.of(check))) {
@@ -411,14 +414,7 @@ final class ForeignKeys {
   /// @param checks as of {@link #together}
   private List<Batch> children(List<Check> checks) {
     RelationDescriptor relation = changes.stored(checks.getFirst().child());
-    List<Batch> found = new ArrayList<>();
-    try (BatchSource rows =
-        open(TableAccess.whole(relation, referring(checks, relation), Long.MAX_VALUE))) {
-      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        found.add(batch);
-      }
-    }
-    return found;
+    return read(TableAccess.whole(relation, referring(checks, relation), Long.MAX_VALUE));
   }
 
   /// Returns whether any rows refer to parents.
@@ -427,14 +423,25 @@ final class ForeignKeys {
   private boolean haveChildren(List<Check> checks) {
     RelationDescriptor relation = changes.stored(checks.getFirst().child());
     List<BoundExpression> referring = referring(checks, relation);
-    try (BatchSource rows = open(new TableAccess(relation, List.of(), referring, 1, null))) {
-      return rows.next() != null;
-    }
+    return !read(new TableAccess(relation, List.of(), referring, 1, null)).isEmpty();
   }
 
-  private BatchSource open(TableAccess access) {
+  /// Reads children. That no others come before the commit is validated whatever the isolation: one
+  /// may be younger than the snapshot, and who inserts one does not always lock its parent.
+  private List<Batch> read(TableAccess access) {
     AccessPath path = changes.tables().paths(access).getFirst();
-    return changes.tables().open(access, path, changes.context());
+    List<Batch> found = new ArrayList<>();
+    boolean validated = changes.transaction().validateReads(true);
+    try (BatchSource rows = changes.tables().open(access, path, changes.context())) {
+      for (Batch batch = rows.next();
+          batch != null;
+          batch = access.rowsMax() == 1 ? null : rows.next()) {
+        found.add(batch);
+      }
+    } finally {
+      var _ = changes.transaction().validateReads(validated);
+    }
+    return found;
   }
 
   /// Returns the conditions that rows meet which refer to parents.

@@ -130,7 +130,9 @@ final class InMemoryStorage implements Storage {
     public void newSnapshot() {}
 
     @Override
-    public void validateReads() {}
+    public boolean validateReads(boolean always) {
+      return false;
+    }
 
     @Override
     public byte @Nullable [] peek(byte[] key) {

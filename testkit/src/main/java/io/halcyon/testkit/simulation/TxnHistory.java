@@ -67,6 +67,7 @@ final class TxnHistory {
           "committed at " + each.at + ", although bound to " + each.notAfter,
           each);
       unchangedAsReliedOn(each);
+      locksHeld(each);
       switch (each.isolation) {
         case SERIALIZABLE -> asOfItsCommit(each);
         case SNAPSHOT -> each.seen.forEach(seen -> firstCommitterWins(each, seen));
@@ -83,6 +84,15 @@ final class TxnHistory {
     if (relied != null && !txn.wrote.isEmpty() && txn.at > relied.from()) {
       long other = truth.changed(relied.span().start(), relied.from(), txn.at, txn.owner);
       check(other == 0, "what it relied on has changed at " + other, txn);
+    }
+  }
+
+  /// Whatever the isolation, what it has locked is at its commit as it has seen it.
+  private void locksHeld(Committed txn) {
+    for (Seen seen : txn.seen) {
+      if (seen.statement() instanceof Statement.Lock && !txn.wrote.isEmpty()) {
+        seen.rows().forEach(row -> expect(txn, row.key(), row.version(), txn.owner));
+      }
     }
   }
 

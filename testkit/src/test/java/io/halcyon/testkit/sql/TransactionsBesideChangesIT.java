@@ -214,7 +214,7 @@ class TransactionsBesideChangesIT {
   @Test
   void aChangeThatHoldsRowsGoesAheadAndTheBlockLoses() throws SQLException {
     run(block, "begin; insert into a values (3, 1)");
-    run(changer, "begin; update b set v = 0; create unique index on a (v); commit");
+    run(changer, "begin; update b set v = 0 where id = 1; create unique index on a (v); commit");
     assertFails(LOST, () -> run(block, "commit"));
     assertThat(ask(third, "select id from a where v = 1")).isEqualTo("1");
   }
@@ -222,7 +222,9 @@ class TransactionsBesideChangesIT {
   @Test
   void whoRemovesAParentLosesToAForeignKeyThatCameMeanwhile() throws SQLException {
     run(block, "begin isolation level repeatable read; delete from a where v = 1");
-    run(changer, "begin; update b set v = 0; create table c (a int references a); commit");
+    run(
+        changer,
+        "begin; update b set v = 0 where id = 1; create table c (a int references a); commit");
     run(third, "insert into c values (1)");
     assertFails(LOST, () -> run(block, "commit"));
   }

@@ -260,7 +260,15 @@ final class Attempt {
         long snapshot = readAt == 0 ? Write.BLIND : readAt;
         yield locked == null ? snapshot : Math.max(snapshot, locked);
       }
-      case READ_COMMITTED -> locked == null ? snapshots.getOrDefault(key, Write.BLIND) : locked;
+      case READ_COMMITTED -> {
+        // The write is checked in place of a lock or a validated read, too.
+        Long snapshot = locked == null ? snapshots.get(key) : null;
+        Long since = reads.since(key);
+        if (snapshot == null) {
+          yield since == null ? Write.BLIND : since;
+        }
+        yield since == null ? snapshot : Math.min(since, snapshot);
+      }
     };
   }
 }

@@ -25,10 +25,31 @@ final class CommitChecks {
     return attempt.reads().checks(desk.routing(), Long.MAX_VALUE, attempt.writes()::contains);
   }
 
-  /// Returns whether what must be unchanged on the anchor's shard fits into one message.
+  /// Moves the snapshot of `READ_COMMITTED` up to what was locked since: the commit must not lie
+  /// below a version that it has seen.
+  void coverLocks() {
+    Attempt attempt = desk.attempt();
+    if (attempt.isolation() == Isolation.READ_COMMITTED && attempt.readAt() != 0) {
+      for (List<Check> checks : byShard().values()) {
+        checks.forEach(check -> attempt.readAt(Math.max(attempt.readAt(), check.from())));
+      }
+    }
+  }
+
+  /// Returns whether one message to the anchor's shard can check all, for a commit at the snapshot:
+  /// what is there must fit, and what is elsewhere must be known up to the snapshot, which under
+  /// `READ_COMMITTED` it need not be.
   boolean fit(ShardId anchor) {
-    List<Check> there = byShard().getOrDefault(anchor, List.of());
-    return desk.attempt().writes().isEmpty() || Pieces.size(there) <= desk.config().pieceBytesMax();
+    if (desk.attempt().writes().isEmpty()) {
+      return true;
+    }
+    Map<ShardId, List<Check>> elsewhere = byShard();
+    List<Check> there = elsewhere.remove(anchor);
+    long snapshot = desk.attempt().readAt();
+    return (there == null || Pieces.size(there) <= desk.config().pieceBytesMax())
+        && elsewhere.values().stream()
+            .flatMap(List::stream)
+            .allMatch(check -> check.from() >= snapshot);
   }
 
   /// The commit is to be at a timestamp: what was relied on for less is from now on checked, too.

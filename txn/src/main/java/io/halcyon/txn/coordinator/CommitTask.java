@@ -73,6 +73,7 @@ final class CommitTask {
       desk.finish(turn, new Answer.Committed(attempt.readAt(), commit.answer()));
       return;
     }
+    checks.coverLocks();
     begin(turn, txn);
   }
 

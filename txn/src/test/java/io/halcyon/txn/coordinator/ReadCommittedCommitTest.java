@@ -1,0 +1,62 @@
+package io.halcyon.txn.coordinator;
+
+import static io.halcyon.txn.coordinator.Said.get;
+import static io.halcyon.txn.coordinator.Said.put;
+import static io.halcyon.txn.coordinator.Said.readAt;
+import static io.halcyon.txn.fake.FakeCluster.commit;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.txn.fake.FakeCluster;
+import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.Request.WaitPolicy;
+import io.halcyon.txn.record.Key;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Under READ COMMITTED what must be unchanged was read at other timestamps than the last snapshot,
+/// earlier ones and later ones. Keys that begin with different letters are on different shards.
+class ReadCommittedCommitTest {
+  private final FakeCluster cluster = new FakeCluster();
+  private final Session txn = cluster.begin(Isolation.READ_COMMITTED);
+
+  private static Statement validated(String key) {
+    return new Statement.Get(List.of(Key.of(key)), Long.MAX_VALUE, Statement.Validation.ALWAYS);
+  }
+
+  private static Statement lock(String key, LockMode mode) {
+    return new Statement.Lock(List.of(Key.of(key)), mode, WaitPolicy.WAIT);
+  }
+
+  /// Begins a statement, and has its snapshot taken.
+  private long statement() {
+    cluster.pass(10);
+    txn.say(new Statement.NewSnapshot());
+    return readAt(txn.say(get("a9")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a1", "a2", "b1"})
+  void whatAnEarlierStatementHasValidatedIsCheckedWhereverItIs(String key) {
+    statement();
+    txn.say(validated(key));
+    cluster.put(key, "other");
+    statement();
+    txn.say(put("a1", "mine"));
+    assertThat(txn.say(commit())).isInstanceOf(Answer.MustRestart.class);
+  }
+
+  @Test
+  void itCommitsAboveWhatItHasLocked() {
+    txn.say(lock("a2", LockMode.SHARED));
+    statement();
+    cluster.pass(10);
+    cluster.put("b1", "parent");
+    Answer.Locked locked = (Answer.Locked) txn.say(lock("b1", LockMode.SHARED));
+    txn.say(put("a1", "child"));
+    assertThat(((Answer.Committed) txn.say(commit())).at())
+        .isGreaterThanOrEqualTo(locked.rows().getFirst().version().timestamp());
+  }
+}
