@@ -20,6 +20,9 @@ final class BindContext {
   // The changes within WITH that were bound so far.
   final List<BoundQuery.Changed> changed = new ArrayList<>();
 
+  // The id of the view whose query is being bound; 0 for none.
+  long view;
+
   /// For what changes no rows.
   ///
   /// @param declared types of the parameters; `unknown` where they are to be found

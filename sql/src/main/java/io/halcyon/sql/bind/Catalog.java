@@ -17,9 +17,10 @@ public interface Catalog {
   /// Returns a table or view, or null if there is none of that name.
   @Nullable RelationDescriptor relation(List<String> name);
 
-  /// Is told when the binder goes into the query of a view, whose tables nobody has named here, and
-  /// when it comes out.
-  default void withinView(boolean within) {}
+  /// Returns what a name in the query of a view stands for: what it did when the view was made.
+  default @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
+    return relation(name);
+  }
 
   /// Returns a type, or null.
   @Nullable SqlType type(List<String> name);

@@ -223,7 +223,10 @@ final class FromBinder {
         return common;
       }
     }
-    @Nullable RelationDescriptor found = context.catalog.relation(name);
+    @Nullable RelationDescriptor found =
+        context.view == 0
+            ? context.catalog.relation(name)
+            : context.catalog.relationOfView(context.view, name);
     if (found == null) {
       throw new SqlError(
           SqlState.UNDEFINED_TABLE,
@@ -243,7 +246,8 @@ final class FromBinder {
         }
         yield new BoundQuery.Scan(found, named, null);
       }
-      case VIEW -> queries.view(java.util.Objects.requireNonNull(found.definition()), named);
+      case VIEW ->
+          queries.view(found.id(), java.util.Objects.requireNonNull(found.definition()), named);
     };
   }
 

@@ -155,10 +155,11 @@ public final class QueryBinder {
   }
 
   /// Binds a view's query in its place: it knows nothing of what surrounds it.
-  BoundQuery view(Query definition, List<OutputColumn> columns) {
-    context.catalog.withinView(true);
+  BoundQuery view(long id, Query definition, List<OutputColumn> columns) {
+    long around = context.view;
+    context.view = id;
     BoundQuery bound = bodyWith(definition, CommonTables.NONE, null);
-    context.catalog.withinView(false);
+    context.view = around;
     List<BoundExpression> expressions = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       OutputColumn column = bound.columns().get(i);

@@ -11,6 +11,7 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One version of the catalog along a search path: what names mean in a session.
@@ -20,6 +21,8 @@ public final class CatalogView implements Catalog {
   private final CatalogSnapshot snapshot;
   private final List<String> searchPath;
   private final Map<String, Map<String, RelationDescriptor>> virtual;
+  // The view whose query the names of relations are from; null for a statement's own.
+  private final @Nullable Relation inside;
 
   /// @param searchPath names of schemas; those that there are not are passed over
   /// @param virtual relations that are computed, by schema and name
@@ -27,9 +30,44 @@ public final class CatalogView implements Catalog {
       CatalogSnapshot snapshot,
       List<String> searchPath,
       Map<String, Map<String, RelationDescriptor>> virtual) {
+    this(snapshot, withSystem(searchPath, snapshot), virtual, null);
+  }
+
+  private CatalogView(
+      CatalogSnapshot snapshot,
+      List<String> searchPath,
+      Map<String, Map<String, RelationDescriptor>> virtual,
+      @Nullable Relation inside) {
     this.snapshot = snapshot;
-    this.searchPath = withSystem(searchPath, snapshot);
+    this.searchPath = searchPath;
     this.virtual = virtual;
+    this.inside = inside;
+  }
+
+  /// Returns what names mean in the query of a view, materialized or not. Its reader's search path
+  /// must not lead it to other tables: nobody asks whether he may read those.
+  public CatalogView inside(Relation view) {
+    return new CatalogView(snapshot, searchPath, virtual, view);
+  }
+
+  @Override
+  public @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
+    return inside((Relation) Objects.requireNonNull(snapshot.find((int) view))).relation(name);
+  }
+
+  /// Returns the stored relation that a view has by a name.
+  private @Nullable Relation used(Relation view, List<String> name) {
+    Map<String, Integer> names = view.names();
+    for (int id : view.uses()) {
+      // Views that were made before names were kept go by those that their tables have now.
+      if (snapshot.find(id) instanceof Relation used
+          && (names.isEmpty()
+              ? used.name().equals(name.getLast())
+              : Objects.equals(names.get(Relation.written(name)), id))) {
+        return used;
+      }
+    }
+    return null;
   }
 
   /// The system's own names come first, unless the path says otherwise.
@@ -57,13 +95,17 @@ public final class CatalogView implements Catalog {
 
   @Override
   public @Nullable RelationDescriptor relation(List<String> name) {
+    Relation used = inside == null ? null : used(inside, name);
+    if (used != null) {
+      return snapshot.described(used);
+    }
     String last = name.getLast();
     for (String schema : schemas(name)) {
       RelationDescriptor computed = virtual.getOrDefault(schema, Map.of()).get(last);
       if (computed != null) {
         return computed;
       }
-      Relation found = stored(schema, last);
+      Relation found = inside == null ? stored(schema, last) : null;
       if (found != null) {
         RelationDescriptor described = snapshot.described(found);
         if (described == null) {

@@ -3,6 +3,8 @@ package io.halcyon.sql.catalog;
 import io.halcyon.sql.ast.ObjectKind;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What shares one space of names in a schema: tables, views, sequences.
@@ -17,6 +19,18 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
   /// Returns the query that its rows come from, as text; null if it has rows of its own.
   default @Nullable String query() {
     return null;
+  }
+
+  /// Returns the ids of {@link #uses} by their names in its query, as {@link #written}.
+  default Map<String, Integer> names() {
+    return Map.of();
+  }
+
+  /// Returns a name with its schema, if it has one.
+  static String written(List<String> name) {
+    return name.stream()
+        .map(part -> part.replace("\"", "\"\""))
+        .collect(Collectors.joining("\".\"", "\"", "\""));
   }
 
   /// Returns which relations its query names, by id.

@@ -5,6 +5,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,12 @@ public record TableDescriptor(
   @JsonIgnore
   public List<Integer> uses() {
     return materialized == null ? List.of() : materialized.uses();
+  }
+
+  @Override
+  @JsonIgnore
+  public Map<String, Integer> names() {
+    return materialized == null ? Map.of() : materialized.names();
   }
 
   /// Returns whether it is a session's own, and stored there.

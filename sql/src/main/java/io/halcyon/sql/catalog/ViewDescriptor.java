@@ -1,6 +1,8 @@
 package io.halcyon.sql.catalog;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A view.
@@ -8,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// @param columns names of its columns
 /// @param types their types, by OID
 /// @param modifiers of their types
-/// @param query its definition, as text with all names resolved as they were when it was made
+/// @param query its definition, as text
 /// @param uses which relations it reads, by id
+/// @param names the same by what the text calls them, whatever they are called by now
 public record ViewDescriptor(
     int id,
     int schema,
@@ -19,5 +22,11 @@ public record ViewDescriptor(
     List<Integer> modifiers,
     String query,
     List<Integer> uses,
+    Map<String, Integer> names,
     @Nullable String comment)
-    implements Descriptor, Relation {}
+    implements Descriptor, Relation {
+  public ViewDescriptor {
+    // Absent in what earlier versions have stored.
+    names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
+  }
+}

@@ -128,8 +128,9 @@ final class Preparation {
   private PreparedStatement refresh(TableStatement.RefreshView refresh) {
     TableDescriptor view = Materializer.refreshed(within.view(context), refresh);
     Query query = (Query) Parser.parse(Objects.requireNonNull(view.query())).getFirst();
-    QueryBinder.Bound bound = QueryBinder.prepare(query, guard, targets, context, List.of());
-    guard.require(bound.changes());
+    ReadingGuard inside = new ReadingGuard(within.view(context).inside(view), context);
+    QueryBinder.Bound bound = QueryBinder.prepare(query, inside, targets, context, List.of());
+    inside.require(bound.changes());
     return withoutRows(refresh, List.of(), new PreparedStatement.OfRefresh(refresh, bound.query()));
   }
 

@@ -165,6 +165,22 @@ final class StoredServices implements SessionServices {
     confirm = confirmation;
   }
 
+  /// Returns an error without what it tells of the rows of a table that the user may not read.
+  SqlError discreet(SqlError error) {
+    SqlError.Subject subject = error.subject();
+    if (subject == null
+        || subject.schema() == null
+        || subject.table() == null
+        || view == null
+        || authority == null) {
+      return error;
+    }
+    Relation table = view.find(List.of(subject.schema(), subject.table()));
+    return table == null || authority.may(Privilege.SELECT, table.id())
+        ? error
+        : error.withDetail(null);
+  }
+
   private CatalogView view() {
     CatalogView now = view;
     if (now == null) {

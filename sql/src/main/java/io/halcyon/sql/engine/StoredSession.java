@@ -455,6 +455,8 @@ final class StoredSession implements EngineSession {
         throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
       }
       throw Failed.of(e);
+    } catch (SqlError e) {
+      throw services.discreet(e);
     }
   }
 

@@ -57,7 +57,7 @@ public final class SqlError extends RuntimeException {
     return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, what + " is not supported", at);
   }
 
-  public SqlError withDetail(String text) {
+  public SqlError withDetail(@Nullable String text) {
     return new SqlError(sqlState, message(), text, hint, at, subject);
   }
 

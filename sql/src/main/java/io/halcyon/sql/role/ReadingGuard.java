@@ -2,10 +2,14 @@ package io.halcyon.sql.role;
 
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundChange.Target;
+import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.Catalog;
+import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -15,8 +19,10 @@ import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -34,7 +40,7 @@ public final class ReadingGuard implements Catalog {
   private final List<RelationDescriptor> read = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
-  private int views;
+  private final Map<String, Integer> names = new HashMap<>();
 
   /// @param session whose user is to be allowed what is done, and whose log is told what is refused
   public ReadingGuard(CatalogView catalog, SessionContext session) {
@@ -61,15 +67,30 @@ public final class ReadingGuard implements Catalog {
 
   @Override
   public @Nullable RelationDescriptor relation(List<String> name) {
-    RelationDescriptor found = catalog.relation(name);
+    RelationDescriptor found = noted(catalog.relation(name));
+    if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
+      read.add(found);
+      names.put(Relation.written(name), (int) found.id());
+    }
+    return found;
+  }
+
+  @Override
+  public @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
+    return noted(catalog.relationOfView(view, name));
+  }
+
+  private @Nullable RelationDescriptor noted(@Nullable RelationDescriptor found) {
     if (found != null
         && catalog.snapshot().find((int) found.id()) instanceof TableDescriptor table) {
       tables.add(table.id());
     }
-    if (found != null && views == 0 && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
-      read.add(found);
-    }
     return found;
+  }
+
+  /// Returns the ids of {@link #relations} by how they were named.
+  public Map<String, Integer> names() {
+    return Map.copyOf(names);
   }
 
   /// Returns which stored relations have been named so far, by id, each once.
@@ -87,11 +108,6 @@ public final class ReadingGuard implements Catalog {
   public boolean readsTemporary() {
     return relations().stream()
         .anyMatch(id -> SchemaDescriptor.isTemporary(catalog.snapshot().find(id)));
-  }
-
-  @Override
-  public void withinView(boolean within) {
-    views += within ? 1 : -1;
   }
 
   /// Returns what finds the targets of changes, which are not read by being named as such.
@@ -141,6 +157,7 @@ public final class ReadingGuard implements Catalog {
       case BoundChange.Update update -> {
         require(Privilege.UPDATE, table);
         reads |= !(update.source() instanceof BoundQuery.Scan);
+        reads |= update.assignments().values().stream().anyMatch(ReadingGuard::looksAtRow);
       }
       case BoundChange.Delete delete -> {
         require(Privilege.DELETE, table);
@@ -163,6 +180,12 @@ public final class ReadingGuard implements Catalog {
     if (reads) {
       require(Privilege.SELECT, table);
     }
+  }
+
+  private static boolean looksAtRow(BoundExpression value) {
+    return value instanceof BoundExpression.Column
+        || (value instanceof BoundExpression.Subquery inner && OuterReferences.in(inner.query()))
+        || BoundTrees.children(value).stream().anyMatch(ReadingGuard::looksAtRow);
   }
 
   @Override

@@ -102,7 +102,8 @@ public final class Materializer {
           SqlState.FEATURE_NOT_SUPPORTED,
           "materialized views must not use temporary tables or views");
     }
-    return new Materialized(Printer.print(query), read.relations(), create.withData());
+    return new Materialized(
+        Printer.print(query), read.relations(), read.names(), create.withData());
   }
 
   private static List<ColumnDescriptor> stored(List<OutputColumn> columns, List<String> given) {

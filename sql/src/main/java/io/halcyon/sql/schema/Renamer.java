@@ -77,6 +77,7 @@ final class Renamer {
               view.modifiers(),
               view.query(),
               view.uses(),
+              view.names(),
               view.comment());
     };
   }

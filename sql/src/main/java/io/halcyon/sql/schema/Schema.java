@@ -285,6 +285,7 @@ public final class Schema {
                 columns.stream().map(OutputColumn::modifier).toList(),
                 Printer.print(create.query()),
                 read.relations(),
+                read.names(),
                 null));
     return "CREATE VIEW";
   }

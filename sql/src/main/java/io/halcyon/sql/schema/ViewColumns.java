@@ -30,7 +30,7 @@ final class ViewColumns {
 
   private List<OutputColumn> columns(Relation view) {
     Query query = (Query) Parser.parse(String.valueOf(view.query())).getFirst();
-    return QueryBinder.bind(query, schema.view(), schema.session()).columns();
+    return QueryBinder.bind(query, schema.view().inside(view), schema.session()).columns();
   }
 
   /// @throws SqlError 0A000 if a view would have other columns now

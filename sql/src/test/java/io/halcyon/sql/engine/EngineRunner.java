@@ -98,6 +98,23 @@ final class EngineRunner {
             proved));
   }
 
+  /// Returns another session of the same user, in which names are looked up in one schema.
+  EngineRunner searching(String schema) {
+    return new EngineRunner(
+        storage,
+        new SessionContext(
+            ZoneOffset.UTC,
+            0,
+            0,
+            SessionContext.DateOrder.MDY,
+            1,
+            context.user(),
+            "test",
+            List.of(schema),
+            Randomness.seeded(1),
+            context.services()));
+  }
+
   /// Runs a statement as a transaction of its own. Returns the rows, each as its texts with commas
   /// between.
   List<String> run(String sql) {

@@ -108,6 +108,33 @@ class RolesTest {
   }
 
   @Test
+  void aViewReadsTheTablesThatItWasMadeWithWhateverTheirNamesMeanLater() {
+    owner.run("create schema own");
+    owner.run("grant all on schema own to alice");
+    EngineRunner inOwn = alice.searching("own");
+    inOwn.run("create table orders as select 7 as id, 'hers' as note");
+    inOwn.run("create view v as select orders.note from orders");
+    inOwn.run("create materialized view m as select note from orders");
+
+    assertThat(alice.run("select * from own.v")).containsExactly("hers");
+    owner.run("refresh materialized view own.m");
+    assertThat(alice.run("select * from own.m")).containsExactly("hers");
+    alice.run("alter table own.orders rename to former");
+    assertThat(alice.run("select * from own.v")).containsExactly("hers");
+  }
+
+  @Test
+  void whoMayChangeRowsButNotReadThemIsNotToldOfThem() {
+    owner.run("alter table orders add check (id < 100)");
+    owner.run("grant update on orders to alice");
+    denied("update orders set id = note::int");
+    denied("update orders set id = (select note::int)");
+    assertThatThrownBy(() -> alice.run("update orders set id = 100"))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.detail()).isNull())
+        .hasMessageContaining("violates check constraint");
+  }
+
+  @Test
   void whatOneMakesIsOnesOwn() {
     refused(
         alice,
