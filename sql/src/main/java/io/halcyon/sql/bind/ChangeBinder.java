@@ -106,7 +106,7 @@ public final class ChangeBinder {
     Scope scope = new Scope(null);
     BoundQuery source = source(target, update.table(), update.from(), update.where(), scope);
     SortedMap<Integer, BoundExpression> assignments =
-        assignments(update.assignments(), target, scope, target.relation().columns().size());
+        assignments(update.assignments(), target, scope);
     return new BoundChange.Update(
         target, source, assignments, returning(update.returning(), scope));
   }
@@ -153,7 +153,7 @@ public final class ChangeBinder {
 
   /// Binds `SET`.
   SortedMap<Integer, BoundExpression> assignments(
-      List<DataStatement.Assignment> assignments, Target target, Scope scope, int width) {
+      List<DataStatement.Assignment> assignments, Target target, Scope scope) {
     SortedMap<Integer, BoundExpression> bound = new TreeMap<>();
     for (DataStatement.Assignment assignment : assignments) {
       List<DataStatement.Target> columns = assignment.targets();
@@ -172,9 +172,6 @@ public final class ChangeBinder {
       } else {
         throw SqlError.unsupported("a subquery as the source of several columns", assignment.at());
       }
-    }
-    if (bound.lastKey() >= width) {
-      throw new IllegalStateException("an assignment beyond the table");
     }
     return bound;
   }

@@ -285,8 +285,7 @@ final class InsertBinder {
     scope.add("excluded", null, target.relation().outputs());
     Expression where = conflict.where();
     return new BoundChange.ConflictUpdate(
-        changes.assignments(
-            conflict.assignments(), target, scope, target.relation().columns().size()),
+        changes.assignments(conflict.assignments(), target, scope),
         where == null ? null : changes.expressions(scope, Clause.WHERE).condition(where, "WHERE"));
   }
 }

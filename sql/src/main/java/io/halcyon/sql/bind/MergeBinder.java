@@ -102,9 +102,7 @@ final class MergeBinder {
           case DataStatement.MergeNothing _ -> new Merge.Nothing();
           case DataStatement.MergeDelete _ -> new Merge.Remove();
           case DataStatement.MergeUpdate(var assignments) ->
-              new Merge.Replace(
-                  changes.assignments(
-                      assignments, target, scope, target.relation().columns().size()));
+              new Merge.Replace(changes.assignments(assignments, target, scope));
           case DataStatement.MergeInsert insert ->
               new Merge.Add(new InsertBinder(changes, queries).values(insert, target, scope));
         };

@@ -3,6 +3,7 @@ package io.halcyon.sql.bind;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,18 @@ public record RelationDescriptor(
       Kind kind,
       @Nullable Query definition) {
     this(id, version, schema, name, columns, List.of(), kind, definition);
+  }
+
+  /// Returns it with all columns hidden but the first so many that are not.
+  public RelationDescriptor showing(int count) {
+    List<Column> shown = new ArrayList<>();
+    int left = count;
+    for (Column column : columns) {
+      boolean hidden = column.hidden() || left-- <= 0;
+      shown.add(
+          new Column(column.name(), column.type(), column.modifier(), column.notNull(), hidden));
+    }
+    return new RelationDescriptor(id, version, schema, name, shown, key, kind, definition);
   }
 
   /// Returns the columns as those of rows; hidden ones have a name that nothing can mean.

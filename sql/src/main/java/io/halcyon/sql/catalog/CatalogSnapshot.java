@@ -188,6 +188,17 @@ public final class CatalogSnapshot {
     throw new IllegalArgumentException("no table " + id);
   }
 
+  /// Returns the sequences that belong to columns of a table.
+  public List<SequenceDescriptor> sequencesOf(int table) {
+    List<SequenceDescriptor> owned = new ArrayList<>();
+    for (Descriptor other : all()) {
+      if (other instanceof SequenceDescriptor sequence && sequence.ownerTable() == table) {
+        owned.add(sequence);
+      }
+    }
+    return owned;
+  }
+
   /// Returns whether a table of this catalog is the same in a later one.
   public boolean sameTable(int id, CatalogSnapshot later) {
     return version == later.version || table(id).equals(later.find(id));

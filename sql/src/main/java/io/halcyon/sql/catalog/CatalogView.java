@@ -56,15 +56,17 @@ public final class CatalogView implements Catalog {
   }
 
   /// Returns the stored relation that a view has by a name.
-  private @Nullable Relation used(Relation view, List<String> name) {
-    Map<String, Integer> names = view.names();
+  private @Nullable RelationDescriptor used(Relation view, List<String> name) {
+    Relation.Found found = view.names().get(Relation.written(name));
     for (int id : view.uses()) {
-      // Views that were made before names were kept go by those that their tables have now.
-      if (snapshot.find(id) instanceof Relation used
-          && (names.isEmpty()
-              ? used.name().equals(name.getLast())
-              : Objects.equals(names.get(Relation.written(name)), id))) {
-        return used;
+      if (snapshot.find(id) instanceof Relation used) {
+        if (found != null && found.id() == id) {
+          return Objects.requireNonNull(snapshot.described(used)).showing(found.columns());
+        }
+        // Views that were made before names were kept go by those that their tables have now.
+        if (view.names().isEmpty() && used.name().equals(name.getLast())) {
+          return snapshot.described(used);
+        }
       }
     }
     return null;
@@ -95,9 +97,9 @@ public final class CatalogView implements Catalog {
 
   @Override
   public @Nullable RelationDescriptor relation(List<String> name) {
-    Relation used = inside == null ? null : used(inside, name);
+    RelationDescriptor used = inside == null ? null : used(inside, name);
     if (used != null) {
-      return snapshot.described(used);
+      return used;
     }
     String last = name.getLast();
     for (String schema : schemas(name)) {

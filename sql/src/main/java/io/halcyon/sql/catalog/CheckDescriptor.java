@@ -15,6 +15,10 @@ public record CheckDescriptor(
     return new CheckDescriptor(id, newName, condition, validated, columns);
   }
 
+  public CheckDescriptor respelled(String text) {
+    return new CheckDescriptor(id, name, text, validated, columns);
+  }
+
   public CheckDescriptor valid() {
     return new CheckDescriptor(id, name, condition, true, columns);
   }

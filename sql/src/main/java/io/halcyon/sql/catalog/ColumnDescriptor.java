@@ -138,6 +138,23 @@ public record ColumnDescriptor(
         id, name, sqlType(), modifier, notNull, text, kind, hidden, missing, comment);
   }
 
+  /// Returns it with another value for the rows that were there before it.
+  public ColumnDescriptor withMissing(@Nullable String text) {
+    return new ColumnDescriptor(
+        id,
+        name,
+        type,
+        modifier,
+        notNull,
+        defaultText,
+        generated,
+        hidden,
+        text,
+        comment,
+        domain,
+        ownType);
+  }
+
   public ColumnDescriptor commented(@Nullable String text) {
     return new ColumnDescriptor(
         id, name, sqlType(), modifier, notNull, defaultText, generated, hidden, missing, text);

@@ -3,6 +3,7 @@ package io.halcyon.sql.catalog;
 import io.halcyon.core.key.KeyOrder;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// An index of a table; its rows themselves are the primary one.
@@ -109,24 +110,6 @@ public record IndexDescriptor(
     return parts.stream().map(Part::column).toList();
   }
 
-  public IndexDescriptor in(State newState) {
-    return new IndexDescriptor(
-        id,
-        number,
-        name,
-        unique,
-        constraint,
-        nullsNotDistinct,
-        parts,
-        include,
-        predicate,
-        partFrom,
-        partCount,
-        newState,
-        comment,
-        storage);
-  }
-
   /// Returns it with the types of its expressions found anew.
   ///
   /// @param typeOf the OID of the type of an expression, which is given as SQL
@@ -151,6 +134,35 @@ public record IndexDescriptor(
         typed,
         include,
         predicate,
+        partFrom,
+        partCount,
+        state,
+        comment,
+        storage);
+  }
+
+  /// Returns it with other texts for its expressions and its predicate.
+  public IndexDescriptor respelled(UnaryOperator<String> respelled) {
+    List<Part> others =
+        parts.stream()
+            .map(part -> {
+              String text = part.expression();
+              return text == null
+                  ? part
+                  : new Part(
+                      0, respelled.apply(text), part.type(), part.descending(), part.nullsFirst());
+            })
+            .toList();
+    return new IndexDescriptor(
+        id,
+        number,
+        name,
+        unique,
+        constraint,
+        nullsNotDistinct,
+        others,
+        include,
+        predicate == null ? null : respelled.apply(predicate),
         partFrom,
         partCount,
         state,

@@ -11,7 +11,7 @@ import java.util.Objects;
 /// @param names the same by what the text calls them
 /// @param populated whether there are rows of it, if only none; until then it cannot be read
 public record Materialized(
-    String query, List<Integer> uses, Map<String, Integer> names, boolean populated) {
+    String query, List<Integer> uses, Map<String, Relation.Found> names, boolean populated) {
   public Materialized {
     uses = List.copyOf(uses);
     // Absent in what earlier versions have stored.

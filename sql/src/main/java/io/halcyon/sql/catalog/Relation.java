@@ -21,8 +21,13 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
     return null;
   }
 
-  /// Returns the ids of {@link #uses} by their names in its query, as {@link #written}.
-  default Map<String, Integer> names() {
+  /// A relation as a query has found it.
+  ///
+  /// @param columns how many it had: the query does not see those that came later
+  record Found(int id, int columns) {}
+
+  /// Returns {@link #uses} by their names in its query, as {@link #written}.
+  default Map<String, Found> names() {
     return Map.of();
   }
 

@@ -76,7 +76,7 @@ public record TableDescriptor(
 
   @Override
   @JsonIgnore
-  public Map<String, Integer> names() {
+  public Map<String, Relation.Found> names() {
     return materialized == null ? Map.of() : materialized.names();
   }
 
@@ -193,6 +193,15 @@ public record TableDescriptor(
     List<IndexDescriptor> changed = new ArrayList<>(indexes);
     changed.replaceAll(index -> index.number() == number ? change.apply(index) : index);
     return withIndexes(changed, nextIndex);
+  }
+
+  /// Returns the table with other texts for its checks and the expressions of its indexes.
+  public TableDescriptor respelled(UnaryOperator<String> respelled) {
+    Draft draft = new Draft(this);
+    draft.checks =
+        checks.stream().map(check -> check.respelled(respelled.apply(check.condition()))).toList();
+    draft.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
+    return draft.done();
   }
 
   public TableDescriptor withChecks(List<CheckDescriptor> newChecks) {

@@ -22,7 +22,7 @@ public record ViewDescriptor(
     List<Integer> modifiers,
     String query,
     List<Integer> uses,
-    Map<String, Integer> names,
+    Map<String, Relation.Found> names,
     @Nullable String comment)
     implements Descriptor, Relation {
   public ViewDescriptor {

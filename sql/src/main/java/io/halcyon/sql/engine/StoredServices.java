@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What functions ask of a session that has a catalog: sequences, and names of relations. The rest
@@ -48,7 +49,7 @@ final class StoredServices implements SessionServices {
   private final SessionNotifications notifications;
   private @Nullable Long last;
   private SessionServices above = SessionServices.NONE;
-  private @Nullable CatalogView view;
+  private Supplier<@Nullable CatalogView> catalog = () -> null;
   private Runnable confirm = () -> {};
   private @Nullable Authority authority;
 
@@ -155,19 +156,24 @@ final class StoredServices implements SessionServices {
 
   /// A statement is bound or run.
   ///
+  /// @param names the catalog as the statement has made it by then
   /// @param rights of the session's user
   /// @param confirmation makes sure that the catalog is up to date
   void within(
-      SessionServices session, CatalogView catalog, Authority rights, Runnable confirmation) {
+      SessionServices session,
+      Supplier<@Nullable CatalogView> names,
+      Authority rights,
+      Runnable confirmation) {
     above = session;
     authority = rights;
-    view = catalog;
+    catalog = names;
     confirm = confirmation;
   }
 
   /// Returns an error without what it tells of the rows of a table that the user may not read.
   SqlError discreet(SqlError error) {
     SqlError.Subject subject = error.subject();
+    CatalogView view = catalog.get();
     if (subject == null
         || subject.schema() == null
         || subject.table() == null
@@ -182,7 +188,7 @@ final class StoredServices implements SessionServices {
   }
 
   private CatalogView view() {
-    CatalogView now = view;
+    CatalogView now = catalog.get();
     if (now == null) {
       throw new IllegalStateException("no statement is under way");
     }
@@ -305,7 +311,7 @@ final class StoredServices implements SessionServices {
 
   @Override
   public @Nullable String relationName(long oid) {
-    CatalogView seen = view;
+    CatalogView seen = catalog.get();
     if (seen == null) {
       return null;
     }
@@ -326,7 +332,7 @@ final class StoredServices implements SessionServices {
 
   @Override
   public @Nullable String typeName(long oid, int modifier) {
-    CatalogView seen = view;
+    CatalogView seen = catalog.get();
     SqlType type = seen == null ? null : seen.snapshot().findType((int) oid);
     if (seen == null || type == null || oid < CatalogSnapshot.FIRST_USER_ID) {
       return SessionServices.super.typeName(oid, modifier);
@@ -368,7 +374,7 @@ final class StoredServices implements SessionServices {
 
   @Override
   public @Nullable String schemaName(long oid) {
-    CatalogView seen = view;
+    CatalogView seen = catalog.get();
     return seen == null ? null : SystemTexts.schemaName(oid, seen.snapshot());
   }
 

@@ -92,7 +92,7 @@ final class StoredSession implements EngineSession {
     if (above.services() != services) {
       services.within(
           above.services(),
-          within.view(above),
+          () -> within.view(above),
           Authority.of(within.snapshot(), above),
           within::confirmUnlessRead);
       return above.with(services);

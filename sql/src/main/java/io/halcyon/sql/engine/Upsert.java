@@ -15,8 +15,10 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,7 +77,10 @@ final class Upsert {
     List<IndexDescriptor> found =
         unique.stream()
             .filter(index -> new HashSet<>(index.columns()).equals(wanted))
-            .filter(index -> index.predicate() == null || conflict.predicate() != null)
+            .filter(index -> layout.hasAllRows(index.number(), conflict.predicate()))
+            // One that has all rows finds whatever a partial one would.
+            .sorted(Comparator.comparing(index -> index.predicate() != null))
+            .limit(update == null ? Long.MAX_VALUE : 1)
             .toList();
     if (found.isEmpty()) {
       throw new SqlError(
@@ -95,9 +100,7 @@ final class Upsert {
     boolean[] conflicts = new boolean[rows.size()];
     Map<Integer, byte[]> keyOf = new HashMap<>();
     IndexDescriptor first = arbiters.getFirst();
-    for (IndexDescriptor arbiter : arbiters) {
-      find(arbiter, rows, conflicts, keyOf);
-    }
+    find(rows, conflicts, keyOf);
     List<Batch> changed = new ArrayList<>();
     Batch fresh = chosen(rows, conflicts, false);
     if (fresh.size() > 0) {
@@ -137,34 +140,38 @@ final class Upsert {
     }
   }
 
-  private void find(
-      IndexDescriptor arbiter, Batch rows, boolean[] conflicts, Map<Integer, byte[]> keyOf) {
-    List<byte @Nullable []> keys = transaction.changes().keys(table, arbiter.number(), rows);
-    List<byte[]> asked = new ArrayList<>();
-    List<Integer> askedFor = new ArrayList<>();
+  /// Goes row by row: one that is not inserted takes none of its keys from those behind it.
+  private void find(Batch rows, boolean[] conflicts, Map<Integer, byte[]> keyOf) {
+    List<List<byte[]>> keys = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
-      byte[] key = keys.get(row);
-      if (key == null) {
-        continue;
-      }
-      if (!seen.add(ByteBuffer.wrap(key))) {
-        if (update != null) {
-          throw again();
+      keys.add(new ArrayList<>(arbiters.size()));
+    }
+    for (IndexDescriptor arbiter : arbiters) {
+      List<byte @Nullable []> ofIndex = transaction.changes().keys(table, arbiter.number(), rows);
+      for (int row = 0; row < rows.size(); row++) {
+        byte[] key = ofIndex.get(row);
+        if (key != null) {
+          keys.get(row).add(key);
         }
-        conflicts[row] = true;
-      } else {
-        asked.add(key);
-        askedFor.add(row);
       }
     }
-    List<byte @Nullable []> found = transaction.changes().entries(asked);
-    for (int i = 0; i < found.size(); i++) {
-      if (found.get(i) != null) {
-        if (update != null && transaction.changes().changedByStatement(asked.get(i))) {
+    List<byte[]> asked = keys.stream().flatMap(List::stream).toList();
+    Iterator<byte @Nullable []> found = transaction.changes().entries(asked).iterator();
+    for (int row = 0; row < rows.size(); row++) {
+      for (byte[] key : keys.get(row)) {
+        boolean stored = found.next() != null;
+        boolean taken = seen.contains(ByteBuffer.wrap(key));
+        if (update != null
+            && (taken || (stored && transaction.changes().changedByStatement(key)))) {
           throw again();
         }
-        conflicts[askedFor.get(i)] = true;
-        keyOf.put(askedFor.get(i), asked.get(i));
+        conflicts[row] |= stored || taken;
+        if (stored) {
+          keyOf.put(row, key);
+        }
+      }
+      if (update != null || !conflicts[row]) {
+        keys.get(row).forEach(key -> seen.add(ByteBuffer.wrap(key)));
       }
     }
   }

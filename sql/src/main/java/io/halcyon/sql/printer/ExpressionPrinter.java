@@ -85,7 +85,7 @@ final class ExpressionPrinter {
       }
       case Expression.StringLiteral literal -> {
         if (!out.lift(literal)) {
-          out.string(literal.value());
+          out.string(out.spelling().literal(literal.at(), literal.value()));
         }
       }
       case Expression.BitLiteral literal -> {
@@ -202,7 +202,7 @@ final class ExpressionPrinter {
     switch (term) {
       case Expression.Parameter parameter -> out.parameter(parameter.number());
       case Expression.ColumnRef column -> {
-        out.list(column.parts(), ".", out::name);
+        out.list(out.spelling().column(column.parts()), ".", out::name);
         out.when(column.star(), column.parts().isEmpty() ? "*" : ".*");
       }
       case Expression.Row row -> {
@@ -451,7 +451,7 @@ final class ExpressionPrinter {
     TypeName type = literal.type();
     if (type.intervalFields() == null) {
       type(type);
-      out.raw(" ").string(literal.value());
+      out.raw(" ").string(out.spelling().literal(literal.valueAt(), literal.value()));
       return;
     }
     out.raw("INTERVAL ").string(literal.value()).raw(" ").raw(type.intervalFields());
@@ -473,7 +473,7 @@ final class ExpressionPrinter {
         out.raw(" ").raw(type.intervalFields().toUpperCase(Locale.ROOT));
       }
     } else {
-      out.name(type.name()).when(type.percentType(), "%TYPE");
+      out.name(out.spelling().type(type.name())).when(type.percentType(), "%TYPE");
     }
     modifiers(type.modifiers());
     for (int bound : type.arrayBounds()) {

@@ -31,7 +31,7 @@ public final class Normalizer {
           case DataStatement.Delete _, DataStatement.Merge _ -> true;
           default -> false;
         };
-    SqlText plain = new SqlText();
+    SqlText plain = new SqlText(Spelling.AS_WRITTEN);
     new Printer(plain).statement(statement);
     if (!lifts) {
       return new Fingerprint(plain.toString(), plain.parameterMax(), List.of());

@@ -32,14 +32,24 @@ public final class Printer {
 
   /// Returns the statement as SQL, without a semicolon.
   public static String print(Statement statement) {
-    SqlText out = new SqlText();
+    return print(statement, Spelling.AS_WRITTEN);
+  }
+
+  /// As {@link #print(Statement)}, with other names or strings.
+  public static String print(Statement statement, Spelling spelling) {
+    SqlText out = new SqlText(spelling);
     new Printer(out).statement(statement);
     return out.toString();
   }
 
   /// Returns the expression as SQL.
   public static String print(Expression expression) {
-    SqlText out = new SqlText();
+    return print(expression, Spelling.AS_WRITTEN);
+  }
+
+  /// As {@link #print(Expression)}, with other names or strings.
+  public static String print(Expression expression, Spelling spelling) {
+    SqlText out = new SqlText(spelling);
     new Printer(out).queries.expressions().print(expression);
     return out.toString();
   }

@@ -16,9 +16,11 @@ final class SqlText {
   private final List<Expression> lifted = new ArrayList<>();
   private boolean lifting;
   private int parameterMax;
+  private Spelling spelling = Spelling.AS_WRITTEN;
 
-  SqlText() {
+  SqlText(Spelling spelling) {
     this(false, 0);
+    this.spelling = spelling;
   }
 
   /// @param lifting whether parameters are printed for literals, from the one after `parameterMax`
@@ -30,6 +32,10 @@ final class SqlText {
   @Override
   public String toString() {
     return text.toString();
+  }
+
+  Spelling spelling() {
+    return spelling;
   }
 
   List<Expression> lifted() {

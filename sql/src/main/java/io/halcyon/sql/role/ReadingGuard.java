@@ -40,7 +40,7 @@ public final class ReadingGuard implements Catalog {
   private final List<RelationDescriptor> read = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
-  private final Map<String, Integer> names = new HashMap<>();
+  private final Map<String, Relation.Found> names = new HashMap<>();
 
   /// @param session whose user is to be allowed what is done, and whose log is told what is refused
   public ReadingGuard(CatalogView catalog, SessionContext session) {
@@ -70,7 +70,8 @@ public final class ReadingGuard implements Catalog {
     RelationDescriptor found = noted(catalog.relation(name));
     if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
       read.add(found);
-      names.put(Relation.written(name), (int) found.id());
+      int columns = (int) found.columns().stream().filter(column -> !column.hidden()).count();
+      names.put(Relation.written(name), new Relation.Found((int) found.id(), columns));
     }
     return found;
   }
@@ -88,8 +89,8 @@ public final class ReadingGuard implements Catalog {
     return found;
   }
 
-  /// Returns the ids of {@link #relations} by how they were named.
-  public Map<String, Integer> names() {
+  /// Returns {@link #relations} by how they were named.
+  public Map<String, Relation.Found> names() {
     return Map.copyOf(names);
   }
 

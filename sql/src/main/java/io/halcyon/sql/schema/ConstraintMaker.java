@@ -4,6 +4,9 @@ import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -11,7 +14,6 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.table.ReferringTypes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -234,6 +236,9 @@ final class ConstraintMaker {
 
   CheckDescriptor addCheck(Constraint constraint, Expression condition, boolean validated) {
     List<String> columns = new ColumnsOf(table, schema.view()).inCondition(condition);
+    RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
+    BoundExpression bound =
+        RowExpressions.over(schema.view(), schema.session(), relation).condition(condition);
     String given = constraint.name();
     if (given != null && taken().contains(given)) {
       throw new SqlError(
@@ -247,7 +252,11 @@ final class ConstraintMaker {
             : given;
     CheckDescriptor check =
         new CheckDescriptor(
-            schema.newId(), name, Printer.print(condition), validated, ids(columns));
+            schema.newId(),
+            name,
+            Texts.of(condition, bound, schema.view()),
+            validated,
+            ids(columns));
     List<CheckDescriptor> checks = new ArrayList<>(table.checks());
     checks.add(check);
     table = table.withChecks(checks);

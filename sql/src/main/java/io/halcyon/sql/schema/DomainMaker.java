@@ -112,15 +112,10 @@ final class DomainMaker {
   }
 
   private DomainDescriptor withDefault(DomainDescriptor domain, Expression value) {
-    String text = SequenceNames.resolved(Printer.print(value), schema.view());
     SqlType type = schema.snapshot().type(domain.type());
-    TableMaker.requireDefault(
-        RowExpressions.over(schema.view(), schema.session(), null),
-        text,
-        domain.name(),
-        type,
-        domain.modifier());
-    return domain.withDefault(text);
+    return domain.withDefault(
+        TableMaker.settledDefault(
+            schema, Printer.print(value), domain.name(), type, domain.modifier()));
   }
 
   /// @throws SqlError if the constraint is none of domains
@@ -142,8 +137,9 @@ final class DomainMaker {
     if (attributes.deferrable() != null || attributes.notValid()) {
       throw SqlError.unsupported("NOT VALID or DEFERRABLE of a domain", constraint.at());
     }
+    BoundExpression bound;
     try {
-      BoundExpression bound =
+      bound =
           RowExpressions.ofValue(
                   schema.snapshot().type(domain.type()),
                   domain.modifier(),
@@ -165,7 +161,8 @@ final class DomainMaker {
         given == null ? Names.constraint(taken, domain.name(), List.of(), "check") : given;
     List<CheckDescriptor> checks = new ArrayList<>(domain.checks());
     checks.add(
-        new CheckDescriptor(schema.newId(), name, Printer.print(condition), true, List.of()));
+        new CheckDescriptor(
+            schema.newId(), name, Texts.of(condition, bound, schema.view()), true, List.of()));
     return domain.withChecks(checks);
   }
 

@@ -5,6 +5,7 @@ import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// `DROP` and `TRUNCATE`.
 final class Dropper {
@@ -92,34 +94,97 @@ final class Dropper {
             remove(view, true, together);
         case TableDescriptor table
             when table.id() != relation.id() && !together.contains(table.id()) ->
-            referring(table, relation, cascade, dependents);
+            referring(
+                table,
+                key -> key.table() == relation.id(),
+                relation.described(),
+                cascade,
+                dependents);
         default -> {
           // Does not depend on relations.
         }
       }
     }
-    if (relation instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0) {
-      boolean used = schema.snapshot().find(sequence.ownerTable()) != null;
-      if (used && !together.contains(sequence.ownerTable())) {
-        dependents.add("default value for a column depends on sequence " + sequence.name());
-      }
+    if (relation instanceof SequenceDescriptor sequence) {
+      defaults(sequence, cascade, together, dependents);
     }
-    if (!dependents.isEmpty()) {
-      throw new SqlError(
-              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-              "cannot drop %s because other objects depend on it".formatted(relation.described()))
-          .withDetail(String.join("\n", dependents))
-          .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
-    }
-    for (Descriptor other : List.copyOf(schema.snapshot().all())) {
-      if (other instanceof SequenceDescriptor sequence && sequence.ownerTable() == relation.id()) {
-        schema.transaction().edit().remove(sequence.id());
-      }
-    }
+    requireNone(dependents, relation.described());
     schema.transaction().edit().remove(relation.id());
+    for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(relation.id())) {
+      remove(sequence, cascade, together);
+    }
     if (relation instanceof TableDescriptor table) {
       StorageNumbers.drop(schema.transaction().storage(), table);
     }
+  }
+
+  private static void requireNone(List<String> dependents, String of) {
+    if (!dependents.isEmpty()) {
+      throw new SqlError(
+              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop %s because other objects depend on it".formatted(of))
+          .withDetail(String.join("\n", dependents))
+          .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
+    }
+  }
+
+  /// Removes the sequences of a column that is gone.
+  void removeSequences(int table, int column, boolean cascade) {
+    for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(table)) {
+      if (sequence.ownerColumn() == column) {
+        remove(sequence, cascade, Set.of());
+      }
+    }
+  }
+
+  /// Removes or names the defaults that take from a sequence; an identity's is never removed.
+  private void defaults(
+      SequenceDescriptor sequence,
+      boolean cascade,
+      Set<Integer> together,
+      List<String> dependents) {
+    String named = "(" + Texts.sequence(sequence.id());
+    for (Descriptor other : List.copyOf(schema.snapshot().all())) {
+      if (!(other instanceof TableDescriptor table) || together.contains(table.id())) {
+        continue;
+      }
+      for (ColumnDescriptor column : table.columns()) {
+        String text = column.defaultText();
+        if (text == null || !text.contains(named)) {
+          continue;
+        }
+        if (cascade && !column.identity()) {
+          TableDescriptor now = schema.snapshot().table(table.id());
+          schema
+              .transaction()
+              .edit()
+              .put(
+                  now.changing(column.id(), known -> known.withDefault(null, known.generated()))
+                      .next());
+        } else {
+          dependents.add(
+              "default value for column %s of table %s depends on sequence %s"
+                  .formatted(column.name(), table.name(), sequence.name()));
+        }
+      }
+    }
+  }
+
+  /// Removes some of the foreign keys that refer to a table, because a part of it goes.
+  ///
+  /// @param part that goes, in words
+  /// @throws SqlError 2BP01 if there are any, unless `cascade`
+  void removeKeysTo(
+      TableDescriptor table,
+      Predicate<ForeignKeyDescriptor> needing,
+      String part,
+      boolean cascade) {
+    List<String> dependents = new ArrayList<>();
+    for (TableDescriptor child : schema.snapshot().referring(table.id())) {
+      referring(
+          child, key -> key.table() == table.id() && needing.test(key), part, cascade, dependents);
+    }
+    requireNone(dependents, part);
   }
 
   /// Returns what reads a view, and what reads that.
@@ -137,15 +202,18 @@ final class Dropper {
   }
 
   private void referring(
-      TableDescriptor table, Relation relation, boolean cascade, List<String> dependents) {
+      TableDescriptor table,
+      Predicate<ForeignKeyDescriptor> needing,
+      String gone,
+      boolean cascade,
+      List<String> dependents) {
     List<ForeignKeyDescriptor> kept = new ArrayList<>();
     for (ForeignKeyDescriptor key : table.foreignKeys()) {
-      if (key.table() != relation.id()) {
+      if (!needing.test(key)) {
         kept.add(key);
       } else if (!cascade) {
         dependents.add(
-            "constraint %s on table %s depends on %s"
-                .formatted(key.name(), table.name(), relation.described()));
+            "constraint %s on table %s depends on %s".formatted(key.name(), table.name(), gone));
       }
     }
     if (cascade && kept.size() < table.foreignKeys().size()) {
@@ -217,7 +285,9 @@ final class Dropper {
               "You can drop constraint %s on table %s instead."
                   .formatted(index.name(), table.name()));
     }
-    remove(table, index);
+    removeKeysTo(
+        table, key -> key.index() == index.number(), "index " + index.name(), drop.cascade());
+    remove(schema.snapshot().table(table.id()), index);
   }
 
   /// Removes an index of a table.
@@ -268,10 +338,8 @@ final class Dropper {
   }
 
   private void restartSequences(TableDescriptor table) {
-    for (Descriptor other : List.copyOf(schema.snapshot().all())) {
-      if (other instanceof SequenceDescriptor sequence && sequence.ownerTable() == table.id()) {
-        schema.transaction().edit().put(new SequenceMaker(schema).restarted(sequence, null));
-      }
+    for (SequenceDescriptor sequence : schema.snapshot().sequencesOf(table.id())) {
+      schema.transaction().edit().put(new SequenceMaker(schema).restarted(sequence, null));
     }
   }
 }

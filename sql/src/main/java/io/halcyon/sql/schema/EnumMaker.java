@@ -4,18 +4,27 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.ObjectStatement.EnumType;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails.Label;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// `CREATE TYPE … AS ENUM`, and what changes the values of one.
@@ -133,8 +142,54 @@ final class EnumMaker {
     }
     Label old = labels.get(at);
     labels.set(at, new Label(old.id(), rename.newValue(), old.place()));
+    CatalogSnapshot before = schema.snapshot();
     changed(found.with(labels));
+    for (Descriptor object : before.all()) {
+      if (object instanceof TableDescriptor table) {
+        TableDescriptor respelled = keepingValues(table, found, before);
+        if (!respelled.equals(table)) {
+          put(respelled.next());
+        }
+      }
+    }
     return "ALTER TYPE";
+  }
+
+  /// Returns a table whose texts name the values of a type as these are called now.
+  private TableDescriptor keepingValues(
+      TableDescriptor table, OwnType type, CatalogSnapshot before) {
+    SessionContext session = SessionContext.FOR_TEXTS;
+    CatalogSnapshot after = schema.snapshot();
+    RowExpressions old =
+        RowExpressions.over(
+            new CatalogView(before, session.searchPath(), Map.of()),
+            session,
+            table.relation(before.schemaName(table.schema())));
+    TableDescriptor respelled =
+        table.respelled(text -> Texts.keepingValues(text, old::bind, type, after));
+    for (ColumnDescriptor column : table.columns()) {
+      SqlType of = column.sqlType();
+      String text = column.defaultText();
+      String missing = column.missing();
+      ColumnDescriptor changed = column;
+      if (text != null) {
+        String kept =
+            Texts.keepingValues(
+                text,
+                value -> old.assigned(value, column.name(), of, column.modifier()),
+                type,
+                after);
+        changed = changed.withDefault(kept, column.generated());
+      }
+      if (missing != null && type.is(of.oid())) {
+        changed =
+            changed.withMissing(
+                Texts.write(after.type(of.oid()), TextFormats.read(of, -1, missing, session)));
+      }
+      ColumnDescriptor result = changed;
+      respelled = respelled.changing(column.id(), _ -> result);
+    }
+    return respelled;
   }
 
   private static int indexOf(List<Label> labels, String text) {

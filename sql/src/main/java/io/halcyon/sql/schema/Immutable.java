@@ -3,6 +3,7 @@ package io.halcyon.sql.schema;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.SqlType;
 
 /// Tells whether an expression always gives the same for the same row. Stateless.
 final class Immutable {
@@ -14,7 +15,15 @@ final class Immutable {
       case BoundExpression.Call call
           when call.function().volatility() != Function.Volatility.IMMUTABLE ->
           false;
+      case BoundExpression.TextConversion conversion
+          when goesBySettings(conversion.type()) || goesBySettings(conversion.operand().type()) ->
+          false;
       default -> BoundTrees.children(expression).stream().allMatch(Immutable::is);
     };
+  }
+
+  /// The texts of dates, times and intervals depend on the session, those of enums on the catalog.
+  private static boolean goesBySettings(SqlType type) {
+    return "DTEA".indexOf(type.category()) >= 0;
   }
 }

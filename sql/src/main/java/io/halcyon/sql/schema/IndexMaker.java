@@ -5,6 +5,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.SortItem;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundExpression;
@@ -22,7 +23,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.table.KeyTypes;
 import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.type.SqlType;
@@ -112,9 +112,8 @@ final class IndexMaker {
       include.add(column.id());
     }
     Expression where = create.where();
-    if (where != null) {
-      var _ = expressions.condition(where);
-    }
+    String predicate =
+        where == null ? null : kept(where, expressions.condition(where), "predicate", where.at());
     String given = create.name();
     IndexDescriptor index =
         placed(
@@ -131,7 +130,7 @@ final class IndexMaker {
                 create.nullsNotDistinct(),
                 parts,
                 include,
-                where == null ? null : Printer.print(where),
+                predicate,
                 0,
                 1,
                 IndexDescriptor.State.PUBLIC,
@@ -140,7 +139,7 @@ final class IndexMaker {
     return index;
   }
 
-  private static IndexDescriptor.Part part(
+  private IndexDescriptor.Part part(
       IndexElement element, TableDescriptor table, RowExpressions expressions) {
     if (element.operatorClass() != null && !element.operatorClass().last().endsWith("_ops")) {
       throw SqlError.unsupported("operator class " + element.operatorClass().last(), element.at());
@@ -164,14 +163,19 @@ final class IndexMaker {
       return new IndexDescriptor.Part(column.id(), null, 0, descending, nullsFirst);
     }
     BoundExpression bound = expressions.bind(element.expression());
+    String text = kept(element.expression(), bound, "expression", element.at());
+    return new IndexDescriptor.Part(0, text, bound.type().oid(), descending, nullsFirst);
+  }
+
+  /// Returns the text of an expression, which must give the same whenever an entry is looked for.
+  private String kept(Expression written, BoundExpression bound, String what, Position at) {
     if (!Immutable.is(bound)) {
       throw new SqlError(
           SqlState.INVALID_OBJECT_DEFINITION,
-          "functions in index expression must be marked IMMUTABLE",
-          element.at());
+          "functions in index %s must be marked IMMUTABLE".formatted(what),
+          at);
     }
-    return new IndexDescriptor.Part(
-        0, Printer.print(element.expression()), bound.type().oid(), descending, nullsFirst);
+    return Texts.of(written, bound, schema.view());
   }
 
   static void requireKeyTypes(TableDescriptor table, IndexDescriptor index) {

@@ -20,7 +20,6 @@ import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.ChangeGuard;
 import io.halcyon.sql.role.ReadingGuard;
@@ -103,7 +102,7 @@ public final class Materializer {
           "materialized views must not use temporary tables or views");
     }
     return new Materialized(
-        Printer.print(query), read.relations(), read.names(), create.withData());
+        Texts.of(query, schema.view()), read.relations(), read.names(), create.withData());
   }
 
   private static List<ColumnDescriptor> stored(List<OutputColumn> columns, List<String> given) {
@@ -227,7 +226,7 @@ public final class Materializer {
     try (BatchSource rows = source.get();
         RowLoad load = RowLoad.rewriting(transaction, storage, table.id(), context)) {
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        // A table that `*` stands for may have more columns by now.
+        // In a view of an earlier version, `*` may stand for more columns by now.
         List<Vector> values = new ArrayList<>(batch.columns().subList(0, width));
         values.add(TableMaker.hiddenKeys(batch.size(), session));
         load.add(new Batch(batch.size(), values));

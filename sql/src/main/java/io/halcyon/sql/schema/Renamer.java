@@ -16,9 +16,11 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// `ALTER … RENAME`, `SET SCHEMA` and `COMMENT`.
@@ -149,12 +151,28 @@ final class Renamer {
               "column \"%s\" of relation \"%s\" already exists"
                   .formatted(rename.newName(), table.name()));
         }
-        new TableAlterer(schema).requireUnused(table, column, "rename");
-        put(table.changing(column.id(), known -> known.named(rename.newName())).next());
+        new TableAlterer(schema).requireUnread(table, "rename");
+        put(renamedColumn(table, column, rename.newName()).next());
       }
       case CONSTRAINT -> put(renamedConstraint(table, part.name(), rename.newName()));
       default -> throw SqlError.unsupported("RENAME of a " + part.kind().words(), rename.at());
     }
+  }
+
+  private static TableDescriptor renamedColumn(
+      TableDescriptor table, ColumnDescriptor column, String newName) {
+    UnaryOperator<String> renamed = text -> Texts.renamingColumn(text, column.name(), newName);
+    TableDescriptor changed =
+        table.respelled(renamed).changing(column.id(), known -> known.named(newName));
+    for (ColumnDescriptor other : table.columns()) {
+      String text = other.defaultText();
+      if (text != null && other.generated() == ColumnDescriptor.Generated.STORED) {
+        changed =
+            changed.changing(
+                other.id(), known -> known.withDefault(renamed.apply(text), known.generated()));
+      }
+    }
+    return changed;
   }
 
   private static TableDescriptor renamedConstraint(
@@ -203,8 +221,20 @@ final class Renamer {
     }
     requireKind(found, kind);
     if (found.schema() != place.id()) {
-      requireFree(place.id(), found.name());
-      put(renamed(found, place.id(), found.name()));
+      List<Relation> moved = new ArrayList<>(List.of(found));
+      moved.addAll(schema.snapshot().sequencesOf(found.id()));
+      List<String> names = new ArrayList<>(moved.stream().map(Relation::name).toList());
+      if (found instanceof TableDescriptor table) {
+        table.indexes().forEach(index -> names.add(index.name()));
+      }
+      for (String taken : names) {
+        if (schema.snapshot().taken(place.id(), taken)) {
+          throw new SqlError(
+              SqlState.DUPLICATE_TABLE,
+              "relation \"%s\" already exists in schema \"%s\"".formatted(taken, place.name()));
+        }
+      }
+      moved.forEach(each -> put(renamed(each, place.id(), each.name())));
     }
     return "ALTER " + kind.words();
   }

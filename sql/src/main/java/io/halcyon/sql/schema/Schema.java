@@ -23,7 +23,6 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.role.Audit;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.ChangeGuard;
@@ -129,8 +128,9 @@ public final class Schema {
                       .toUpperCase(java.util.Locale.ROOT));
         };
     ChangeGuard.settle(Authority.of(before, session), statement, before, transaction.edit());
-    Audit.changed(session.user(), tag, before, snapshot());
     transaction.catalogChanged();
+    new Soundness(this).requireSince(before);
+    Audit.changed(session.user(), tag, before, snapshot());
     return tag;
   }
 
@@ -273,6 +273,9 @@ public final class Schema {
     if (schema == null) {
       throw new IllegalStateException("no schema");
     }
+    if (replaced != null) {
+      new Soundness(this).requireReplaceable(replaced, names, columns, read.relations());
+    }
     transaction
         .edit()
         .put(
@@ -283,7 +286,7 @@ public final class Schema {
                 names,
                 columns.stream().map(column -> column.type().declaredOid()).toList(),
                 columns.stream().map(OutputColumn::modifier).toList(),
-                Printer.print(create.query()),
+                Texts.of(create.query(), view()),
                 read.relations(),
                 read.names(),
                 null));

@@ -6,7 +6,6 @@ import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.TableStatement;
-import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -14,7 +13,6 @@ import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
-import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.RowLoad;
@@ -24,7 +22,6 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
@@ -98,36 +95,7 @@ final class TableAlterer {
   }
 
   private void addColumn(TableDescriptor table, AlterAction.AddColumn add) {
-    if (table.column(add.column().name()) != null) {
-      if (add.ifNotExists()) {
-        return;
-      }
-      throw new SqlError(
-          SqlState.DUPLICATE_COLUMN,
-          "column \"%s\" of relation \"%s\" already exists"
-              .formatted(add.column().name(), table.name()));
-    }
-    SchemaDescriptor place =
-        (SchemaDescriptor) java.util.Objects.requireNonNull(schema.snapshot().find(table.schema()));
-    TableMaker maker = new TableMaker(schema);
-    TableMaker.Made made =
-        maker.column(add.column(), table.nextColumn(), table.id(), table.name(), place);
-    ColumnDescriptor column = made.column();
-    boolean empty;
-    try (BatchSource rows = new IndexMaker(schema).open(table, context())) {
-      empty = rows.next() == null;
-    }
-    if (!empty) {
-      column = withMissing(table, column);
-    }
-    List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-    columns.add(column);
-    TableDescriptor changed = table.withColumns(columns, table.nextColumn() + 1);
-    maker.validateExpressions(changed);
-    ViewColumns views = new ViewColumns(schema, table);
-    put(changed);
-    views.requireSame();
-    for (Constraint constraint : made.constraints()) {
+    for (Constraint constraint : new ColumnAdder(schema, table).add(add)) {
       addConstraint(schema.table(nameOf(table)), constraint);
     }
   }
@@ -138,75 +106,23 @@ final class TableAlterer {
         List.of(schema.snapshot().schemaName(table.schema()), table.name()));
   }
 
-  /// Works out the value of the rows that are there: it is the same for all of them, or the column
-  /// cannot be added without touching them.
-  private ColumnDescriptor withMissing(TableDescriptor table, ColumnDescriptor column) {
-    String text = column.defaultOrDomains();
-    Object value = null;
-    if (text != null) {
-      BoundExpression bound =
-          column.generated() == Generated.STORED
-              ? null
-              : RowExpressions.over(schema.view(), schema.session(), null)
-                  .assigned(Texts.parse(text), column.name(), column.sqlType(), column.modifier());
-      if (bound == null || Volatile.is(bound)) {
-        throw SqlError.unsupported(
-            "adding a column whose rows differ in its value to a table with rows");
-      }
-      value = CompiledExpression.of(bound, 0).evaluate(Batch.SINGLE_ROW, context()).get(0);
-    }
-    new DomainMaker(schema).require(column.sqlType(), value);
-    if (value == null && column.notNull()) {
-      throw new SqlError(
-          SqlState.NOT_NULL_VIOLATION,
-          "column \"%s\" of relation \"%s\" contains null values"
-              .formatted(column.name(), table.name()));
-    }
-    return new ColumnDescriptor(
-        column.id(),
-        column.name(),
-        column.sqlType(),
-        column.modifier(),
-        column.notNull(),
-        column.defaultText(),
-        column.generated(),
-        false,
-        value == null ? null : TextFormats.write(column.sqlType(), value, schema.session()),
-        null);
-  }
-
-  /// Requires that no expression of the table, which knows columns by their names, looks at one.
-  void requireUnused(TableDescriptor table, ColumnDescriptor column, String doing) {
-    for (CheckDescriptor check : table.checks()) {
-      if (uses(table, check.condition(), column)) {
-        throw SqlError.unsupported(
-            "to %s column \"%s\", which constraint \"%s\" looks at,"
-                .formatted(doing, column.name(), check.name()));
-      }
-    }
-    for (ColumnDescriptor other : table.columns()) {
-      String text = other.defaultText();
-      if (other.generated() == Generated.STORED && text != null && uses(table, text, column)) {
-        throw SqlError.unsupported(
-            "to %s column \"%s\", from which \"%s\" is generated,"
-                .formatted(doing, column.name(), other.name()));
-      }
-    }
-    for (IndexDescriptor index : table.indexes()) {
-      if (uses(table, index, column)) {
-        throw SqlError.unsupported(
-            "to %s column \"%s\", which an expression of index \"%s\" looks at,"
-                .formatted(doing, column.name(), index.name()));
-      }
-    }
-    if (usedByViews(table)) {
+  /// Views know columns by their names and places.
+  void requireUnread(TableDescriptor table, String doing) {
+    if (schema.snapshot().all().stream()
+        .anyMatch(other -> other instanceof Relation view && view.uses().contains(table.id()))) {
       throw SqlError.unsupported("to %s a column of a table that a view reads".formatted(doing));
     }
   }
 
-  private boolean usedByViews(TableDescriptor table) {
-    return schema.snapshot().all().stream()
-        .anyMatch(other -> other instanceof Relation view && view.uses().contains(table.id()));
+  private void requireNoneGenerated(TableDescriptor table, ColumnDescriptor from) {
+    for (ColumnDescriptor other : table.columns()) {
+      String text = other.defaultText();
+      if (other.generated() == Generated.STORED && text != null && uses(table, text, from)) {
+        throw SqlError.unsupported(
+            "to drop column \"%s\", from which \"%s\" is generated,"
+                .formatted(from.name(), other.name()));
+      }
+    }
   }
 
   private boolean uses(TableDescriptor table, String expression, ColumnDescriptor column) {
@@ -231,19 +147,13 @@ final class TableAlterer {
     if (table.primary().columns().contains(column.id())) {
       throw SqlError.unsupported("dropping a column of the primary key", drop.at());
     }
-    for (TableDescriptor child : schema.snapshot().referring(table.id())) {
-      for (ForeignKeyDescriptor key : child.foreignKeys()) {
-        if (key.table() == table.id() && key.referenced().contains(column.id())) {
-          throw new SqlError(
-                  SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-                  "cannot drop column %s of table %s because other objects depend on it"
-                      .formatted(column.name(), table.name()))
-              .withDetail(
-                  "constraint %s on table %s depends on it".formatted(key.name(), child.name()));
-        }
-      }
-    }
-    TableDescriptor changed = table;
+    new Dropper(schema)
+        .removeKeysTo(
+            table,
+            key -> key.referenced().contains(column.id()),
+            "column %s of table %s".formatted(column.name(), table.name()),
+            drop.cascade());
+    TableDescriptor changed = schema.snapshot().table(table.id());
     for (IndexDescriptor index : table.indexes()) {
       if (index.columns().contains(column.id())
           || index.include().contains(column.id())
@@ -259,21 +169,34 @@ final class TableAlterer {
       }
     }
     changed = changed.withChecks(checks);
-    requireUnused(changed, column, "drop");
+    requireNoneGenerated(changed, column);
+    requireUnread(changed, "drop");
     List<ForeignKeyDescriptor> keys =
         changed.foreignKeys().stream().filter(key -> !key.columns().contains(column.id())).toList();
     List<ColumnDescriptor> columns = new ArrayList<>(changed.columns());
     columns.removeIf(known -> known.id() == column.id());
     put(changed.withForeignKeys(keys).withColumns(columns, table.nextColumn()));
+    new Dropper(schema).removeSequences(table.id(), column.id(), drop.cascade());
   }
 
   private void setDefault(TableDescriptor table, AlterAction.SetDefault set) {
     ColumnDescriptor column = required(table, set.column());
-    String text = SequenceNames.resolved(Printer.print(set.value()), schema.view());
+    requirePlain(table, column);
+    String text = Printer.print(set.value());
     TableDescriptor changed =
-        table.changing(column.id(), known -> known.withDefault(text, known.generated()));
-    new TableMaker(schema).validateExpressions(changed);
-    put(changed);
+        table.changing(column.id(), known -> known.withDefault(text, Generated.NO));
+    put(new TableMaker(schema).settled(changed, each -> each.id() == column.id()));
+  }
+
+  /// The default of a generated column or an identity is what makes it one.
+  private static void requirePlain(TableDescriptor table, ColumnDescriptor column) {
+    if (column.generated() != Generated.NO) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR,
+          "column \"%s\" of relation \"%s\" is %s column"
+              .formatted(
+                  column.name(), table.name(), column.identity() ? "an identity" : "a generated"));
+    }
   }
 
   private static ColumnDescriptor required(TableDescriptor table, @Nullable String name) {
@@ -287,13 +210,18 @@ final class TableAlterer {
   private void change(TableDescriptor table, AlterAction.ColumnChange change) {
     ColumnDescriptor column = required(table, change.column());
     switch (change.action()) {
-      case "DROP DEFAULT" ->
-          put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
+      case "DROP DEFAULT" -> {
+        requirePlain(table, column);
+        put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
+      }
       case "SET NOT NULL" -> {
         requireNoNulls(table, column);
         put(table.changing(column.id(), known -> known.withNotNull(true)));
       }
       case "DROP NOT NULL" -> {
+        if (column.identity()) {
+          requirePlain(table, column);
+        }
         if (table.primary().columns().contains(column.id()) && table.hasPrimaryKey()) {
           throw new SqlError(
               SqlState.INVALID_TABLE_DEFINITION,
@@ -470,21 +398,15 @@ final class TableAlterer {
 
   private void dropKey(
       TableDescriptor table, IndexDescriptor index, AlterAction.DropConstraint drop) {
-    for (TableDescriptor child : schema.snapshot().referring(table.id())) {
-      for (ForeignKeyDescriptor key : child.foreignKeys()) {
-        if (key.table() == table.id() && key.index() == index.number()) {
-          throw new SqlError(
-                  SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-                  "cannot drop constraint %s on table %s because other objects depend on it"
-                      .formatted(index.name(), table.name()))
-              .withDetail(
-                  "constraint %s on table %s depends on it".formatted(key.name(), child.name()));
-        }
-      }
-    }
+    new Dropper(schema)
+        .removeKeysTo(
+            table,
+            key -> key.index() == index.number(),
+            "constraint %s on table %s".formatted(index.name(), table.name()),
+            drop.cascade());
     if (index.primary()) {
       throw SqlError.unsupported("dropping a primary key", drop.at());
     }
-    new Dropper(schema).remove(table, index);
+    new Dropper(schema).remove(schema.snapshot().table(table.id()), index);
   }
 }

@@ -7,6 +7,7 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// `CREATE TABLE`, and the making of columns.
@@ -81,8 +83,7 @@ final class TableMaker {
     schema.transaction().edit().put(made.table());
     schema.transaction().catalogChanged();
     constraints.forEach(made::addForeignKey);
-    schema.transaction().edit().put(made.table());
-    validateExpressions(made.table());
+    schema.transaction().edit().put(settled(made.table(), _ -> true));
     return "CREATE TABLE";
   }
 
@@ -140,8 +141,7 @@ final class TableMaker {
     for (Constraint constraint : column.constraints()) {
       switch (constraint.body()) {
         case Constraint.Nullability(boolean nullable) -> notNull = !nullable;
-        case Constraint.DefaultValue(Expression value) ->
-            defaultText = SequenceNames.resolved(Printer.print(value), schema.view());
+        case Constraint.DefaultValue(Expression value) -> defaultText = Printer.print(value);
         case Constraint.Generated(Expression value) -> {
           defaultText = Printer.print(value);
           generated = Generated.STORED;
@@ -253,7 +253,7 @@ final class TableMaker {
     SequenceDescriptor made =
         SequenceMaker.of(schema.newId(), where, name, type, options).ownedBy(tableId, columnId);
     schema.transaction().edit().put(schema.positioned(made, null));
-    return "nextval(" + made.id() + "::pg_catalog.regclass)";
+    return "nextval(" + Texts.sequence(made.id()) + ")";
   }
 
   /// Returns a new table with keys where they belong: those of a temporary one are the session's.
@@ -296,14 +296,16 @@ final class TableMaker {
     return keys.build();
   }
 
-  /// Binds a default once.
+  /// Binds a default once, and returns it as the catalog is to keep it.
   ///
-  /// @param binder of expressions that may name no columns
   /// @param column whose default it is, or domain
-  static void requireDefault(
-      RowExpressions binder, String text, String column, SqlType type, int modifier) {
+  static String settledDefault(
+      Schema schema, String text, String column, SqlType type, int modifier) {
+    Expression written = Texts.parse(text);
     try {
-      var _ = binder.assigned(Texts.parse(text), column, type, modifier);
+      RowExpressions overNothing = RowExpressions.over(schema.view(), schema.session(), null);
+      return Texts.of(
+          written, overNothing.assigned(written, column, type, modifier), schema.view());
     } catch (SqlError e) {
       throw e.sqlState().equals(SqlState.UNDEFINED_COLUMN)
           ? new SqlError(
@@ -312,26 +314,51 @@ final class TableMaker {
     }
   }
 
-  /// Binds all expressions of a table once, so that none is kept that means nothing.
-  void validateExpressions(TableDescriptor table) {
+  /// Binds all defaults and checks of a table once, so that none is kept that means nothing.
+  ///
+  /// @param written the columns whose defaults are still as this statement has written them
+  /// @return the table with these as the catalog is to keep them
+  TableDescriptor settled(TableDescriptor table, Predicate<ColumnDescriptor> written) {
     RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
     RowExpressions overRow = RowExpressions.over(schema.view(), schema.session(), relation);
-    RowExpressions overNothing = RowExpressions.over(schema.view(), schema.session(), null);
+    TableDescriptor settled = table;
     for (ColumnDescriptor column : table.columns()) {
       String text = column.defaultText();
-      if (text != null) {
-        RowExpressions binder = column.generated() == Generated.STORED ? overRow : overNothing;
-        if (column.generated() == Generated.STORED) {
-          var _ =
-              binder.assigned(
-                  Texts.parse(text), column.name(), column.sqlType(), column.modifier());
-        } else {
-          requireDefault(binder, text, column.name(), column.sqlType(), column.modifier());
-        }
+      if (text == null) {
+        continue;
+      }
+      String kept =
+          column.generated() == Generated.STORED
+              ? settledGeneration(table, column, Texts.parse(text), overRow)
+              : settledDefault(schema, text, column.name(), column.sqlType(), column.modifier());
+      if (written.test(column)) {
+        settled =
+            settled.changing(column.id(), known -> known.withDefault(kept, known.generated()));
       }
     }
     for (CheckDescriptor check : table.checks()) {
       var _ = overRow.condition(Texts.parse(check.condition()));
     }
+    return settled;
+  }
+
+  private String settledGeneration(
+      TableDescriptor table, ColumnDescriptor column, Expression written, RowExpressions overRow) {
+    BoundExpression bound =
+        overRow.assigned(written, column.name(), column.sqlType(), column.modifier());
+    for (String name : new ColumnsOf(table, schema.view()).in(written)) {
+      if (Objects.requireNonNull(table.column(name)).generated() == Generated.STORED) {
+        throw new SqlError(
+                SqlState.INVALID_OBJECT_DEFINITION,
+                "cannot use generated column \"%s\" in column generation expression"
+                    .formatted(name))
+            .withDetail("A generated column cannot reference another generated column.");
+      }
+    }
+    if (!Immutable.is(bound)) {
+      throw new SqlError(
+          SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
+    }
+    return Texts.of(written, bound, schema.view());
   }
 }

@@ -1,14 +1,193 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/// Expressions as the catalog keeps them. Stateless.
+/// Expressions and queries as the catalog keeps them: as text, which is bound again by every router
+/// and for every session. So what it means must not depend on the settings of who has written it:
+/// users' types are named with their schema, sequences by their OIDs, and dates and times as they
+/// are read everywhere. Stateless.
 final class Texts {
+  private static final Pattern NAMED_SEQUENCE =
+      Pattern.compile(
+          "(?<=\\b(?:nextval|currval|setval)\\()(?:CAST\\()?'((?:[^']|'')+)'"
+              + "(?: AS (?:pg_catalog\\.)?regclass\\))?");
+
+  /// What the printer makes of {@link #sequence}.
+  private static final Pattern PRINTED_SEQUENCE =
+      Pattern.compile("CAST\\((\\d+) AS pg_catalog\\.regclass\\)");
+
   private Texts() {}
 
   static Expression parse(String text) {
     return new Parser(ParserConfig.DEFAULT).expression(text);
+  }
+
+  /// Returns how texts name a sequence.
+  static String sequence(int id) {
+    return id + "::pg_catalog.regclass";
+  }
+
+  /// Returns the text of an expression over the columns of one table, or over none.
+  ///
+  /// @param bound what it means in the session that has written it
+  static String of(Expression written, BoundExpression bound, CatalogView view) {
+    Map<Integer, BoundExpression.Constant> constants = constants(bound);
+    String text =
+        print(
+            written,
+            new Spelling() {
+              @Override
+              public String literal(Position at, String value) {
+                BoundExpression.Constant meant = constants.get(at.offset());
+                return meant == null || !isTime(meant.type()) ? value : everywhere(meant, value);
+              }
+
+              @Override
+              public QualifiedName type(QualifiedName name) {
+                QualifiedName whole = withSchema(name, view);
+                // Layouts are made along a path of just that.
+                return whole.parts().getFirst().equals("public") ? name : whole;
+              }
+
+              @Override
+              public List<String> column(List<String> parts) {
+                // The table may get another name.
+                return parts.size() < 2 ? parts : List.of(parts.getLast());
+              }
+            });
+    return NAMED_SEQUENCE
+        .matcher(text)
+        .replaceAll(found -> {
+          Relation named = view.find(QuotedName.parts(found.group(1).replace("''", "'")));
+          return named == null ? Matcher.quoteReplacement(found.group()) : sequence(named.id());
+        });
+  }
+
+  /// Returns the text of a view's query.
+  static String of(Query written, CatalogView view) {
+    return Printer.print(
+        written,
+        new Spelling() {
+          @Override
+          public QualifiedName type(QualifiedName name) {
+            return withSchema(name, view);
+          }
+        });
+  }
+
+  private static String print(Expression expression, Spelling spelling) {
+    return PRINTED_SEQUENCE
+        .matcher(Printer.print(expression, spelling))
+        .replaceAll(found -> sequence(Integer.parseInt(found.group(1))));
+  }
+
+  private static QualifiedName withSchema(QualifiedName name, CatalogView view) {
+    OwnType own = view.ownType(name.parts());
+    SqlType meant = view.type(name.parts());
+    return own == null || meant == null || !own.is(meant.declaredOid())
+        ? name
+        : new QualifiedName(
+            name.at(), List.of(view.snapshot().schemaName(own.schema()), own.name()));
+  }
+
+  private static boolean isTime(SqlType type) {
+    return (type.isArray() ? Types.elementOf(type) : type).category() == 'D';
+  }
+
+  /// Returns a literal as it was written if it means the same wherever it is read, else as its
+  /// value.
+  private static String everywhere(BoundExpression.Constant meant, String written) {
+    String value = write(meant.type(), Objects.requireNonNull(meant.value()));
+    try {
+      Object read = TextFormats.read(meant.type(), -1, written, SessionContext.FOR_TEXTS);
+      return write(meant.type(), read).equals(value) ? written : value;
+    } catch (SqlError onlyInAnotherDateStyle) {
+      return value;
+    }
+  }
+
+  /// Returns a value as the catalog keeps it.
+  static String write(SqlType type, Object value) {
+    return TextFormats.write(type, value, SessionContext.FOR_TEXTS);
+  }
+
+  /// Returns what literals have become, by their places.
+  private static Map<Integer, BoundExpression.Constant> constants(BoundExpression bound) {
+    Map<Integer, BoundExpression.Constant> found = new HashMap<>();
+    Deque<BoundExpression> left = new ArrayDeque<>(List.of(bound));
+    for (BoundExpression each = left.poll(); each != null; each = left.poll()) {
+      // Casts add numbers and truth values at the places of their operands.
+      if (each instanceof BoundExpression.Constant constant
+          && constant.value() != null
+          && "NB".indexOf(constant.type().category()) < 0) {
+        found.put(constant.at().offset(), constant);
+      }
+      left.addAll(BoundTrees.children(each));
+    }
+    return found;
+  }
+
+  /// Returns a text with another name for a column.
+  static String renamingColumn(String text, String name, String newName) {
+    return print(
+        parse(text),
+        new Spelling() {
+          @Override
+          public List<String> column(List<String> parts) {
+            return !parts.isEmpty() && parts.getLast().equals(name) ? List.of(newName) : parts;
+          }
+        });
+  }
+
+  /// Returns a text whose literals of a type that has changed stand for the values that they did.
+  ///
+  /// @param binder finds out what it has meant
+  /// @param after the catalog with the changed type
+  static String keepingValues(
+      String text,
+      Function<Expression, BoundExpression> binder,
+      OwnType type,
+      CatalogSnapshot after) {
+    Expression written = parse(text);
+    Map<Integer, BoundExpression.Constant> constants = constants(binder.apply(written));
+    return print(
+        written,
+        new Spelling() {
+          @Override
+          public String literal(Position at, String value) {
+            BoundExpression.Constant meant = constants.get(at.offset());
+            return meant == null || !type.is(meant.type().oid())
+                ? value
+                : write(after.type(meant.type().oid()), Objects.requireNonNull(meant.value()));
+          }
+        });
   }
 }

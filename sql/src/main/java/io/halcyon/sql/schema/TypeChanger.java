@@ -91,7 +91,7 @@ final class TypeChanger {
     TableDescriptor changed =
         typed(same ? table : table.stored(schema.newNumber(table)), same ? column.missing() : null);
     requireForeignKeys(changed);
-    new TableMaker(schema).validateExpressions(changed);
+    var _ = new TableMaker(schema).settled(changed, _ -> false);
     if (column.identity()) {
       sequence();
     }

@@ -173,8 +173,12 @@ final class ForeignKeys {
     switch (action) {
       case NO_ACTION -> went.forEach(this::note);
       case RESTRICT -> requireNoChildren(went);
-      case CASCADE, SET_NULL, SET_DEFAULT ->
-          together(went).forEach(checks -> act(checks, action, null));
+      case CASCADE, SET_NULL -> together(went).forEach(checks -> act(checks, action, null));
+      case SET_DEFAULT -> {
+        together(went).forEach(checks -> act(checks, action, null));
+        // The default may be the very parent that went.
+        ofStatement.addAll(went);
+      }
     }
   }
 
@@ -198,7 +202,10 @@ final class ForeignKeys {
             check.key().setColumns().isEmpty() || check.key().setColumns().contains(columns.get(i));
         int ordinal = child.ordinal(columns.get(i));
         if (action == ActionKind.CASCADE && replacement != null) {
-          set.put(ordinal, cascaded(child.columns().get(ordinal).sqlType(), replacement[i]));
+          set.put(
+              ordinal,
+              ReferringTypes.stored(
+                  child.columns().get(ordinal), replacement[i], changes.context()));
         } else if (chosen) {
           set.put(
               ordinal, action == ActionKind.SET_NULL ? null : changes.defaultOf(child, ordinal));
@@ -206,14 +213,6 @@ final class ForeignKeys {
       }
       changes.update(child, rows, set);
     }
-  }
-
-  private static @Nullable Object cascaded(SqlType type, @Nullable Object value) {
-    Object converted = value == null ? null : ReferringTypes.of(type, value);
-    if (converted == null && value != null) {
-      throw new SqlError(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, type + " out of range");
-    }
-    return converted;
   }
 
   /// Makes the checks of the statement that has ended.

@@ -1,5 +1,13 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
@@ -28,6 +36,24 @@ public final class ReferringTypes {
       case Integer number when type.equals(Types.INT2) -> inRange(type, number);
       default -> value;
     };
+  }
+
+  /// Returns a value of one column as it is stored in the other.
+  ///
+  /// @throws SqlError if it does not fit
+  static @Nullable Object stored(
+      ColumnDescriptor column, @Nullable Object value, EvaluationContext context) {
+    if (value == null) {
+      return null;
+    }
+    SqlType type = column.sqlType();
+    Object converted = of(type, value);
+    if (converted == null) {
+      throw new SqlError(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, type + " out of range");
+    }
+    BoundExpression given = new BoundExpression.Constant(new Position(0), type, -1, converted);
+    return CompiledExpression.value(
+        RowExpressions.fitted(given, type, column.modifier(), context.session()), context);
   }
 
   private static @Nullable Integer inRange(SqlType type, int number) {

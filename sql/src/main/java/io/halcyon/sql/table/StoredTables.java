@@ -187,7 +187,7 @@ public final class StoredTables implements Tables {
   }
 
   /// Returns whether an index has all rows that meet conditions.
-  private static boolean covers(IndexLayout index, List<BoundExpression> conditions) {
+  static boolean covers(IndexLayout index, List<BoundExpression> conditions) {
     BoundExpression predicate = index.predicate();
     if (predicate == null) {
       return true;

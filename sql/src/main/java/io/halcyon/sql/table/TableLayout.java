@@ -132,6 +132,17 @@ public final class TableLayout {
     throw new IllegalArgumentException("no index " + number + " of table " + table.name());
   }
 
+  /// Returns whether an index is known to have all rows that meet a condition; null is none.
+  public boolean hasAllRows(int index, @Nullable BoundExpression condition) {
+    List<BoundExpression> conditions =
+        switch (condition) {
+          case null -> List.of();
+          case BoundExpression.And(_, var operands) -> operands;
+          default -> List.of(condition);
+        };
+    return StoredTables.covers(indexNumbered(index), conditions);
+  }
+
   /// Returns what each column is given where nothing else is, converted to its type; null for NULL.
   /// For a generated column, over the table's columns.
   public List<@Nullable BoundExpression> defaults() {

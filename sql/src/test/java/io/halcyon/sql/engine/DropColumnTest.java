@@ -48,8 +48,15 @@ class DropColumnTest {
   @Test
   void whatAnExpressionWouldMissIsRefused() {
     assertThatThrownBy(() -> sql.run("alter table t drop n")).hasMessageContaining("twice");
-    assertThatThrownBy(() -> sql.run("alter table t rename name to called"))
-        .hasMessageContaining("lowered");
+  }
+
+  @Test
+  void expressionsFollowAColumnThatIsRenamed() {
+    sql.run("alter table t rename name to called");
+    sql.run("alter table t rename n to m");
+    sql.run("update t set called = 'Bob', m = 4");
+    assertThat(sql.run("select twice from t where lower(called) = 'bob'")).containsExactly("8");
+    sql.run("select bt_index_check('lowered')");
   }
 
   @Test

@@ -71,6 +71,7 @@ class SqlIT {
     "constraints.txt, extended",
     "insert.txt, simple",
     "insert.txt, extended",
+    "dependencies.txt, simple",
   })
   void answersArePostgresqls(String recording, String queryMode) throws Exception {
     RecordedScript script;

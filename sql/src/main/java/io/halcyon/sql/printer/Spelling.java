@@ -1,0 +1,24 @@
+package io.halcyon.sql.printer;
+
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.ast.QualifiedName;
+import java.util.List;
+
+/// What the printer writes for names and strings, where that is not to be what was written.
+public interface Spelling {
+  Spelling AS_WRITTEN = new Spelling() {};
+
+  /// Returns the value of the string literal at a place.
+  default String literal(Position at, String value) {
+    return value;
+  }
+
+  default QualifiedName type(QualifiedName name) {
+    return name;
+  }
+
+  /// Returns the name of a column, with what qualifies it.
+  default List<String> column(List<String> parts) {
+    return parts;
+  }
+}

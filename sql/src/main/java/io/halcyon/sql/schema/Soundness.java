@@ -1,0 +1,109 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The catalog keeps expressions and queries as text. This refuses a change after which one of them
+/// would mean nothing: its table or view could not even be read.
+record Soundness(Schema schema) {
+  /// Requires that whatever could be bound in an earlier catalog still can, and what is new, too.
+  ///
+  /// @throws SqlError 2BP01
+  void requireSince(CatalogSnapshot before) {
+    CatalogSnapshot after = schema.snapshot();
+    // Any text may name a type.
+    boolean all =
+        before.all().stream()
+            .anyMatch(old -> old instanceof OwnType && !old.equals(after.find(old.id())));
+    for (Descriptor now : after.all()) {
+      Descriptor old = before.find(now.id());
+      SqlError broken = all || !now.equals(old) ? problem(now, after) : null;
+      if (broken != null && (old == null || problem(old, before) == null)) {
+        throw new SqlError(
+                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                "cannot make this change because \"%s\" depends on what it takes away"
+                    .formatted(now.name()))
+            .withDetail("Its definition would fail with: " + broken.message())
+            .withHint("Drop what names it first, and make that again afterwards.");
+      }
+    }
+  }
+
+  private @Nullable SqlError problem(Descriptor object, CatalogSnapshot catalog) {
+    SessionContext session = SessionContext.FOR_TEXTS;
+    CatalogView names = new CatalogView(catalog, session.searchPath(), SystemTables.byName());
+    try {
+      if (object instanceof TableDescriptor table) {
+        RelationDescriptor relation = table.relation(catalog.schemaName(table.schema()));
+        var _ = TableLayout.of(table, RowExpressions.over(names, session, relation), session);
+      }
+      if (object instanceof Relation view && view.query() != null) {
+        // What else it names, such as a sequence, is looked for as its reader would.
+        CatalogView along =
+            new CatalogView(catalog, schema.session().searchPath(), SystemTables.byName());
+        Query query = (Query) Parser.parse(view.query()).getFirst();
+        var _ = QueryBinder.bind(query, along.inside(view), schema.session());
+      }
+      return null;
+    } catch (SqlError e) {
+      return e;
+    }
+  }
+
+  /// Requires that those who read a view can go on with its new query.
+  ///
+  /// @param uses the relations that this names
+  void requireReplaceable(
+      ViewDescriptor view, List<String> names, List<OutputColumn> columns, List<Integer> uses) {
+    if (columns.size() < view.columns().size()) {
+      throw new SqlError(SqlState.INVALID_TABLE_DEFINITION, "cannot drop columns from view");
+    }
+    for (int i = 0; i < view.columns().size(); i++) {
+      String name = view.columns().get(i);
+      if (!name.equals(names.get(i))) {
+        throw new SqlError(
+            SqlState.INVALID_TABLE_DEFINITION,
+            "cannot change name of view column \"%s\" to \"%s\"".formatted(name, names.get(i)));
+      }
+      SqlType type = schema.snapshot().type(view.types().get(i));
+      if (!type.equals(columns.get(i).type())) {
+        throw new SqlError(
+            SqlState.INVALID_TABLE_DEFINITION,
+            "cannot change data type of view column \"%s\" from %s to %s"
+                .formatted(name, type, columns.get(i).type()));
+      }
+    }
+    if (leadTo(uses, view.id())) {
+      throw new SqlError(
+          SqlState.INVALID_OBJECT_DEFINITION,
+          "infinite recursion detected in rules for relation \"%s\"".formatted(view.name()));
+    }
+  }
+
+  private boolean leadTo(List<Integer> relations, int view) {
+    return relations.stream()
+        .anyMatch(id ->
+            id == view
+                || (schema.snapshot().find(id) instanceof ViewDescriptor other
+                    && leadTo(other.uses(), view)));
+  }
+}
