@@ -47,6 +47,9 @@ public final class ChangeGuard {
         authority.requireOn(Privilege.TRUNCATE, now.id());
       } else {
         authority.requireOwner(now.id());
+        if (place(now) != place(old)) {
+          requireMaking(authority, now, made);
+        }
       }
       requireReferences(authority, old, now, made);
     }
@@ -60,6 +63,15 @@ public final class ChangeGuard {
     if (role != null && !made.isEmpty()) {
       edit.put(role.owning(made));
     }
+  }
+
+  /// Returns the schema that an object is in; 0 for none.
+  private static int place(Descriptor object) {
+    return switch (object) {
+      case Relation relation -> relation.schema();
+      case OwnType type -> type.schema();
+      default -> 0;
+    };
   }
 
   private static void requireMaking(Authority authority, Descriptor made, Set<Integer> others) {

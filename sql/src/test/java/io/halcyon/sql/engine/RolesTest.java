@@ -124,6 +124,14 @@ class RolesTest {
   }
 
   @Test
+  void aTableMovesOnlyToWhereItsOwnerMayMakeOne() {
+    owner.run("create schema own");
+    owner.run("grant all on schema own to alice");
+    alice.run("create table own.t (id int)");
+    refused(alice, "alter table own.t set schema public", "42501", "permission denied for schema public");
+  }
+
+  @Test
   void whoMayChangeRowsButNotReadThemIsNotToldOfThem() {
     owner.run("alter table orders add check (id < 100)");
     owner.run("grant update on orders to alice");
