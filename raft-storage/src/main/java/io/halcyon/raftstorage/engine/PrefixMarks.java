@@ -57,6 +57,6 @@ final class PrefixMarks {
   }
 
   private static int slot(byte[] buffer, int offset) {
-    return (PendingKeys.hash(buffer, offset, PREFIX_BYTES) * 0x9E3779B9 >>> 16) & (SLOTS - 1);
+    return ((PendingKeys.hash(buffer, offset, PREFIX_BYTES) * 0x9E3779B9) >>> 16) & (SLOTS - 1);
   }
 }

@@ -272,20 +272,25 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public void put(byte[] key, byte[] value) {
-    write(key, new Value(value, 0));
+    write(key, new Value(value, 0), false);
   }
 
   @Override
   public void putFor(byte[] key, byte[] value, Duration life) {
-    write(key, new Value(value, clock.millis() + life.toMillis()));
+    write(key, new Value(value, clock.millis() + life.toMillis()), false);
   }
 
   @Override
   public void delete(byte[] key) {
-    write(key, null);
+    write(key, null, false);
   }
 
-  private void write(byte[] key, @Nullable Value value) {
+  @Override
+  public void derive(byte[] key, byte @Nullable [] value) {
+    write(key, value == null ? null : new Value(value, 0), true);
+  }
+
+  private void write(byte[] key, @Nullable Value value, boolean derived) {
     if (driver.origin().readOnly()) {
       throw new HalcyonException(new Failure.Invalid("the transaction is read-only"));
     }
@@ -294,7 +299,7 @@ final class StoredTransaction implements StorageTransaction {
     if (full != null) {
       throw new HalcyonException(full);
     }
-    expect(ask(new Statement.Put(new Key(key), value)), Answer.Done.class);
+    expect(ask(new Statement.Put(new Key(key), value, derived)), Answer.Done.class);
   }
 
   @Override

@@ -52,6 +52,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public void derive(byte[] key, byte @Nullable [] value) {
+    inner.derive(key, value);
+  }
+
+  @Override
   public void putFor(byte[] key, byte[] value, Duration life) {
     inner.putFor(key, value, life);
   }

@@ -75,6 +75,15 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public void derive(byte[] key, byte @Nullable [] value) {
+    if (TemporaryRows.has(key)) {
+      rows.put(key, value);
+    } else {
+      inner.derive(key, value);
+    }
+  }
+
+  @Override
   public void savepoint(String name) {
     rows.savepoint(name);
     inner.savepoint(name);

@@ -69,6 +69,17 @@ public interface StorageTransaction {
   /// Buffers a removal.
   void delete(byte[] key);
 
+  /// Buffers a write, or with null a removal, of a key that nobody changes without changing another
+  /// one which this transaction writes, too: an index's entry with its row. That one's check for
+  /// conflicts stands for both.
+  default void derive(byte[] key, byte @Nullable [] value) {
+    if (value == null) {
+      delete(key);
+    } else {
+      put(key, value);
+    }
+  }
+
   void savepoint(String name);
 
   void rollbackTo(String name);

@@ -9,6 +9,15 @@ interface EntryWrites {
 
   void delete(byte[] key);
 
+  /// Changes, or with null removes, an entry that no other row can have, along with its row.
+  default void derive(byte[] key, byte @Nullable [] value) {
+    if (value == null) {
+      delete(key);
+    } else {
+      put(key, value);
+    }
+  }
+
   /// Returns what is under keys that are about to be written, in their order; null for what is
   /// absent.
   List<byte @Nullable []> get(List<byte[]> keys);

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class HeldWrites implements EntryWrites {
   private final StorageTransaction transaction;
   private final StoredTables tables;
-  // An absent value is a removal.
-  private @Nullable NavigableMap<byte[], Optional<byte[]>> held;
+  private @Nullable NavigableMap<byte[], Held> held;
+
+  /// @param value null for a removal
+  private record Held(byte @Nullable [] value, boolean derived) {}
 
   HeldWrites(StorageTransaction transaction, StoredTables tables) {
     this.transaction = transaction;
@@ -34,12 +35,23 @@ final class HeldWrites implements EntryWrites {
 
   /// Lets the transaction have what was held back, and is to have any more at once.
   void release() {
-    NavigableMap<byte[], Optional<byte[]>> writes = held;
+    NavigableMap<byte[], Held> writes = held;
     held = null;
     if (writes != null) {
-      writes.forEach((key, value) ->
-          value.ifPresentOrElse(
-              bytes -> transaction.put(key, bytes), () -> transaction.delete(key)));
+      writes.forEach(this::write);
+    }
+  }
+
+  private void write(byte[] key, Held write) {
+    byte[] value = write.value();
+    if (held != null) {
+      held.merge(key, write, (before, now) -> new Held(value, before.derived() && now.derived()));
+    } else if (write.derived()) {
+      transaction.derive(key, value);
+    } else if (value == null) {
+      transaction.delete(key);
+    } else {
+      transaction.put(key, value);
     }
   }
 
@@ -55,20 +67,17 @@ final class HeldWrites implements EntryWrites {
 
   @Override
   public void put(byte[] key, byte[] value) {
-    if (held == null) {
-      transaction.put(key, value);
-    } else {
-      held.put(key, Optional.of(value));
-    }
+    write(key, new Held(value, false));
   }
 
   @Override
   public void delete(byte[] key) {
-    if (held == null) {
-      transaction.delete(key);
-    } else {
-      held.put(key, Optional.empty());
-    }
+    write(key, new Held(null, false));
+  }
+
+  @Override
+  public void derive(byte[] key, byte @Nullable [] value) {
+    write(key, new Held(value, true));
   }
 
   @Override
@@ -77,9 +86,9 @@ final class HeldWrites implements EntryWrites {
         new ArrayList<>(EntrySource.read(transaction, keys, tables.ofKeys(keys.size())));
     if (held != null) {
       for (int i = 0; i < keys.size(); i++) {
-        Optional<byte[]> value = held.get(keys.get(i));
-        if (value != null) {
-          found.set(i, value.orElse(null));
+        Held write = held.get(keys.get(i));
+        if (write != null) {
+          found.set(i, write.value());
         }
       }
     }

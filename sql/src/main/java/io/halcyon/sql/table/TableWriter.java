@@ -195,7 +195,7 @@ final class TableWriter {
     for (int row = 0; row < old.keys().size(); row++) {
       byte[] key = old.keys().get(row);
       if (key != null && (now == null || !Arrays.equals(key, now.keys().get(row)))) {
-        writes.delete(key);
+        remove(old.entries(), key);
       }
     }
   }
@@ -216,8 +216,11 @@ final class TableWriter {
           same
               && !primary
               && Arrays.equals(value, now.entries().layout().value(before.row(row), null));
-      if (!unchanged) {
+      // Another row may be after the same new key of a unique index.
+      if (primary || (!same && now.entries().layout().index().unique())) {
         writes.put(key, value);
+      } else if (!unchanged) {
+        writes.derive(key, value);
       }
     }
   }
@@ -227,9 +230,17 @@ final class TableWriter {
     for (Keys ofIndex : keys(rows, true)) {
       for (byte[] key : ofIndex.keys()) {
         if (key != null) {
-          writes.delete(key);
+          remove(ofIndex.entries(), key);
         }
       }
+    }
+  }
+
+  private void remove(Entries index, byte[] key) {
+    if (index.layout().index().primary()) {
+      writes.delete(key);
+    } else {
+      writes.derive(key, null);
     }
   }
 

@@ -128,7 +128,11 @@ class RolesTest {
     owner.run("create schema own");
     owner.run("grant all on schema own to alice");
     alice.run("create table own.t (id int)");
-    refused(alice, "alter table own.t set schema public", "42501", "permission denied for schema public");
+    refused(
+        alice,
+        "alter table own.t set schema public",
+        "42501",
+        "permission denied for schema public");
   }
 
   @Test

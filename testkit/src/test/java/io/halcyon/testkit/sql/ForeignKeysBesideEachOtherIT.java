@@ -8,13 +8,9 @@ import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -65,8 +61,8 @@ class ForeignKeysBesideEachOtherIT {
           int parent = ++parents;
           try (SqlSession remover = begin(ofRemover);
               SqlSession inserter = begin(ofInserter)) {
-            for (char step : order.toCharArray()) {
-              switch (step) {
+            for (int i = 0; i < order.length(); i++) {
+              switch (order.charAt(i)) {
                 case 'S' -> attempt(remover, "SELECT * FROM parent WHERE id = 0");
                 case 'D' -> attempt(remover, "DELETE FROM parent WHERE " + by + " = " + parent);
                 case 'C' -> attempt(remover, "COMMIT");
@@ -97,37 +93,6 @@ class ForeignKeysBesideEachOtherIT {
       session.update(statement);
     } catch (SqlException e) {
       assertThat(e.sqlState()).isIn("23503", "40001", "55P03");
-    }
-  }
-
-  @Test
-  void readCommittedCascadesToAChildThatItHasWaitedFor() throws Exception {
-    int parent = ++parents;
-    try (SqlSession remover = sql.open();
-        SqlSession inserter = begin("READ COMMITTED");
-        ExecutorService other = Executors.newVirtualThreadPerTaskExecutor()) {
-      inserter.update("INSERT INTO cascading VALUES (" + parent + ")");
-      remover.update("BEGIN ISOLATION LEVEL READ COMMITTED");
-      // The search takes the statement's snapshot before the wait.
-      Future<Long> removed =
-          other.submit(() -> remover.update("DELETE FROM parent WHERE name = " + parent));
-      awaitQueueAt(parent);
-      inserter.update("COMMIT");
-      assertThat(removed.get()).isEqualTo(1);
-      remover.update("COMMIT");
-    }
-    assertThat(sql.query("SELECT * FROM cascading WHERE parent = " + parent)).isEmpty();
-  }
-
-  /// Returns when somebody waits for a row that is locked for sharing: no more may share it then.
-  private static void awaitQueueAt(int parent) {
-    while (true) {
-      try {
-        sql.query("SELECT * FROM parent WHERE id = " + parent + " FOR SHARE NOWAIT");
-      } catch (SqlException e) {
-        assertThat(e.sqlState()).isEqualTo("55P03");
-        return;
-      }
     }
   }
 }

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Transactions that want the same row wait for each other, as PostgreSQL's do, rather than lose.
 @Timeout(120)
@@ -69,6 +71,70 @@ class RowLocksIT {
       second.update("COMMIT");
     }
     assertThat(n(1)).isEqualTo(11);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "UPDATE indexed SET n = n * 2 WHERE n >= 0",
+        "INSERT INTO indexed VALUES (1, 0, 0) ON CONFLICT (id) DO UPDATE SET n = indexed.n * 2"
+      })
+  void readCommittedGoesOnFromTheOneBeforeItThoughThatHasChangedIndexes(String doubling)
+      throws Exception {
+    sql.update(
+        """
+        DROP TABLE IF EXISTS indexed;
+        CREATE TABLE indexed (id int PRIMARY KEY, n int, u int, UNIQUE (u) INCLUDE (n));
+        CREATE INDEX by_n ON indexed (n);
+        INSERT INTO indexed VALUES (1, 10, 1)
+        """);
+    try (SqlSession first = sql.open();
+        SqlSession second = sql.open()) {
+      first.update("BEGIN; SELECT * FROM indexed WHERE id = 1 FOR SHARE");
+      second.update("BEGIN ISOLATION LEVEL READ COMMITTED");
+      Future<Long> waiting = others.submit(() -> second.update(doubling));
+      awaitQueueAt("indexed WHERE id = 1");
+      first.update("UPDATE indexed SET n = 11 WHERE id = 1; COMMIT");
+      assertThat(waiting.get()).isEqualTo(1);
+      second.update("COMMIT");
+    }
+    assertThat(sql.query("SELECT id FROM indexed WHERE n = 22")).hasSize(1);
+    sql.query("SELECT bt_index_check(indexrelid) FROM pg_index");
+  }
+
+  @Test
+  void readCommittedCascadesToAChildThatItHasWaitedFor() throws Exception {
+    sql.update(
+        """
+        CREATE TABLE parent (id int PRIMARY KEY, name text);
+        CREATE TABLE child (parent int REFERENCES parent ON DELETE CASCADE);
+        INSERT INTO parent VALUES (1, 'one')
+        """);
+    try (SqlSession inserter = sql.open();
+        SqlSession remover = sql.open()) {
+      inserter.update("BEGIN ISOLATION LEVEL READ COMMITTED; INSERT INTO child VALUES (1)");
+      remover.update("BEGIN ISOLATION LEVEL READ COMMITTED");
+      // The search takes the statement's snapshot before the wait.
+      Future<Long> removed =
+          others.submit(() -> remover.update("DELETE FROM parent WHERE name = 'one'"));
+      awaitQueueAt("parent WHERE id = 1");
+      inserter.update("COMMIT");
+      assertThat(removed.get()).isEqualTo(1);
+      remover.update("COMMIT");
+    }
+    assertThat(sql.query("SELECT * FROM child")).isEmpty();
+  }
+
+  /// Returns when somebody waits for a row that is locked for sharing: no more may share it then.
+  private static void awaitQueueAt(String row) {
+    while (true) {
+      try {
+        sql.query("SELECT * FROM " + row + " FOR SHARE NOWAIT");
+      } catch (SqlException e) {
+        assertThat(e.sqlState()).isEqualTo("55P03");
+        return;
+      }
+    }
   }
 
   @Test

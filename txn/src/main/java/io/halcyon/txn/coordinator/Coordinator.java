@@ -360,7 +360,9 @@ public final class Coordinator {
   private void put(Turn turn, Statement.Put put) {
     WriteBuffer writes = desk.attempt().writes();
     writes.put(put.key(), put.value());
-    desk.attempt().written(put.key());
+    if (!put.derived()) {
+      desk.attempt().written(put.key());
+    }
     CoordinatorConfig config = desk.config();
     if (writes.count() <= config.writesMax() && writes.bytes() <= config.writeBytesMax()) {
       desk.tell(turn, new Answer.Done());

@@ -86,7 +86,14 @@ public sealed interface Statement {
   }
 
   /// Buffers a write; `value` null deletes. Answer: `Done`.
-  record Put(Key key, @Nullable Value value) implements Statement {}
+  ///
+  /// @param derived whether it follows from another write, whose check stands for both:
+  ///   `READ_COMMITTED` then goes on from whoever has written it since the statement's snapshot
+  record Put(Key key, @Nullable Value value, boolean derived) implements Statement {
+    public Put(Key key, @Nullable Value value) {
+      this(key, value, false);
+    }
+  }
 
   /// With `READ_COMMITTED`: all reads from here to the next of these have one snapshot, which is
   /// new; without any, each read has its own. Answer: `Done`.

@@ -125,12 +125,12 @@ class CommitBoundTest {
     snapshot.say(get("a1"));
     outdated.say(get("a2"));
     cluster.put("a2", "new");
-    long now = ((Answer.Rows) cluster.begin(Isolation.SNAPSHOT).say(get("a2"))).readAt();
+    long now = cluster.begin(Isolation.SNAPSHOT).say(get("a2"), Answer.Rows.class).readAt();
 
     serializable.say(new Statement.Advance(now));
-    assertThat(((Answer.Rows) serializable.say(get("a2"))).readAt()).isEqualTo(now);
+    assertThat(serializable.say(get("a2"), Answer.Rows.class).readAt()).isEqualTo(now);
     snapshot.say(new Statement.Advance(now));
-    assertThat(((Answer.Rows) snapshot.say(get("a2"))).readAt()).isLessThan(now);
+    assertThat(snapshot.say(get("a2"), Answer.Rows.class).readAt()).isLessThan(now);
     assertThat(outdated.say(new Statement.Advance(now))).isInstanceOf(Answer.MustRestart.class);
   }
 

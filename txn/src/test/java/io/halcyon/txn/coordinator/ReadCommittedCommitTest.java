@@ -54,9 +54,9 @@ class ReadCommittedCommitTest {
     statement();
     cluster.pass(10);
     cluster.put("b1", "parent");
-    Answer.Locked locked = (Answer.Locked) txn.say(lock("b1", LockMode.SHARED));
+    Answer.Locked locked = txn.say(lock("b1", LockMode.SHARED), Answer.Locked.class);
     txn.say(put("a1", "child"));
-    assertThat(((Answer.Committed) txn.say(commit())).at())
+    assertThat(txn.say(commit(), Answer.Committed.class).at())
         .isGreaterThanOrEqualTo(locked.rows().getFirst().version().timestamp());
   }
 }

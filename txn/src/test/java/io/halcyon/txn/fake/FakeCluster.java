@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Coordinators over shards in one thread, without faults but those a test asks for. A key's shard
@@ -44,6 +45,11 @@ public final class FakeCluster implements Routing {
       run(coordinator.step(new Input.Said(statement), millis));
       settle();
       return answers.size() > before ? answers.getLast() : null;
+    }
+
+    /// Says something that must get an answer of that `kind` without time, and returns it.
+    public <A extends Answer> A say(Statement statement, Class<A> kind) {
+      return kind.cast(Objects.requireNonNull(say(statement), "no answer"));
     }
 
     /// Returns the last answer; null if there is none.
