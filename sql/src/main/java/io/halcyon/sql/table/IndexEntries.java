@@ -58,51 +58,67 @@ public record IndexEntries(
     read(points(rows), snapshot, batch -> writer.fill(index, batch));
   }
 
-  /// Requires that the index has these entries and no others. Costs a scan of both and a lookup for
-  /// each row.
+  /// Requires that the index has these entries and no others. Costs a scan of both, and only if
+  /// they differ a lookup for each row, to say where.
   ///
   /// @param working called now and then; may throw
   /// @throws SqlError XX002
   public void check(StorageTransaction snapshot, Runnable working) {
-    TableWriter writer = writer(snapshot);
-    // The rows are the primary index's entries, and keep the values of dropped columns.
-    boolean values = index != IndexDescriptor.PRIMARY;
-    long[] due = {0};
-    read(
-        List.of(whole(layout.rows())),
+    EntryDigest due = new EntryDigest();
+    forEachDue(
         snapshot,
-        batch -> {
-          working.run();
-          List<Entry> entries = List.copyOf(of(batch, writer).values());
-          List<byte @Nullable []> found =
-              snapshot.get(entries.stream().map(entry -> entry.key().array()).toList());
-          for (int i = 0; i < entries.size(); i++) {
-            Entry entry = entries.get(i);
-            if (found.get(i) == null
-                || (values && !Arrays.equals(found.get(i), entry.value().array()))) {
-              throw differs(
-                  "The entry %s is %s."
-                      .formatted(
-                          HexFormat.of().formatHex(entry.key().array()),
-                          found.get(i) == null ? "missing" : "not its row's"));
-            }
-          }
-          due[0] += entries.size();
-        });
-    long stored = 0;
-    EntrySource entries =
+        working,
+        entries -> entries.forEach(e -> due.add(e.key().array(), compared(e.value().array()))));
+    EntryDigest stored = new EntryDigest();
+    EntrySource source =
         new EntrySource(
             snapshot,
             List.of(whole(layout.indexNumbered(index).entries())),
             EntrySource.Manner.ALL,
             null);
-    for (EntrySource.Page page = entries.next(); page != null; page = entries.next()) {
+    for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
       working.run();
-      stored += page.keys().size();
+      for (int i = 0; i < page.keys().size(); i++) {
+        stored.add(page.keys().get(i), compared(page.values().get(i)));
+      }
     }
-    if (stored != due[0]) {
-      throw differs("It has %d entries for %d rows.".formatted(stored, due[0]));
+    if (!stored.isOfSameEntriesAs(due)) {
+      forEachDue(snapshot, working, entries -> requireStored(entries, snapshot));
+      throw differs("It has %d entries for %d rows.".formatted(stored.count(), due.count()));
     }
+  }
+
+  private void forEachDue(
+      StorageTransaction snapshot, Runnable working, Consumer<List<Entry>> taker) {
+    TableWriter writer = writer(snapshot);
+    read(
+        List.of(whole(layout.rows())),
+        snapshot,
+        batch -> {
+          working.run();
+          taker.accept(List.copyOf(of(batch, writer).values()));
+        });
+  }
+
+  private void requireStored(List<Entry> entries, StorageTransaction snapshot) {
+    List<byte @Nullable []> found =
+        snapshot.get(entries.stream().map(entry -> entry.key().array()).toList());
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      byte[] value = found.get(i);
+      if (value == null || !Arrays.equals(compared(value), compared(entry.value().array()))) {
+        throw differs(
+            "The entry %s is %s."
+                .formatted(
+                    HexFormat.of().formatHex(entry.key().array()),
+                    value == null ? "missing" : "not its row's"));
+      }
+    }
+  }
+
+  /// The rows are the primary index's entries, and keep the values of dropped columns.
+  private byte[] compared(byte[] value) {
+    return index == IndexDescriptor.PRIMARY ? new byte[0] : value;
   }
 
   private SqlError differs(String how) {
