@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
@@ -62,11 +63,15 @@ final class MergeBinder {
         new ExpressionBinder(context, both, Clause.ON, queries).condition(merge.on(), "JOIN/ON");
     boolean inserts =
         merge.whens().stream().anyMatch(when -> when.action() instanceof DataStatement.MergeInsert);
+    boolean changesMatched =
+        merge.whens().stream()
+            .anyMatch(
+                when -> when.matched() && !(when.action() instanceof DataStatement.MergeNothing));
     BoundQuery joined =
         BoundQuery.Join.of(
             inserts ? BoundQuery.Join.Kind.LEFT : BoundQuery.Join.Kind.INNER,
             source,
-            new BoundQuery.Scan(target.stored(), columns, null),
+            new BoundQuery.Scan(target.stored(), columns, changesMatched ? RowLock.CHANGE : null),
             on,
             false);
     List<Merge.When> whens = new ArrayList<>();

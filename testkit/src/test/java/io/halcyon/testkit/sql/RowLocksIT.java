@@ -77,7 +77,10 @@ class RowLocksIT {
   @ValueSource(
       strings = {
         "UPDATE indexed SET n = n * 2 WHERE n >= 0",
-        "INSERT INTO indexed VALUES (1, 0, 0) ON CONFLICT (id) DO UPDATE SET n = indexed.n * 2"
+        "INSERT INTO indexed VALUES (1, 0, 0) ON CONFLICT (id) DO UPDATE SET n = indexed.n * 2",
+        "MERGE INTO indexed USING (VALUES (1)) q (i) ON id = i WHEN MATCHED THEN UPDATE SET n = n * 2",
+        "MERGE INTO indexed USING (VALUES (1)) q (i) ON u = i WHEN MATCHED THEN UPDATE SET n = n * 2"
+            + " WHEN NOT MATCHED THEN INSERT VALUES (2, 0, i)"
       })
   void readCommittedGoesOnFromTheOneBeforeItThoughThatHasChangedIndexes(String doubling)
       throws Exception {
