@@ -17,6 +17,7 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds the items of `FROM` and puts their columns into a scope.
@@ -390,16 +391,19 @@ final class FromBinder {
     if (alias == null || alias.columns().isEmpty()) {
       return columns;
     }
-    if (alias.columns().size() > columns.size()) {
+    int[] shown =
+        IntStream.range(0, columns.size()).filter(i -> !columns.get(i).name().isEmpty()).toArray();
+    if (alias.columns().size() > shown.length) {
       throw new SqlError(
           SqlState.INVALID_COLUMN_REFERENCE,
           "table \"%s\" has %d columns available but %d columns specified"
-              .formatted(table, columns.size(), alias.columns().size()));
+              .formatted(table, shown.length, alias.columns().size()));
     }
     List<OutputColumn> named = new ArrayList<>(columns);
     for (int i = 0; i < alias.columns().size(); i++) {
-      OutputColumn column = columns.get(i);
-      named.set(i, new OutputColumn(alias.columns().get(i), column.type(), column.modifier()));
+      OutputColumn column = columns.get(shown[i]);
+      named.set(
+          shown[i], new OutputColumn(alias.columns().get(i), column.type(), column.modifier()));
     }
     return List.copyOf(named);
   }

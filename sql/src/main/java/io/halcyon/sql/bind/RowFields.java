@@ -28,8 +28,11 @@ final class RowFields {
 
   private RowFields() {}
 
-  /// Returns a row, or NULL if all of it is: so it is where an outer join has found none.
-  static BoundExpression nullIfMissing(BoundExpression row) {
+  /// Returns a row, or NULL if all that is known of it is: so it is where an outer join has found
+  /// none.
+  ///
+  /// @param known its fields, and the columns that are hidden
+  static BoundExpression nullIfMissing(BoundExpression row, BoundExpression known) {
     Position at = row.at();
     BoundExpression none = new BoundExpression.Constant(at, Types.RECORD, -1, null);
     return new BoundExpression.Case(
@@ -38,7 +41,7 @@ final class RowFields {
         -1,
         null,
         Coercion.SLOT,
-        List.of(new BoundExpression.When(new BoundExpression.IsNull(at, row, false), none)),
+        List.of(new BoundExpression.When(new BoundExpression.IsNull(at, known, false), none)),
         row);
   }
 
@@ -48,7 +51,10 @@ final class RowFields {
       case BoundExpression.RowConstructor made -> made;
       case BoundExpression.Case branches
           when branches.otherwise() instanceof BoundExpression.RowConstructor made
-              && branches.equals(nullIfMissing(made)) ->
+              && branches.whens().getFirst().condition() instanceof BoundExpression.IsNull test
+              && test.operand() instanceof BoundExpression.RowConstructor known
+              && known.fields().containsAll(made.fields())
+              && branches.equals(nullIfMissing(made, known)) ->
           made;
       default -> null;
     };

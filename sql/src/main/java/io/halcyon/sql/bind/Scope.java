@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -132,7 +133,7 @@ public final class Scope {
     requireNew(name);
     List<OutputColumn> whole = new ArrayList<>();
     for (int i = 0; i < join.width; i++) {
-      whole.add(new OutputColumn("", io.halcyon.sql.type.Types.UNKNOWN, -1));
+      whole.add(UNSHOWN);
     }
     int at = 0;
     for (Named named : join.shown) {
@@ -274,17 +275,26 @@ public final class Scope {
   }
 
   private static BoundExpression row(Source source, Position at) {
-    List<BoundExpression> fields = new ArrayList<>();
-    for (int i = 0; i < source.columns().size(); i++) {
-      fields.add(reference(source, i, 0, at));
-    }
     if (source.shape() == Shape.VALUE) {
-      return fields.getFirst();
+      return reference(source, 0, 0, at);
     }
-    List<String> names = source.columns().stream().map(OutputColumn::name).toList();
-    BoundExpression row =
-        new BoundExpression.RowConstructor(at, Types.RECORD, -1, List.copyOf(fields), names);
-    return source.shape() == Shape.ROW ? row : RowFields.nullIfMissing(row);
+    BoundExpression row = row(source, at, column -> !column.name().isEmpty());
+    return source.shape() == Shape.ROW
+        ? row
+        : RowFields.nullIfMissing(row, row(source, at, column -> !column.equals(UNSHOWN)));
+  }
+
+  private static BoundExpression row(Source source, Position at, Predicate<OutputColumn> wanted) {
+    List<BoundExpression> fields = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < source.columns().size(); i++) {
+      if (wanted.test(source.columns().get(i))) {
+        fields.add(reference(source, i, 0, at));
+        names.add(source.columns().get(i).name());
+      }
+    }
+    return new BoundExpression.RowConstructor(
+        at, Types.RECORD, -1, List.copyOf(fields), List.copyOf(names));
   }
 
   /// Returns whether there is a `FROM` item of a name.
@@ -318,7 +328,15 @@ public final class Scope {
         }
       }
     }
-    return found ? columns : null;
+    if (found) {
+      return columns;
+    }
+    List<Named> around = outer == null ? null : outer.star(name, at);
+    return around == null
+        ? null
+        : around.stream()
+            .map(named -> new Named(named.name(), BoundTrees.raise(named.expression(), 1), name))
+            .toList();
   }
 
   /// Returns the column of the nearest spelling in the query's own items, as `item.column`, if it
@@ -335,4 +353,7 @@ public final class Scope {
   }
 
   private static final Position NOWHERE = new Position(0);
+
+  /// Stands for a column of a join that its alias does not show.
+  private static final OutputColumn UNSHOWN = new OutputColumn("", Types.UNKNOWN, -1);
 }
