@@ -130,7 +130,7 @@ final class Preparation {
     Query query = (Query) Parser.parse(Objects.requireNonNull(view.query())).getFirst();
     ReadingGuard inside = new ReadingGuard(within.view(context).inside(view), context);
     QueryBinder.Bound bound = QueryBinder.prepare(query, inside, targets, context, List.of());
-    inside.require(bound.changes());
+    inside.requireForRefresh(view.id());
     return withoutRows(refresh, List.of(), new PreparedStatement.OfRefresh(refresh, bound.query()));
   }
 

@@ -45,6 +45,16 @@ public final class Authority {
     return new Authority(catalog, role, role != null && role.is(Attribute.SUPERUSER));
   }
 
+  /// Returns the authority of an object's owner. What nobody owns is the first role's.
+  static Authority ofOwner(CatalogSnapshot catalog, int object) {
+    for (Descriptor each : catalog.all()) {
+      if (each instanceof RoleDescriptor role && role.owns().contains(object)) {
+        return of(catalog, role.name());
+      }
+    }
+    return new Authority(catalog, RoleDescriptor.FIRST, true);
+  }
+
   /// Returns a role, all that it is a member of, and everybody.
   private static List<RoleDescriptor> closure(
       CatalogSnapshot catalog, @Nullable RoleDescriptor role) {

@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -52,6 +53,12 @@ public final class ChangeGuard {
         }
       }
       requireReferences(authority, old, now, made);
+      // A table is dropped with its sequences, and those of others would keep it from that.
+      if (now instanceof SequenceDescriptor sequence
+          && !(statement instanceof DataStatement.Truncate)
+          && before.find(sequence.ownerTable()) instanceof TableDescriptor table) {
+        authority.requireOwner(table.id());
+      }
     }
     for (Descriptor old : before.all()) {
       boolean judged = !(old instanceof RoleDescriptor) && !SchemaDescriptor.isTemporary(old);

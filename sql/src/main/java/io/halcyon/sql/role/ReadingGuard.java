@@ -31,16 +31,18 @@ import org.jspecify.annotations.Nullable;
 /// Stands between the binder and the catalog, notes which relations a statement reads, and checks
 /// that its user may read them and change what it changes. Serves one statement.
 ///
-/// Tables that a view reads are its maker's business: who may read the view may read them through
-/// it.
+/// Who may read a view may read its tables through it, for as long as the view's owner may.
 public final class ReadingGuard implements Catalog {
   private final CatalogView catalog;
   private final Authority authority;
   private final Oversight log;
   private final List<RelationDescriptor> read = new ArrayList<>();
+  private final Set<ReadByView> readByViews = new LinkedHashSet<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
   private final Map<String, Relation.Found> names = new HashMap<>();
+
+  private record ReadByView(int view, int relation) {}
 
   /// @param session whose user is to be allowed what is done, and whose log is told what is refused
   public ReadingGuard(CatalogView catalog, SessionContext session) {
@@ -78,7 +80,11 @@ public final class ReadingGuard implements Catalog {
 
   @Override
   public @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
-    return noted(catalog.relationOfView(view, name));
+    RelationDescriptor found = noted(catalog.relationOfView(view, name));
+    if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
+      readByViews.add(new ReadByView((int) view, (int) found.id()));
+    }
+    return found;
   }
 
   private @Nullable RelationDescriptor noted(@Nullable RelationDescriptor found) {
@@ -133,6 +139,17 @@ public final class ReadingGuard implements Catalog {
       require(Privilege.SELECT, relation);
     }
     changes.forEach(each -> require(each.change()));
+    readByViews.forEach(each -> requireOfOwner(each.view(), each.relation()));
+  }
+
+  /// Checks the bound query of a materialized view, which reads as its owner whoever refreshes it.
+  public void requireForRefresh(int view) {
+    require(List.of());
+    relations().forEach(relation -> requireOfOwner(view, relation));
+  }
+
+  private void requireOfOwner(int view, int relation) {
+    Authority.ofOwner(catalog.snapshot(), view).require(Privilege.SELECT, relation);
   }
 
   /// Checks a bound change.
