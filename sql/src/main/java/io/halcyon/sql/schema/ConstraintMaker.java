@@ -1,6 +1,7 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
@@ -9,6 +10,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -105,8 +107,10 @@ final class ConstraintMaker {
     List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
     columns.add(key);
     table = table.withColumns(columns, table.nextColumn() + 1);
+    // Nobody has asked for this name, so it is one that nobody will want for a table.
     String name =
-        Names.relation(schema.snapshot(), table.schema(), taken(), table.name(), List.of(), "rows");
+        Names.relation(
+            schema.snapshot(), table.schema(), taken(), table.name(), List.of(), "$rows");
     setPrimary(name, false, List.of(part(key)), 1);
   }
 
@@ -302,6 +306,7 @@ final class ConstraintMaker {
         throw incompatibleTypes(columns.get(i), other, name).at(constraint.at());
       }
     }
+    requireActionsPossible(key, columns);
     Constraint.Attributes attributes = constraint.attributes();
     boolean initially = Boolean.TRUE.equals(attributes.initiallyDeferred());
     ForeignKeyDescriptor made =
@@ -324,6 +329,29 @@ final class ConstraintMaker {
     List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
     keys.add(made);
     table = table.withForeignKeys(keys);
+  }
+
+  /// An action that does not change the columns that refer would leave orphans.
+  private static void requireActionsPossible(
+      Constraint.ForeignKey key, List<ColumnDescriptor> columns) {
+    for (String name : key.onDelete().columns()) {
+      if (!key.columns().contains(name)) {
+        throw new SqlError(
+            SqlState.INVALID_COLUMN_REFERENCE,
+            "column \"%s\" referenced in ON DELETE SET action must be part of foreign key"
+                .formatted(name));
+      }
+    }
+    Set<ActionKind> setting = Set.of(ActionKind.SET_NULL, ActionKind.SET_DEFAULT);
+    ActionKind update = key.onUpdate().kind();
+    boolean onUpdate = update == ActionKind.CASCADE || setting.contains(update);
+    if ((onUpdate || setting.contains(key.onDelete().kind()))
+        && columns.stream().anyMatch(column -> column.generated() == Generated.STORED)) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR,
+          "invalid ON %s action for foreign key constraint containing generated column"
+              .formatted(onUpdate ? "UPDATE" : "DELETE"));
+    }
   }
 
   /// Returns the table that a foreign key refers to.

@@ -146,7 +146,7 @@ final class DomainMaker {
                   schema.view(),
                   schema.session())
               .condition(condition);
-      TypeChanger.requireNoSubquery(bound, "check constraint");
+      Texts.requireNoSubquery(bound, "check constraint");
     } catch (SqlError e) {
       throw e.nowhere();
     }

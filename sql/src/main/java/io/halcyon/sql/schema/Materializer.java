@@ -64,9 +64,6 @@ public final class Materializer {
     if (place == null) {
       return Outcome.of(tag);
     }
-    if (create.columns().size() > columns.size()) {
-      throw new SqlError(SqlState.SYNTAX_ERROR, "too many column names were specified");
-    }
     TableDescriptor table =
         new TableMaker(schema)
             .bare(

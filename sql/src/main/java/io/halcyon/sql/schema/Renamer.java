@@ -20,11 +20,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// `ALTER … RENAME`, `SET SCHEMA` and `COMMENT`.
 final class Renamer {
+  private static final Set<ObjectKind> RELATIONS =
+      Set.of(ObjectKind.TABLE, ObjectKind.VIEW, ObjectKind.MATERIALIZED_VIEW, ObjectKind.SEQUENCE);
+
   private final Schema schema;
 
   Renamer(Schema schema) {
@@ -47,6 +51,9 @@ final class Renamer {
     if (kind == ObjectKind.INDEX) {
       renameIndex(name, rename);
       return tag;
+    }
+    if (!RELATIONS.contains(kind)) {
+      throw SqlError.unsupported(tag + " … RENAME", rename.at());
     }
     Relation found = schema.view().find(name.parts());
     if (found == null) {
@@ -114,7 +121,7 @@ final class Renamer {
     if (found == null) {
       throw noSchema(name.last());
     }
-    if (schema.snapshot().schema(rename.newName()) != null) {
+    if (!schema.isFreeForSchema(rename.newName())) {
       throw new SqlError(
           SqlState.DUPLICATE_SCHEMA, "schema \"%s\" already exists".formatted(rename.newName()));
     }

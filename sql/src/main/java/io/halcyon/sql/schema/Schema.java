@@ -30,6 +30,7 @@ import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.role.RoleChanges;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.system.SystemTables;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +130,7 @@ public final class Schema {
         };
     ChangeGuard.settle(Authority.of(before, session), statement, before, transaction.edit());
     transaction.catalogChanged();
+    UniqueNames.requireSince(before, snapshot());
     new Soundness(this).requireSince(before);
     Audit.changed(session.user(), tag, before, snapshot());
     return tag;
@@ -230,16 +232,21 @@ public final class Schema {
     if (name == null || !create.elements().isEmpty()) {
       throw SqlError.unsupported("CREATE SCHEMA with elements or without a name", create.at());
     }
-    if (name.startsWith("pg_")) {
-      throw new SqlError("42939", "unacceptable schema name \"%s\"".formatted(name))
-          .withDetail("The prefix \"pg_\" is reserved for system schemas.");
-    }
-    if (snapshot().schema(name) == null) {
+    if (isFreeForSchema(name)) {
       transaction.edit().put(new SchemaDescriptor(newId(), name, null));
     } else if (!create.ifNotExists()) {
       throw new SqlError(SqlState.DUPLICATE_SCHEMA, "schema \"%s\" already exists".formatted(name));
     }
     return "CREATE SCHEMA";
+  }
+
+  /// @throws SqlError 42939 if it is a name that only the system gives
+  boolean isFreeForSchema(String name) {
+    if (name.startsWith("pg_")) {
+      throw new SqlError("42939", "unacceptable schema name \"%s\"".formatted(name))
+          .withDetail("The prefix \"pg_\" is reserved for system schemas.");
+    }
+    return snapshot().schema(name) == null && !SystemTables.byName().containsKey(name);
   }
 
   private String createView(TableStatement.CreateView create) {
@@ -297,6 +304,9 @@ public final class Schema {
   ///
   /// @param given for the first of them
   static List<String> names(List<OutputColumn> columns, List<String> given) {
+    if (given.size() > columns.size()) {
+      throw new SqlError(SqlState.SYNTAX_ERROR, "too many column names were specified");
+    }
     List<String> names = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       String name = i < given.size() ? given.get(i) : columns.get(i).name();

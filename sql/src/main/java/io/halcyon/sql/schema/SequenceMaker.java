@@ -1,12 +1,10 @@
 package io.halcyon.sql.schema;
 
-import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -17,7 +15,6 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `CREATE SEQUENCE` and `ALTER SEQUENCE`.
@@ -35,7 +32,7 @@ final class SequenceMaker {
       Values values = new SequenceOptions(typeOf(create.options())).values(create.options());
       SequenceDescriptor made =
           SequenceDescriptor.of(schema.newId(), place.id(), create.name().last(), values);
-      put(schema.positioned(owned(made, create.options()), null));
+      put(begun(owned(made, create.options()), create.options()));
     }
     return "CREATE SEQUENCE";
   }
@@ -90,7 +87,12 @@ final class SequenceMaker {
               SqlState.WRONG_OBJECT_TYPE,
               "\"%s\" is not a sequence".formatted(alter.name().last()));
     }
-    put(owned(changed(sequence, alter.options()), alter.options()));
+    SequenceDescriptor altered = owned(changed(sequence, alter.options()), alter.options());
+    if (altered.ownerTable() != sequence.ownerTable()
+        || altered.ownerColumn() != sequence.ownerColumn()) {
+      new Identities(schema).requireUnbound(sequence);
+    }
+    put(altered);
     return "ALTER SEQUENCE";
   }
 
@@ -106,6 +108,17 @@ final class SequenceMaker {
       }
     }
     return changed;
+  }
+
+  /// Returns a new sequence at its start, or where `RESTART` says.
+  SequenceDescriptor begun(SequenceDescriptor sequence, List<Option> options) {
+    Long from = null;
+    for (Option option : options) {
+      if (option.name().equals("restart") && option.value() != null) {
+        from = SequenceOptions.number(option);
+      }
+    }
+    return restarted(sequence, from);
   }
 
   /// Returns a sequence that begins anew when the transaction commits.
@@ -126,45 +139,6 @@ final class SequenceMaker {
     return schema.positioned(sequence, from);
   }
 
-  /// Returns a table one of whose columns takes its values from a sequence of its own from now on.
-  TableDescriptor identity(
-      TableDescriptor table, ColumnDescriptor column, AlterAction.AddIdentity add) {
-    String problem =
-        column.generated() != Generated.NO
-            ? "is already an identity column"
-            : column.defaultText() != null
-                ? "already has a default value"
-                : column.notNull()
-                    ? null
-                    : "must be declared NOT NULL before identity can be added";
-    if (problem != null) {
-      throw new SqlError(
-          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          "column \"%s\" of relation \"%s\" %s".formatted(column.name(), table.name(), problem));
-    }
-    if (!List.of(Types.INT2, Types.INT4, Types.INT8).contains(column.sqlType())) {
-      throw new SqlError(
-          SqlState.INVALID_PARAMETER_VALUE,
-          "identity column type must be smallint, integer, or bigint",
-          add.at());
-    }
-    SchemaDescriptor place =
-        (SchemaDescriptor) Objects.requireNonNull(schema.snapshot().find(table.schema()));
-    String next =
-        new TableMaker(schema)
-            .sequence(
-                column.name(),
-                column.sqlType(),
-                table.id(),
-                table.name(),
-                column.id(),
-                place,
-                add.identity().sequence());
-    Generated kind =
-        add.identity().always() ? Generated.IDENTITY_ALWAYS : Generated.IDENTITY_BY_DEFAULT;
-    return table.changing(column.id(), known -> known.withDefault(next, kind));
-  }
-
   /// Makes a sequence for a column.
   static SequenceDescriptor of(int id, int place, String name, SqlType type, List<Option> options) {
     return SequenceDescriptor.of(id, place, name, new SequenceOptions(type).values(options));
@@ -178,13 +152,7 @@ final class SequenceMaker {
         sequence.min() == SequenceOptions.least(old) ? SequenceOptions.least(type) : sequence.min();
     long max =
         sequence.max() == SequenceOptions.most(old) ? SequenceOptions.most(type) : sequence.max();
-    if (min < SequenceOptions.least(type) || max > SequenceOptions.most(type)) {
-      boolean high = max > SequenceOptions.most(type);
-      throw new SqlError(
-          SqlState.INVALID_PARAMETER_VALUE,
-          "%s (%d) is out of range for sequence data type %s"
-              .formatted(high ? "MAXVALUE" : "MINVALUE", high ? max : min, type));
-    }
+    SequenceOptions.requireInRange(min, max, type);
     Values values = sequence.values();
     return sequence.giving(
         new Values(

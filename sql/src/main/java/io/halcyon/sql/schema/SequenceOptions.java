@@ -47,6 +47,7 @@ final class SequenceOptions {
     long low = min == null ? (up ? 1 : least(type)) : min;
     long high = max == null ? (up ? most(type) : -1) : max;
     long first = start == null ? (up ? low : high) : start;
+    requireInRange(low, high, type);
     if (low >= high) {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE,
@@ -68,6 +69,21 @@ final class SequenceOptions {
           "CACHE (%d) must be greater than zero".formatted(cache));
     }
     return new Values(type.oid(), first, increment, low, high, cache, cycle);
+  }
+
+  /// @throws SqlError if a type is none for sequences, or does not hold these bounds
+  static void requireInRange(long min, long max, SqlType type) {
+    if (!List.of(Types.INT2, Types.INT4, Types.INT8).contains(type)) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "sequence type must be smallint, integer, or bigint");
+    }
+    if (min < least(type) || max > most(type)) {
+      boolean high = max > most(type);
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "%s (%d) is out of range for sequence data type %s"
+              .formatted(high ? "MAXVALUE" : "MINVALUE", high ? max : min, type));
+    }
   }
 
   private void read(Option option) {

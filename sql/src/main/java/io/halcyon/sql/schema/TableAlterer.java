@@ -27,6 +27,7 @@ import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,20 +70,24 @@ final class TableAlterer {
             addConstraint(table, constraint);
         case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
         case AlterAction.AddIdentity add ->
-            put(new SequenceMaker(schema).identity(table, required(table, add.column()), add));
-        default ->
-            throw SqlError.unsupported(
-                "ALTER TABLE with "
-                    + action
-                        .getClass()
-                        .getSimpleName()
-                        .replaceAll("(?<!^)([A-Z])", " $1")
-                        .toUpperCase(java.util.Locale.ROOT),
-                alter.at());
+            put(new Identities(schema).add(table, required(table, add.column()), add));
+        case AlterAction.AlterIdentity(_, String column, var changes) ->
+            put(new Identities(schema).alter(table, required(table, column), changes));
+        default -> throw SqlError.unsupported("ALTER TABLE with " + words(action), alter.at());
       }
       schema.transaction().catalogChanged();
     }
     return tag;
+  }
+
+  private static String words(AlterAction action) {
+    return action instanceof AlterAction.Simple simple
+        ? simple.action()
+        : action
+            .getClass()
+            .getSimpleName()
+            .replaceAll("(?<!^)([A-Z])", " $1")
+            .toUpperCase(Locale.ROOT);
   }
 
   private void put(TableDescriptor table) {
@@ -228,6 +233,21 @@ final class TableAlterer {
               "column \"%s\" is in a primary key".formatted(column.name()));
         }
         put(table.changing(column.id(), known -> known.withNotNull(false)));
+      }
+      case "DROP IDENTITY", "DROP IDENTITY IF EXISTS" -> {
+        if (column.identity() || !change.action().endsWith("IF EXISTS")) {
+          new Identities(schema).drop(table, column);
+        }
+      }
+      case "DROP EXPRESSION", "DROP EXPRESSION IF EXISTS" -> {
+        if (column.generated() == Generated.STORED) {
+          put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
+        } else if (!change.action().endsWith("IF EXISTS")) {
+          throw new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "column \"%s\" of relation \"%s\" is not a stored generated column"
+                  .formatted(column.name(), table.name()));
+        }
       }
       default -> throw SqlError.unsupported("ALTER COLUMN " + change.action(), change.at());
     }

@@ -126,6 +126,10 @@ final class TableMaker {
       throw new SqlError(SqlState.SYNTAX_ERROR, "a column must have a type", column.at());
     }
     String serial = serial(typeName);
+    if (serial != null && !typeName.arrayBounds().isEmpty()) {
+      throw SqlError.unsupported("an array of serial", column.at());
+    }
+    Declarations.requireConsistent(column, serial != null, tableName);
     TypeBinder.Typed typed =
         serial == null
             ? new TypeBinder(schema.view()).bind(typeName)
@@ -240,6 +244,11 @@ final class TableMaker {
       int columnId,
       SchemaDescriptor place,
       List<io.halcyon.sql.ast.Option> options) {
+    if (!List.of(Types.INT2, Types.INT4, Types.INT8).contains(type)) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE,
+          "identity column type must be smallint, integer, or bigint");
+    }
     QualifiedName given = SequenceOptions.nameIn(options);
     String name =
         given == null
@@ -252,7 +261,7 @@ final class TableMaker {
             : Objects.requireNonNull(schema.place(given, Persistence.PERMANENT, false)).id();
     SequenceDescriptor made =
         SequenceMaker.of(schema.newId(), where, name, type, options).ownedBy(tableId, columnId);
-    schema.transaction().edit().put(schema.positioned(made, null));
+    schema.transaction().edit().put(new SequenceMaker(schema).begun(made, options));
     return "nextval(" + Texts.sequence(made.id()) + ")";
   }
 

@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
@@ -58,7 +59,9 @@ final class Texts {
   /// Returns the text of an expression over the columns of one table, or over none.
   ///
   /// @param bound what it means in the session that has written it
+  /// @throws SqlError 0A000 if it has a query, which would be run with nobody's rights checked
   static String of(Expression written, BoundExpression bound, CatalogView view) {
+    requireNoSubquery(bound, "a default or check constraint");
     Map<Integer, BoundExpression.Constant> constants = constants(bound);
     String text =
         print(
@@ -89,6 +92,15 @@ final class Texts {
           Relation named = view.find(QuotedName.parts(found.group(1).replace("''", "'")));
           return named == null ? Matcher.quoteReplacement(found.group()) : sequence(named.id());
         });
+  }
+
+  /// @param where the expression stands
+  static void requireNoSubquery(BoundExpression expression, String where) {
+    if (expression instanceof BoundExpression.Subquery) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED, "cannot use subquery in " + where, expression.at());
+    }
+    BoundTrees.children(expression).forEach(child -> requireNoSubquery(child, where));
   }
 
   /// Returns the text of a view's query.

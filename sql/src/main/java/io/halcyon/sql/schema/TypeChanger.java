@@ -144,17 +144,8 @@ final class TypeChanger {
               "You might need to specify \"USING %s::%s\"."
                   .formatted(Printer.print(written), display));
     }
-    requireNoSubquery(value, "transform expression");
+    Texts.requireNoSubquery(value, "transform expression");
     return value;
-  }
-
-  /// @param where the expression stands
-  static void requireNoSubquery(BoundExpression expression, String where) {
-    if (expression instanceof BoundExpression.Subquery) {
-      throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED, "cannot use subquery in " + where, expression.at());
-    }
-    BoundTrees.children(expression).forEach(child -> requireNoSubquery(child, where));
   }
 
   /// Requires that nothing else keeps the type of the column, in its own type or its rows.

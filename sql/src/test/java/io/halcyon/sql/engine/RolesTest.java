@@ -107,6 +107,56 @@ class RolesTest {
     denied("create view mine as select * from orders");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "create table t (n text default (select max(note) from orders))",
+        "create table t (n text check (n in (select note from orders)))",
+        "create domain d as text default (select max(note) from orders)",
+        "alter table mine alter n set default array(select note from orders)::text",
+        "alter table mine add m text default (select max(note) from orders)"
+      })
+  void defaultsAndChecksReadNoTables(String sql) {
+    owner.run("grant create on schema public to alice");
+    alice.run("create table mine (n text)");
+    refused(alice, sql, "0A000", "cannot use subquery in a default or check constraint");
+  }
+
+  @Test
+  void onlyATablesOwnerGivesItASequence() {
+    owner.run("grant create on schema public to alice");
+    refused(
+        alice, "create sequence s owned by orders.id", "42501", "must be owner of table orders");
+    alice.run("create table mine (id serial, n int)");
+    alice.run("create sequence s owned by mine.n");
+  }
+
+  @Test
+  void aRoleIsNotRenamed() {
+    refused(
+        owner, "alter user alice rename to eve", "0A000", "ALTER ROLE … RENAME is not supported");
+  }
+
+  @Test
+  void aViewEndsWithItsOwnersRights() {
+    owner.run("grant create on schema public to alice");
+    owner.run("grant select on orders to alice");
+    alice.run("create view mine as select note from orders");
+    alice.run("create materialized view kept as select note from orders");
+    owner.run("create view around as select * from mine");
+    assertThat(alice.run("select * from mine")).hasSize(2);
+
+    owner.run("revoke select on orders from alice");
+    denied("select * from mine");
+    denied("create table copied as select * from mine");
+    denied("refresh materialized view kept");
+    for (String sql : List.of("select * from around", "refresh materialized view kept")) {
+      refused(owner, sql, "42501", "permission denied for table orders");
+    }
+    owner.run("alter view mine owner to current_user");
+    assertThat(owner.run("select * from around")).hasSize(2);
+  }
+
   @Test
   void aViewReadsTheTablesThatItWasMadeWithWhateverTheirNamesMeanLater() {
     owner.run("create schema own");
