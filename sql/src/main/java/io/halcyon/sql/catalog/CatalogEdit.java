@@ -89,6 +89,9 @@ public final class CatalogEdit {
     }
     List<Integer> gone =
         removed.stream().filter(id -> !SchemaDescriptor.isTemporary(base.find(id))).toList();
-    CatalogStore.write(transaction, base, all, gone);
+    List<Integer> temporary =
+        base.all().stream().filter(SchemaDescriptor::isTemporary).map(Descriptor::id).toList();
+    CatalogStore.write(
+        transaction, temporary.isEmpty() ? base : base.with(List.of(), temporary), all, gone);
   }
 }

@@ -167,6 +167,9 @@ public final class CatalogView implements Catalog {
         throw new SqlError(
             SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for schema " + wanted);
       }
+      if (wanted.equals(SchemaDescriptor.TEMPORARY.name())) {
+        throw SqlError.unsupported("a temporary object other than a table");
+      }
       if (schema == null) {
         throw new SqlError(
             SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(wanted));

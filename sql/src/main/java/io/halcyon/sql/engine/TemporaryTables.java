@@ -2,9 +2,9 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
@@ -65,8 +65,9 @@ public final class TemporaryTables {
 
   /// Returns whether a name means one of them.
   boolean has(List<String> name) {
-    return !known.isEmpty()
-        && new CatalogView(new CatalogSnapshot(0, known), List.of(), Map.of()).find(name) != null;
+    return (name.size() == 1 || name.get(name.size() - 2).equals(SchemaDescriptor.TEMPORARY.name()))
+        && known.stream()
+            .anyMatch(each -> each instanceof Relation && each.name().equals(name.getLast()));
   }
 
   /// Returns the number for the keys of another one.

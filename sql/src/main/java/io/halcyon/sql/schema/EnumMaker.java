@@ -184,7 +184,7 @@ final class EnumMaker {
       if (missing != null && type.is(of.oid())) {
         changed =
             changed.withMissing(
-                Texts.write(after.type(of.oid()), TextFormats.read(of, -1, missing, session)));
+                Texts.writeAnew(after.type(of.oid()), TextFormats.read(of, -1, missing, session)));
       }
       ColumnDescriptor result = changed;
       respelled = respelled.changing(column.id(), _ -> result);

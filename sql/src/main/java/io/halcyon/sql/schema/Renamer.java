@@ -118,7 +118,7 @@ final class Renamer {
 
   private void renameSchema(QualifiedName name, ObjectStatement.Rename rename) {
     SchemaDescriptor found = schema.snapshot().schema(name.last());
-    if (found == null) {
+    if (found == null || SchemaDescriptor.isTemporary(found)) {
       throw noSchema(name.last());
     }
     if (!schema.isFreeForSchema(rename.newName())) {
@@ -216,6 +216,7 @@ final class Renamer {
     if (place == null) {
       throw noSchema(move.schema());
     }
+    requirePermanent(place.id());
     if (TypeEditor.edits(move.object().kind())) {
       return new TypeEditor(schema).move(move, place);
     }
@@ -227,6 +228,7 @@ final class Renamer {
       throw Schema.missing(name);
     }
     requireKind(found, kind);
+    requirePermanent(found.schema());
     if (found.schema() != place.id()) {
       List<Relation> moved = new ArrayList<>(List.of(found));
       moved.addAll(schema.snapshot().sequencesOf(found.id()));
@@ -244,6 +246,14 @@ final class Renamer {
       moved.forEach(each -> put(renamed(each, place.id(), each.name())));
     }
     return "ALTER " + kind.words();
+  }
+
+  /// Its schema says where the rows of a table are, and these would stay where they were.
+  private static void requirePermanent(int schema) {
+    if (schema == SchemaDescriptor.TEMPORARY.id()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED, "cannot move objects into or out of temporary schemas");
+    }
   }
 
   String comment(ObjectStatement.Comment comment) {

@@ -69,10 +69,20 @@ final class SequenceMaker {
         if (column == null) {
           throw TableAlterer.noColumn(table, parts.getLast());
         }
+        requireSameSchema(sequence.schema(), table.schema());
         return sequence.ownedBy(table.id(), column.id());
       }
     }
     return sequence;
+  }
+
+  /// Else one of them could be temporary, and gone before the other.
+  static void requireSameSchema(int ofSequence, int ofTable) {
+    if (ofSequence != ofTable) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "sequence must be in same schema as table it is linked to");
+    }
   }
 
   String alter(TableStatement.AlterSequence alter) {

@@ -26,8 +26,11 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,7 @@ final class TableAlterer {
     if (schema.view().find(alter.name().parts()) == null && alter.ifExists()) {
       return tag;
     }
+    Set<String> retyped = new HashSet<>();
     for (AlterAction action : alter.actions()) {
       if (action instanceof AlterAction.SetOwner set) {
         new OwnerChanger(schema).give(alter.name(), set.owner());
@@ -64,7 +68,7 @@ final class TableAlterer {
         case AlterAction.AddColumn add -> addColumn(table, add);
         case AlterAction.DropColumn drop -> dropColumn(table, drop);
         case AlterAction.SetDefault set -> setDefault(table, set);
-        case AlterAction.SetType set -> new TypeChanger(schema, table, set).change();
+        case AlterAction.SetType set -> setType(table, set, retyped);
         case AlterAction.ColumnChange change -> change(table, change);
         case AlterAction.AddConstraint(_, Constraint constraint) ->
             addConstraint(table, constraint);
@@ -97,6 +101,25 @@ final class TableAlterer {
 
   private EvaluationContext context() {
     return Executor.contextWithoutTables(schema.session());
+  }
+
+  /// Types change one after the other, where PostgreSQL computes all from the row as it was.
+  ///
+  /// @param retyped columns that the statement has changed so far
+  private void setType(TableDescriptor table, AlterAction.SetType set, Set<String> retyped) {
+    Expression using = set.using();
+    if (using != null
+        && !retyped.isEmpty()
+        && !Collections.disjoint(retyped, new ColumnsOf(table, schema.view()).in(using))) {
+      throw SqlError.unsupported(
+          "USING with a column whose type the same statement has changed", set.at());
+    }
+    if (!retyped.add(set.column())) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "cannot alter type of column \"%s\" twice".formatted(set.column()));
+    }
+    new TypeChanger(schema, table, set).change();
   }
 
   private void addColumn(TableDescriptor table, AlterAction.AddColumn add) {

@@ -2,7 +2,6 @@ package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
-import io.halcyon.sql.ast.Persistence;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
@@ -255,12 +254,12 @@ final class TableMaker {
             ? Names.relation(
                 schema.snapshot(), place.id(), List.of(), table, List.of(column), "seq")
             : given.last();
-    int where =
-        given == null
-            ? place.id()
-            : Objects.requireNonNull(schema.place(given, Persistence.PERMANENT, false)).id();
+    if (given != null && given.parts().size() > 1) {
+      SequenceMaker.requireSameSchema(schema.view().schemaForNew(given.parts()).id(), place.id());
+    }
     SequenceDescriptor made =
-        SequenceMaker.of(schema.newId(), where, name, type, options).ownedBy(tableId, columnId);
+        SequenceMaker.of(schema.newId(), place.id(), name, type, options)
+            .ownedBy(tableId, columnId);
     schema.transaction().edit().put(new SequenceMaker(schema).begun(made, options));
     return "nextval(" + Texts.sequence(made.id()) + ")";
   }

@@ -21,6 +21,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -151,6 +152,16 @@ final class Texts {
     return TextFormats.write(type, value, SessionContext.FOR_TEXTS);
   }
 
+  /// Returns a value of a type that has changed as the catalog keeps it.
+  static String writeAnew(SqlType type, Object value) {
+    // An array knows the type of its elements as it was.
+    return write(
+        type,
+        value instanceof SqlArray(_, int[] lengths, int[] lowerBounds, var elements)
+            ? new SqlArray(Types.elementOf(type), lengths, lowerBounds, elements)
+            : value);
+  }
+
   /// Returns what literals have become, by their places.
   private static Map<Integer, BoundExpression.Constant> constants(BoundExpression bound) {
     Map<Integer, BoundExpression.Constant> found = new HashMap<>();
@@ -198,7 +209,7 @@ final class Texts {
             BoundExpression.Constant meant = constants.get(at.offset());
             return meant == null || !type.is(meant.type().oid())
                 ? value
-                : write(after.type(meant.type().oid()), Objects.requireNonNull(meant.value()));
+                : writeAnew(after.type(meant.type().oid()), Objects.requireNonNull(meant.value()));
           }
         });
   }

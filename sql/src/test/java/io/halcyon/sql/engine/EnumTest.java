@@ -66,6 +66,14 @@ class EnumTest {
   }
 
   @Test
+  void arraysInDefaultsFollowARenamedValue() {
+    sql.run("alter table person add column past mood[] default '{sad,ok}'");
+    sql.run("alter type mood rename value 'sad' to 'blue'");
+    sql.run("insert into person (name) values ('d')");
+    assertThat(sql.run("select distinct past from person")).containsExactly("{blue,ok}");
+  }
+
+  @Test
   void aTypeInUseIsNotDropped() {
     fails("drop type mood", "2BP01", "cannot drop type mood");
     fails("create type mood as enum ()", "42710", "type \"mood\" already exists");

@@ -8,6 +8,8 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.error.SqlError;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What `SessionAnswerTest` does not ask PostgreSQL about temporary tables.
 class TemporaryTableTest {
@@ -33,6 +35,42 @@ class TemporaryTableTest {
     ann.run("drop table own");
     assertThatThrownBy(() -> ann.run("select * from own"))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("42P01"));
+  }
+
+  @Test
+  void noTableBecomesOneOrCeasesToBeOne() {
+    EngineRunner sql = new EngineRunner();
+    sql.run("create table stored (id int)");
+    sql.run("create temporary table own (id int)");
+    for (String move : List.of("stored set schema pg_temp", "own set schema public")) {
+      assertThatThrownBy(() -> sql.run("alter table " + move))
+          .hasMessage("cannot move objects into or out of temporary schemas");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "create type pg_temp.mood as enum ('ok'), 0A000",
+    "create table t (id int generated always as identity (sequence name pg_temp.s)), 0A000",
+    "create sequence s owned by own.id, 55000",
+    "alter schema pg_temp rename to lasting, 3F000",
+  })
+  void nothingThatLastsIsTiedToThem(String statement, String state) {
+    EngineRunner sql = new EngineRunner();
+    sql.run("create temporary table own (id int)");
+    assertThatThrownBy(() -> sql.run(statement))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo(state));
+  }
+
+  @Test
+  void theirColumnsMayBeOfUsersTypes() {
+    EngineRunner sql = new EngineRunner();
+    sql.run("create table stored (id int)");
+    sql.run("create type mood as enum ('ok')");
+    sql.run("create temporary table own as select 1 id, 'ok'::mood");
+    sql.run("analyze stored");
+    sql.run("drop type mood cascade");
+    assertThat(sql.run("select * from own")).containsExactly("1");
   }
 
   @Test
