@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.key.KeyOrder;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,10 @@ public record IndexDescriptor(
   /// @param type OID of an expression's type; 0 for a column
   public record Part(
       int column, @Nullable String expression, int type, boolean descending, boolean nullsFirst) {
+    private Part withExpression(String text, int newType) {
+      return new Part(0, text, newType, descending, nullsFirst);
+    }
+
     public KeyOrder order() {
       if (descending) {
         return nullsFirst ? KeyOrder.DESC_NULLS_FIRST : KeyOrder.DESC_NULLS_LAST;
@@ -114,43 +119,25 @@ public record IndexDescriptor(
   ///
   /// @param typeOf the OID of the type of an expression, which is given as SQL
   public IndexDescriptor withPartTypes(ToIntFunction<String> typeOf) {
-    List<Part> typed =
-        parts.stream()
-            .map(part -> {
-              String text = part.expression();
-              return text == null
-                  ? part
-                  : new Part(
-                      0, text, typeOf.applyAsInt(text), part.descending(), part.nullsFirst());
-            })
-            .toList();
-    return new IndexDescriptor(
-        id,
-        number,
-        name,
-        unique,
-        constraint,
-        nullsNotDistinct,
-        typed,
-        include,
-        predicate,
-        partFrom,
-        partCount,
-        state,
-        comment,
-        storage);
+    return withExpressions(
+        (part, text) -> part.withExpression(text, typeOf.applyAsInt(text)), predicate);
   }
 
   /// Returns it with other texts for its expressions and its predicate.
   public IndexDescriptor respelled(UnaryOperator<String> respelled) {
+    return withExpressions(
+        (part, text) -> part.withExpression(respelled.apply(text), part.type()),
+        predicate == null ? null : respelled.apply(predicate));
+  }
+
+  /// @param change gets each part that is an expression, with its text
+  private IndexDescriptor withExpressions(
+      BiFunction<Part, String, Part> change, @Nullable String newPredicate) {
     List<Part> others =
         parts.stream()
             .map(part -> {
               String text = part.expression();
-              return text == null
-                  ? part
-                  : new Part(
-                      0, respelled.apply(text), part.type(), part.descending(), part.nullsFirst());
+              return text == null ? part : change.apply(part, text);
             })
             .toList();
     return new IndexDescriptor(
@@ -162,7 +149,7 @@ public record IndexDescriptor(
         nullsNotDistinct,
         others,
         include,
-        predicate == null ? null : respelled.apply(predicate),
+        newPredicate,
         partFrom,
         partCount,
         state,

@@ -143,14 +143,12 @@ final class Dropper {
       boolean cascade,
       Set<Integer> together,
       List<String> dependents) {
-    String named = "(" + Texts.sequence(sequence.id());
     for (Descriptor other : List.copyOf(schema.snapshot().all())) {
       if (!(other instanceof TableDescriptor table) || together.contains(table.id())) {
         continue;
       }
       for (ColumnDescriptor column : table.columns()) {
-        String text = column.defaultText();
-        if (text == null || !text.contains(named)) {
+        if (!Texts.takesFrom(column, sequence.id())) {
           continue;
         }
         if (cascade && !column.identity()) {

@@ -109,8 +109,6 @@ final class Identities {
   }
 
   private static boolean feeds(SequenceDescriptor sequence, ColumnDescriptor column) {
-    return column.identity()
-        && Objects.requireNonNull(column.defaultText())
-            .contains("(" + Texts.sequence(sequence.id()));
+    return column.identity() && Texts.takesFrom(column, sequence.id());
   }
 }

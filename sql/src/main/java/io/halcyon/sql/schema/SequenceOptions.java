@@ -71,12 +71,17 @@ final class SequenceOptions {
     return new Values(type.oid(), first, increment, low, high, cache, cycle);
   }
 
-  /// @throws SqlError if a type is none for sequences, or does not hold these bounds
-  static void requireInRange(long min, long max, SqlType type) {
+  /// @param of what is to have the type, in words
+  static void requireWholeNumbers(SqlType type, String of) {
     if (!List.of(Types.INT2, Types.INT4, Types.INT8).contains(type)) {
       throw new SqlError(
-          SqlState.INVALID_PARAMETER_VALUE, "sequence type must be smallint, integer, or bigint");
+          SqlState.INVALID_PARAMETER_VALUE, of + " type must be smallint, integer, or bigint");
     }
+  }
+
+  /// @throws SqlError if a type is none for sequences, or does not hold these bounds
+  static void requireInRange(long min, long max, SqlType type) {
+    requireWholeNumbers(type, "sequence");
     if (min < least(type) || max > most(type)) {
       boolean high = max > most(type);
       throw new SqlError(

@@ -243,11 +243,7 @@ final class TableMaker {
       int columnId,
       SchemaDescriptor place,
       List<io.halcyon.sql.ast.Option> options) {
-    if (!List.of(Types.INT2, Types.INT4, Types.INT8).contains(type)) {
-      throw new SqlError(
-          SqlState.INVALID_PARAMETER_VALUE,
-          "identity column type must be smallint, integer, or bigint");
-    }
+    SequenceOptions.requireWholeNumbers(type, "identity column");
     QualifiedName given = SequenceOptions.nameIn(options);
     String name =
         given == null

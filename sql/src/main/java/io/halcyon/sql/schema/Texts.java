@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.error.SqlError;
@@ -55,6 +56,12 @@ final class Texts {
   /// Returns how texts name a sequence.
   static String sequence(int id) {
     return id + "::pg_catalog.regclass";
+  }
+
+  /// Returns whether a column's default takes from a sequence.
+  static boolean takesFrom(ColumnDescriptor column, int sequence) {
+    String text = column.defaultText();
+    return text != null && text.contains("(" + sequence(sequence));
   }
 
   /// Returns the text of an expression over the columns of one table, or over none.

@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 /// `ALTER TABLE … ALTER COLUMN … TYPE`: the rows are written anew under keys of their own, a batch
 /// at a time, unless their values and entries stay the same; the old ones are purged behind.
 final class TypeChanger {
-  private static final Set<SqlType> WHOLE_NUMBERS = Set.of(Types.INT2, Types.INT4, Types.INT8);
   private static final Set<SqlType> TEXTS = Set.of(Types.TEXT, Types.VARCHAR);
 
   private final Schema schema;
@@ -79,10 +78,8 @@ final class TypeChanger {
               set.at())
           .withDetail("Column \"%s\" is a generated column.".formatted(column.name()));
     }
-    if (column.identity() && !WHOLE_NUMBERS.contains(type)) {
-      throw new SqlError(
-          SqlState.INVALID_PARAMETER_VALUE,
-          "identity column type must be smallint, integer, or bigint");
+    if (column.identity()) {
+      SequenceOptions.requireWholeNumbers(type, "identity column");
     }
     BoundExpression value = value();
     requireUnused();
