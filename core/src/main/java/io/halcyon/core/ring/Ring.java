@@ -25,14 +25,31 @@ public final class Ring {
 
   private static final int VNODES_MAX = 1 << 16;
 
+  /// Tokens are divided into sectors by so many of their first bits.
+  private static final int SECTOR_BITS = 10;
+
   private final Epoch epoch;
   private final long[] tokens;
   private final int[] shards;
+
+  /// How many entries lie before each sector. Every row of a scan asks for its token, and the
+  /// branches of a search among all entries cannot be predicted.
+  private final int[] before = new int[(1 << SECTOR_BITS) + 1];
 
   private Ring(Epoch epoch, long[] tokens, int[] shards) {
     this.epoch = epoch;
     this.tokens = tokens;
     this.shards = shards;
+    for (long token : tokens) {
+      before[sector(token) + 1]++;
+    }
+    for (int sector = 1; sector < before.length; sector++) {
+      before[sector] += before[sector - 1];
+    }
+  }
+
+  private static int sector(long token) {
+    return (int) (token >>> (Long.SIZE - SECTOR_BITS));
   }
 
   /// Builds a ring from its entries.
@@ -104,8 +121,8 @@ public final class Ring {
 
   /// Returns the index of the entry that owns a token.
   public int entryOf(long token) {
-    int low = 0;
-    int high = tokens.length - 1;
+    int low = before[sector(token)];
+    int high = before[sector(token) + 1] - 1;
     while (low <= high) {
       int middle = (low + high) >>> 1;
       if (Long.compareUnsigned(tokens[middle], token) <= 0) {

@@ -135,7 +135,7 @@ final class Fragments {
   private record Rows(FragmentRun run, Ownership ownership) implements RowVisitor {
     @Override
     public boolean wants(byte[] key, int keyLength) {
-      return ownership.check(key, 0, keyLength) == null;
+      return ownership.owns(key, keyLength);
     }
 
     @Override

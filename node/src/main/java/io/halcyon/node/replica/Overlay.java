@@ -2,7 +2,7 @@ package io.halcyon.node.replica;
 
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.Version;
-import java.nio.ByteBuffer;
+import io.halcyon.txn.record.Key;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Used by one thread at a time.
 final class Overlay {
   private final ShardStore store;
-  private final Map<ByteBuffer, Slot> written = new HashMap<>();
+  private final Map<Key, Slot> written = new HashMap<>();
 
   private record Slot(@Nullable Version version) {}
 
@@ -21,7 +21,7 @@ final class Overlay {
   }
 
   boolean wrote(byte[] key) {
-    return written.containsKey(ByteBuffer.wrap(key));
+    return written.containsKey(new Key(key));
   }
 
   /// Returns what the key holds at `timestamp`, null when absent, deleted or expired.
@@ -32,15 +32,15 @@ final class Overlay {
 
   /// Returns what the key holds, expired or not; null when absent or deleted.
   @Nullable Version stored(byte[] key) {
-    Slot slot = written.get(ByteBuffer.wrap(key));
+    Slot slot = written.get(new Key(key));
     return slot == null ? store.newest(key) : slot.version();
   }
 
   void put(byte[] key, long timestamp, long expiresAtMillis, byte[] value) {
-    written.put(ByteBuffer.wrap(key), new Slot(new Version(timestamp, expiresAtMillis, value)));
+    written.put(new Key(key), new Slot(new Version(timestamp, expiresAtMillis, value)));
   }
 
   void delete(byte[] key) {
-    written.put(ByteBuffer.wrap(key), new Slot(null));
+    written.put(new Key(key), new Slot(null));
   }
 }

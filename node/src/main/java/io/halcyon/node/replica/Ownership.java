@@ -102,6 +102,11 @@ final class Ownership {
 
   /// Returns whether a stored key found in the shard belongs to it (not a leftover of movement).
   boolean owns(byte[] storedKey) {
-    return refusal(storedKey, 0, storedKey.length) == null;
+    return owns(storedKey, storedKey.length);
+  }
+
+  /// The same of a key at the beginning of a buffer.
+  boolean owns(byte[] buffer, int length) {
+    return refusal(buffer, 0, length) == null;
   }
 }

@@ -21,6 +21,7 @@ final class EntryApplier {
   private final PendingKeys pending = new PendingKeys();
   private final NewestRows rows;
   private final OutcomeMarks outcomes;
+  private final AttemptMarks attempts;
   private final OutOfOrderWrite outOfOrder;
   private final VersionSlice old = new VersionSlice();
   private final VersionSlice next = new VersionSlice();
@@ -39,10 +40,12 @@ final class EntryApplier {
       Database database,
       NewestRows rows,
       OutcomeMarks outcomes,
+      AttemptMarks attempts,
       BatchBuffer batch,
       EntryReader anyEntry) {
     this.rows = rows;
     this.outcomes = outcomes;
+    this.attempts = attempts;
     this.batch = batch;
     this.outOfOrder = new OutOfOrderWrite(new HistoryLookup(database), batch);
     this.entry = anyEntry;
@@ -69,16 +72,15 @@ final class EntryApplier {
         case META -> meta();
         case INTENT_PUT -> record(ColumnFamily.INTENTS);
         case INTENT_REMOVE -> remove(ColumnFamily.INTENTS);
-        case TXN_PUT -> record(ColumnFamily.TXNS);
-        case TXN_REMOVE -> remove(ColumnFamily.TXNS);
-        case REMEMBER ->
-            batch.putRemembered(
-                entry.createdMillis(),
-                buffer,
-                entry.keyOffset(),
-                entry.keyLength(),
-                entry.valueOffset(),
-                entry.valueLength());
+        case TXN_PUT -> {
+          attempts.deciding(buffer, entry.keyOffset(), entry.keyLength(), true);
+          record(ColumnFamily.TXNS);
+        }
+        case TXN_REMOVE -> {
+          attempts.deciding(buffer, entry.keyOffset(), entry.keyLength(), false);
+          remove(ColumnFamily.TXNS);
+        }
+        case REMEMBER -> remember();
         case RECORD_PUT, RECORD_REMOVE -> moved();
         case LOAD -> load();
         case DROP -> drop();
@@ -200,6 +202,15 @@ final class EntryApplier {
     batch.putOutcome(key, buffer, entry.valueOffset(), entry.valueLength());
   }
 
+  private void remember() {
+    long created = entry.createdMillis();
+    int keyOffset = entry.keyOffset();
+    int keyLength = entry.keyLength();
+    attempts.remembering(created, buffer, keyOffset, keyLength);
+    batch.putRemembered(
+        created, buffer, keyOffset, keyLength, entry.valueOffset(), entry.valueLength());
+  }
+
   private void meta() {
     byte[] key = MetaKeys.named(entry.key());
     if (entry.valueLength() == 0) {
@@ -227,12 +238,15 @@ final class EntryApplier {
     ColumnFamily family = MovedRecord.family(entry);
     int keyOffset = entry.keyOffset() + 1;
     int keyLength = entry.keyLength() - 1;
-    if (family == ColumnFamily.NEWEST) {
-      rows.forget(buffer, keyOffset, keyLength);
-    } else if (family == ColumnFamily.OUTCOMES) {
-      outcomes.storing(buffer, keyOffset);
+    boolean removed = entry.kind() == EffectKind.RECORD_REMOVE;
+    switch (family) {
+      case NEWEST -> rows.forget(buffer, keyOffset, keyLength);
+      case OUTCOMES -> outcomes.storing(buffer, keyOffset);
+      case TXNS -> attempts.deciding(buffer, keyOffset, keyLength, !removed);
+      case REMEMBERED -> attempts.rememberingMoved(buffer, keyOffset, keyLength);
+      case META, HISTORY, INTENTS, EXPIRY -> {}
     }
-    if (entry.kind() == EffectKind.RECORD_REMOVE) {
+    if (removed) {
       batch.delete(family, buffer, keyOffset, keyLength);
     } else {
       batch.put(family, buffer, keyOffset, keyLength, entry.valueOffset(), entry.valueLength());

@@ -47,6 +47,11 @@ final class Layout {
     return (int) Math.min(millis >>> BUCKET_MILLIS_BITS, Integer.MAX_VALUE);
   }
 
+  /// Returns the latest time that lies in a bucket.
+  static long lastMillisOf(int bucket) {
+    return bucket == Integer.MAX_VALUE ? Long.MAX_VALUE : ((bucket + 1L) << BUCKET_MILLIS_BITS) - 1;
+  }
+
   static int bucket(long ts) {
     return bucketOfMillis(HlcTimestamp.millisOf(ts));
   }

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.core.key.Hashes;
 import java.util.Arrays;
 
 /// What earlier effects of the entry being applied did to keys: the store does not show it yet.
@@ -42,7 +43,7 @@ final class PendingKeys {
 
   /// Returns the position of the key at the slice, or {@link #ABSENT}.
   int find(int keyOffset, int keyLength) {
-    int hash = hash(buffer, keyOffset, keyLength);
+    int hash = Hashes.of(buffer, keyOffset, keyLength);
     int mask = slots.length - 1;
     for (int slot = hash & mask; slots[slot] != 0; slot = (slot + 1) & mask) {
       int at = slots[slot] - 1;
@@ -62,7 +63,7 @@ final class PendingKeys {
 
   /// Adds a key that {@link #find} does not know; returns its position.
   int add(int keyOffset, int keyLength) {
-    int hash = hash(buffer, keyOffset, keyLength);
+    int hash = Hashes.of(buffer, keyOffset, keyLength);
     int mask = slots.length - 1;
     int slot = hash & mask;
     while (slots[slot] != 0) {
@@ -105,14 +106,6 @@ final class PendingKeys {
   }
 
   /// Returns a hash of the key at a slice, for tables of the engine.
-  static int hash(byte[] bytes, int offset, int length) {
-    int hash = length;
-    for (int i = offset; i < offset + length; i++) {
-      hash = 31 * hash + bytes[i];
-    }
-    return hash ^ (hash >>> 15);
-  }
-
   private void allocate(int keys) {
     slots = new int[2 * keys];
     hashes = new int[keys];

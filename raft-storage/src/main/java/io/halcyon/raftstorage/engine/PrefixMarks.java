@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.engine;
 
+import io.halcyon.core.key.Hashes;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
@@ -57,6 +58,6 @@ final class PrefixMarks {
   }
 
   private static int slot(byte[] buffer, int offset) {
-    return ((PendingKeys.hash(buffer, offset, PREFIX_BYTES) * 0x9E3779B9) >>> 16) & (SLOTS - 1);
+    return Hashes.of(buffer, offset, PREFIX_BYTES) & (SLOTS - 1);
   }
 }

@@ -39,6 +39,7 @@ public final class ShardStore implements AutoCloseable {
   private final GcHorizon horizon;
   private final StoreWriter writer;
   private final OutcomeMarks outcomes;
+  private final AttemptMarks attempts;
   private final PointReader points;
   private final RangeScanner ranges;
   private final RangeWalker walker;
@@ -60,7 +61,8 @@ public final class ShardStore implements AutoCloseable {
     this.horizon = new GcHorizon(stored == null ? 0 : (long) Layout.LONG.get(stored, 0));
     NewestRows rows = new NewestRows(database, environment.rows());
     this.outcomes = new OutcomeMarks(database);
-    this.writer = new StoreWriter(database, rows, outcomes);
+    this.attempts = new AttemptMarks(database);
+    this.writer = new StoreWriter(database, rows, outcomes, attempts);
     this.points =
         new PointReader(database, rows, horizon, writer::maxTimestamp, writer::maxDeletion);
     this.ranges = new RangeScanner(database, horizon, writer::maxTimestamp, writer::maxDeletion);
@@ -299,7 +301,7 @@ public final class ShardStore implements AutoCloseable {
   }
 
   public byte @Nullable [] txn(byte[] key) {
-    return record(ColumnFamily.TXNS, key);
+    return guarded(() -> attempts.mayHoldTxn(key) ? database.get(ColumnFamily.TXNS, key) : null);
   }
 
   /// Returns the first transaction records of a range in key order; `end` null means to the last.
@@ -310,7 +312,10 @@ public final class ShardStore implements AutoCloseable {
   /// Returns what is remembered under `key` of a request made at `createdMillis`, or null; also
   /// what lies before the mark and has not been dropped yet.
   public byte @Nullable [] remembered(long createdMillis, byte[] key) {
-    return record(ColumnFamily.REMEMBERED, Layout.rememberedKey(createdMillis, key));
+    return guarded(() ->
+        attempts.mayRemember(createdMillis, key)
+            ? database.get(ColumnFamily.REMEMBERED, Layout.rememberedKey(createdMillis, key))
+            : null);
   }
 
   /// Returns the mark before which what is remembered may have been dropped; it never falls.

@@ -17,6 +17,7 @@ final class StoreWriter {
   private final Database database;
   private final NewestRows rows;
   private final OutcomeMarks outcomes;
+  private final AttemptMarks attempts;
   private final PrefixMarks prefixes;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -49,7 +50,8 @@ final class StoreWriter {
   /// Takes note of what is written to tokens that are to move; null if none are.
   private volatile @Nullable TouchedRecords touched;
 
-  StoreWriter(Database database, NewestRows rows, OutcomeMarks outcomes) {
+  StoreWriter(Database database, NewestRows rows, OutcomeMarks outcomes, AttemptMarks attempts) {
+    this.attempts = attempts;
     this.outcomes = outcomes;
     this.database = database;
     this.rows = rows;
@@ -215,7 +217,7 @@ final class StoreWriter {
   @GuardedBy("lock")
   private EntryApplier applier(EntryReader entry) {
     if (applier == null) {
-      applier = new EntryApplier(database, rows, outcomes, batch, entry);
+      applier = new EntryApplier(database, rows, outcomes, attempts, batch, entry);
     }
     return applier;
   }

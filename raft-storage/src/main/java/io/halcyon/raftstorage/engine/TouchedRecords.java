@@ -2,7 +2,7 @@ package io.halcyon.raftstorage.engine;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.ring.TokenSet;
-import java.nio.ByteBuffer;
+import io.halcyon.txn.record.Key;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
 
   /// `family (1) | key` of each record.
   @GuardedBy("this")
-  private final SequencedSet<ByteBuffer> records = new LinkedHashSet<>();
+  private final SequencedSet<Key> records = new LinkedHashSet<>();
 
   @GuardedBy("this")
   private long bytes;
@@ -49,7 +49,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
   }
 
   private synchronized void add(byte[] name) {
-    if (!incomplete && records.add(ByteBuffer.wrap(name))) {
+    if (!incomplete && records.add(new Key(name))) {
       bytes += name.length + RECORD_OVERHEAD;
       if (bytes > BYTES_MAX) {
         end();
@@ -68,7 +68,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
     if (records.isEmpty()) {
       return null;
     }
-    byte[] name = records.removeFirst().array();
+    byte[] name = records.removeFirst().bytes();
     bytes -= name.length + RECORD_OVERHEAD;
     return name;
   }

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// #lastWriteAfter} nor {@link #changed}.
 ///
 /// **Costs**, in native calls: `at` and `lastWriteAfter` of an existing key 1, of an absent one 2
-/// and 1; `intent`, `outcome`, `resolved` 1; `record` 1 if committed, else 2. An iterator is opened
-/// only for a key that has been overwritten since the read, for an absent key if anything in the
-/// shard has been deleted since the read, and for an absent key that has an intent.
+/// and 1; `intent` 1; `outcome`, `resolved` and `record` 1 if there is one, else mostly none. An
+/// iterator is opened only for a key that has been overwritten since the read, for an absent key if
+/// anything in the shard has been deleted since the read, and for an absent key that has an intent.
 ///
 /// **Failures**: as those of {@link ShardStore}: reads below the garbage horizon are refused with
 /// `OutOfRange`, records that do not follow their layout with `Corrupted`.

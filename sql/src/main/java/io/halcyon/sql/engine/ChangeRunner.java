@@ -12,8 +12,8 @@ import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -116,7 +116,7 @@ final class ChangeRunner {
     TableDescriptor table = layout.table();
     int width = table.columns().size();
     int sourceWidth = update.source().columns().size();
-    Set<ByteBuffer> seen = new HashSet<>();
+    Set<Bytes> seen = new HashSet<>();
     for (Batch all : executor.all(update.source(), context)) {
       Batch source = firstOfEach(table, all, sourceWidth > width + 1, seen);
       if (source.size() == 0) {
@@ -139,7 +139,7 @@ final class ChangeRunner {
     TableDescriptor table = layout(delete).table();
     int width = table.columns().size();
     boolean joined = delete.source().columns().size() > width + 1;
-    Set<ByteBuffer> seen = new HashSet<>();
+    Set<Bytes> seen = new HashSet<>();
     for (Batch all : executor.all(delete.source(), context)) {
       Batch source = firstOfEach(table, all, joined, seen);
       transaction
@@ -151,8 +151,7 @@ final class ChangeRunner {
 
   /// Of the rows of a join that are for the same row of the table the first, and none for a row
   /// that another part of the statement has changed.
-  private Batch firstOfEach(
-      TableDescriptor table, Batch rows, boolean joined, Set<ByteBuffer> seen) {
+  private Batch firstOfEach(TableDescriptor table, Batch rows, boolean joined, Set<Bytes> seen) {
     Changes changes = transaction.changes();
     if (!joined && !changes.ofParts()) {
       return rows;
@@ -164,7 +163,7 @@ final class ChangeRunner {
     for (int row = 0; row < rows.size(); row++) {
       byte[] key = keys.get(row);
       boolean free = key != null && !changes.changedByStatement(key);
-      if (free && (!joined || seen.add(ByteBuffer.wrap(key)))) {
+      if (free && (!joined || seen.add(new Bytes(key)))) {
         kept[size++] = row;
       }
     }

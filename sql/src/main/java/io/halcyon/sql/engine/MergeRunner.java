@@ -15,8 +15,8 @@ import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
+import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -35,7 +35,7 @@ final class MergeRunner {
   private final TableLayout layout;
   private final int width;
   private final List<When> whens = new ArrayList<>();
-  private final Set<ByteBuffer> seen = new HashSet<>();
+  private final Set<Bytes> seen = new HashSet<>();
   private long count;
 
   /// A clause, compiled.
@@ -193,7 +193,7 @@ final class MergeRunner {
     Changes changes = transaction.changes();
     Batch plain = new Batch(own.size(), own.columns().subList(0, table().columns().size()));
     for (byte[] key : changes.keys(table(), IndexDescriptor.PRIMARY, plain)) {
-      if (key != null && (changes.changedByStatement(key) || !seen.add(ByteBuffer.wrap(key)))) {
+      if (key != null && (changes.changedByStatement(key) || !seen.add(new Bytes(key)))) {
         throw new SqlError(
                 SqlState.CARDINALITY_VIOLATION, "MERGE command cannot affect row a second time")
             .withHint("Ensure that not more than one source row matches any one target row.");

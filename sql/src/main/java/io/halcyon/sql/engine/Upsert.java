@@ -12,8 +12,8 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ final class Upsert {
   private final BoundChange.@Nullable ConflictUpdate update;
   private final EvaluationContext context;
   private final List<IndexDescriptor> arbiters;
-  private final Set<ByteBuffer> seen = new HashSet<>();
+  private final Set<Bytes> seen = new HashSet<>();
 
   Upsert(
       EngineTransaction transaction,
@@ -160,7 +160,7 @@ final class Upsert {
     for (int row = 0; row < rows.size(); row++) {
       for (byte[] key : keys.get(row)) {
         boolean stored = found.next() != null;
-        boolean taken = seen.contains(ByteBuffer.wrap(key));
+        boolean taken = seen.contains(new Bytes(key));
         if (update != null
             && (taken || (stored && transaction.changes().changedByStatement(key)))) {
           throw again();
@@ -171,7 +171,7 @@ final class Upsert {
         }
       }
       if (update != null || !conflicts[row]) {
-        keys.get(row).forEach(key -> seen.add(ByteBuffer.wrap(key)));
+        keys.get(row).forEach(key -> seen.add(new Bytes(key)));
       }
     }
   }

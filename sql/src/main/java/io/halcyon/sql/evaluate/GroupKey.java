@@ -1,34 +1,68 @@
 package io.halcyon.sql.evaluate;
 
+import io.halcyon.core.key.Hashes;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.IntVector;
+import io.halcyon.sql.value.LongVector;
 import io.halcyon.sql.value.Order;
+import io.halcyon.sql.value.Vector;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Values by which rows are grouped: equal where SQL says that they are not distinct.
-public record GroupKey(List<@Nullable Object> values) {
+/// Values by which rows are grouped or joined: equal where SQL says that they are not distinct,
+/// integers whatever their size. Immutable.
+public final class GroupKey {
+  /// Null for a key of one integer, which most are: finding it in a table follows no reference.
+  private final @Nullable Object @Nullable [] values;
+
+  /// The integer, or else the hash code.
+  private final long number;
+
+  private GroupKey(@Nullable Object @Nullable [] values, long number) {
+    this.values = values;
+    this.number = number;
+  }
+
   public static GroupKey of(List<SqlType> types, @Nullable Object[] values) {
     @Nullable Object[] normalized = new @Nullable Object[values.length];
     for (int i = 0; i < values.length; i++) {
-      @Nullable Object value = values[i];
-      normalized[i] = value == null ? null : normalized(types.get(i), value);
+      normalized[i] = normalized(types.get(i), values[i]);
     }
-    return new GroupKey(Arrays.asList(normalized));
+    return normalized.length == 1 && normalized[0] instanceof Long integer
+        ? new GroupKey(null, integer)
+        : new GroupKey(normalized, Hashes.of(normalized));
   }
 
-  /// Returns a key that also equals those of integers of other sizes.
-  public static GroupKey acrossIntegers(List<SqlType> types, @Nullable Object[] values) {
-    @Nullable Object[] wide = new @Nullable Object[values.length];
-    for (int i = 0; i < values.length; i++) {
-      wide[i] = values[i] instanceof Integer number ? (Long) number.longValue() : values[i];
+  /// Returns the key of one row of some columns.
+  public static GroupKey of(List<SqlType> types, List<Vector> columns, int row) {
+    if (columns.size() == 1) {
+      Vector only = columns.getFirst();
+      if (only instanceof IntVector integers && !integers.isNull(row)) {
+        return new GroupKey(null, integers.values()[row]);
+      }
+      if (only instanceof LongVector integers && !integers.isNull(row)) {
+        return new GroupKey(null, integers.values()[row]);
+      }
     }
-    return of(types, wide);
+    return of(types, values(columns, row));
+  }
+
+  /// Returns one row of some columns.
+  static @Nullable Object[] values(List<Vector> columns, int row) {
+    @Nullable Object[] values = new @Nullable Object[columns.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = columns.get(i).get(row);
+    }
+    return values;
   }
 
   /// Returns what equals exactly what is equal in SQL.
-  private static Object normalized(SqlType type, Object value) {
+  private static @Nullable Object normalized(SqlType type, @Nullable Object value) {
+    if (value instanceof Integer number) {
+      return number.longValue();
+    }
     if (value instanceof Double number) {
       return number == 0 ? (Double) 0.0 : number;
     }
@@ -36,5 +70,22 @@ public record GroupKey(List<@Nullable Object> values) {
       return Order.withoutPadding(text);
     }
     return value;
+  }
+
+  /// Returns whether a part is NULL.
+  public boolean hasNull() {
+    return values != null && Arrays.asList(values).contains(null);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof GroupKey key
+        && number == key.number
+        && Arrays.equals(values, key.values);
+  }
+
+  @Override
+  public int hashCode() {
+    return Hashes.of(number);
   }
 }

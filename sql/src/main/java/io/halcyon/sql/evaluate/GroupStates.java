@@ -189,12 +189,11 @@ public final class GroupStates {
     boolean all = true;
     List<Vector> values = keys.stream().map(key -> key.evaluate(rows, context)).toList();
     for (int row = 0; row < rows.size(); row++) {
-      @Nullable Object[] key = new @Nullable Object[values.size()];
-      for (int i = 0; i < key.length; i++) {
-        key[i] = values.get(i).get(row);
+      GroupKey group = GroupKey.of(keyTypes, values, row);
+      State state = groups.get(group);
+      if (state == null) {
+        state = admitted(group, GroupKey.values(values, row));
       }
-      GroupKey group = GroupKey.of(keyTypes, key);
-      State state = state(group, key);
       if (state == null) {
         room.take(row, group);
         all = false;
@@ -257,14 +256,14 @@ public final class GroupStates {
         _ -> new State(new @Nullable Object[0], accumulators()));
   }
 
-  /// Returns a group; null if it is new and has no room.
-  private @Nullable State state(GroupKey key, @Nullable Object[] values) {
-    State known = groups.get(key);
-    if (known == null && room.admits(values, aggregates.size())) {
-      known = new State(values, accumulators());
-      groups.put(key, known);
+  /// Returns a new group; null if it has no room.
+  private @Nullable State admitted(GroupKey key, @Nullable Object[] values) {
+    if (!room.admits(values, aggregates.size())) {
+      return null;
     }
-    return known;
+    State state = new State(values, accumulators());
+    groups.put(key, state);
+    return state;
   }
 
   private List<Accumulator> accumulators() {
@@ -289,7 +288,10 @@ public final class GroupStates {
   /// @param states of each aggregate, see {@link Accumulator#partial}
   public void absorb(@Nullable Object[] key, List<@Nullable Object[]> states) {
     GroupKey group = GroupKey.of(keyTypes, key);
-    State state = keys.isEmpty() ? only() : state(group, key);
+    State state = keys.isEmpty() ? only() : groups.get(group);
+    if (state == null) {
+      state = admitted(group, key);
+    }
     if (state == null) {
       room.take(group, key, states);
       return;

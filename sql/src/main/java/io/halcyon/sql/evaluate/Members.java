@@ -52,6 +52,6 @@ final class Members {
   }
 
   private GroupKey key(Object value) {
-    return GroupKey.acrossIntegers(type, new @Nullable Object[] {value});
+    return GroupKey.of(type, new @Nullable Object[] {value});
   }
 }

@@ -47,15 +47,8 @@ record JoinSpec(
   }
 
   static @Nullable GroupKey key(List<SqlType> types, List<Vector> keys, int row) {
-    @Nullable Object[] values = new @Nullable Object[keys.size()];
-    for (int i = 0; i < values.length; i++) {
-      Object value = keys.get(i).get(row);
-      if (value == null) {
-        return null;
-      }
-      values[i] = value;
-    }
-    return GroupKey.acrossIntegers(types, values);
+    GroupKey key = GroupKey.of(types, keys, row);
+    return key.hasNull() ? null : key;
   }
 
   /// Returns whether rows of the left are given once all of their partners are known.

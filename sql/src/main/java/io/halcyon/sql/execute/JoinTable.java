@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Without keys every row is a candidate. Owned by one thread.
 final class JoinTable {
   private static final Batch NONE = new Batch(0, List.of());
+  private static final int[] NO_ROWS = {};
 
   private final JoinSpec spec;
   private final EvaluationContext context;
@@ -29,7 +30,7 @@ final class JoinTable {
   private List<Vector> leftKeys = List.of();
   private BitSet found = new BitSet();
   private int row;
-  private int[] candidates = new int[0];
+  private int[] candidates = NO_ROWS;
   private int candidate;
 
   JoinTable(JoinSpec spec, Batch right, EvaluationContext context) {
@@ -55,7 +56,7 @@ final class JoinTable {
     leftKeys = JoinSpec.evaluate(spec.leftKeys(), batch, context);
     found = new BitSet(batch.size());
     row = -1;
-    candidates = new int[0];
+    candidates = NO_ROWS;
     candidate = 0;
   }
 
@@ -73,7 +74,7 @@ final class JoinTable {
         }
         GroupKey key = spec.key(leftKeys, row);
         int[] equal = key == null ? null : table.get(key);
-        candidates = equal == null ? new int[0] : equal;
+        candidates = equal == null ? NO_ROWS : equal;
         candidate = 0;
         continue;
       }

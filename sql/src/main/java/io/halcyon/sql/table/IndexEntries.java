@@ -9,7 +9,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
-import java.nio.ByteBuffer;
+import io.halcyon.sql.value.Bytes;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -24,27 +24,27 @@ import org.jspecify.annotations.Nullable;
 public record IndexEntries(
     TableLayout layout, int index, String schema, EvaluationContext context) {
   /// The entry of a row.
-  record Entry(ByteBuffer key, ByteBuffer value) {}
+  record Entry(Bytes key, Bytes value) {}
 
   /// Returns the entries of those of some rows that are there and have one, by the rows' keys.
-  Map<ByteBuffer, Entry> of(List<byte[]> rows, StorageTransaction snapshot) {
+  Map<Bytes, Entry> of(List<byte[]> rows, StorageTransaction snapshot) {
     TableWriter writer = writer(snapshot);
-    Map<ByteBuffer, Entry> entries = new HashMap<>();
+    Map<Bytes, Entry> entries = new HashMap<>();
     read(points(rows), snapshot, batch -> entries.putAll(of(batch, writer)));
     return entries;
   }
 
-  private Map<ByteBuffer, Entry> of(Batch rows, TableWriter writer) {
+  private Map<Bytes, Entry> of(Batch rows, TableWriter writer) {
     EntryLayout of = layout.indexNumbered(index).entries();
     List<byte @Nullable []> own = writer.keys(IndexDescriptor.PRIMARY, rows);
     List<byte @Nullable []> keys = writer.keys(index, rows);
-    Map<ByteBuffer, Entry> entries = new LinkedHashMap<>();
+    Map<Bytes, Entry> entries = new LinkedHashMap<>();
     for (int row = 0; row < rows.size(); row++) {
       byte[] key = keys.get(row);
       if (key != null) {
         entries.put(
-            ByteBuffer.wrap(Objects.requireNonNull(own.get(row))),
-            new Entry(ByteBuffer.wrap(key), ByteBuffer.wrap(of.value(rows.row(row), null))));
+            new Bytes(Objects.requireNonNull(own.get(row))),
+            new Entry(new Bytes(key), new Bytes(of.value(rows.row(row), null))));
       }
     }
     return entries;

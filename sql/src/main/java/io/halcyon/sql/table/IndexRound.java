@@ -5,7 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.IndexEntries.Entry;
-import java.nio.ByteBuffer;
+import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,13 +65,13 @@ public final class IndexRound {
   /// Returns the rows that need another entry.
   private List<byte[]> removeStale(
       List<byte[]> rows, StorageTransaction before, StorageTransaction after) {
-    Map<ByteBuffer, Entry> old = entries.of(rows, before);
-    Map<ByteBuffer, Entry> now = entries.of(rows, after);
+    Map<Bytes, Entry> old = entries.of(rows, before);
+    Map<Bytes, Entry> now = entries.of(rows, after);
     List<byte[]> stale = new ArrayList<>();
     List<byte[]> coming = new ArrayList<>();
     for (byte[] row : rows) {
-      Entry was = old.get(ByteBuffer.wrap(row));
-      Entry is = now.get(ByteBuffer.wrap(row));
+      Entry was = old.get(new Bytes(row));
+      Entry is = now.get(new Bytes(row));
       if (was != null && !was.equals(is)) {
         stale.add(was.key().array());
       }

@@ -164,11 +164,15 @@ final class RowCodec {
       int slot = ordinal < 0 ? -1 : slots[ordinal];
       if (slot < 0) {
         skip(kind, in);
+        continue;
+      }
+      if (kind == INTEGER && out[slot].holdsIntegers()) {
+        out[slot].setInteger(row, in.signed());
       } else {
         out[slot].set(row, value(kind, types[ordinal], in));
-        if (slot < Long.SIZE) {
-          seen |= 1L << slot;
-        }
+      }
+      if (slot < Long.SIZE) {
+        seen |= 1L << slot;
       }
     }
     absent(slots, stored, out, row, seen, value);
@@ -207,12 +211,6 @@ final class RowCodec {
   private static @Nullable Object value(int kind, SqlType type, ByteSource in) {
     return switch (kind) {
       case NULL -> null;
-      case INTEGER ->
-          switch (type.carrier()) {
-            case INT -> (int) in.signed();
-            case LONG -> in.signed();
-            case BOOLEAN, DOUBLE, OBJECT -> throw ValueCodec.corrupted("row");
-          };
       case DOUBLE -> Double.longBitsToDouble(in.fixed64());
       case FALSE -> false;
       case TRUE -> true;

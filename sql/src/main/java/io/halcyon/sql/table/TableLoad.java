@@ -11,6 +11,9 @@ public final class TableLoad implements AutoCloseable {
   /// What a remembered unique key takes, at the worst.
   private static final int HASH_BYTES = 16;
 
+  /// Enough to fill a memtable of each of a few shards.
+  private static final int RUN_BYTES = 8 << 20;
+
   private final KeyLoad load;
   private final TableWriter writer;
 
@@ -21,7 +24,7 @@ public final class TableLoad implements AutoCloseable {
       String schema,
       EvaluationContext context,
       long bytesMax) {
-    this.load = storage.load();
+    this.load = new SortingLoad(storage.load(), (int) Math.min(RUN_BYTES, bytesMax / 8));
     int hashesMax = (int) Math.min(1 << 30, bytesMax / HASH_BYTES);
     this.writer =
         new TableWriter(new LoadedWrites(storage, load, hashesMax), layout, schema, context);

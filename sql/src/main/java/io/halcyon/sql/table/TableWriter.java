@@ -17,7 +17,6 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -303,14 +302,14 @@ final class TableWriter {
         continue;
       }
       Keys before = old == null ? null : find(old, ofIndex.entries());
-      Set<ByteBuffer> seen = new HashSet<>();
+      Set<Bytes> seen = new HashSet<>();
       for (int row = 0; row < rows.size(); row++) {
         byte[] key = ofIndex.keys().get(row);
         if (key == null) {
           continue;
         }
         int index = row;
-        if (!seen.add(ByteBuffer.wrap(key))) {
+        if (!seen.add(new Bytes(key))) {
           throw duplicate(ofIndex.entries(), rows, index);
         }
         if (before == null || !Arrays.equals(key, before.keys().get(row))) {

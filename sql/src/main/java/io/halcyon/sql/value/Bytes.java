@@ -1,5 +1,6 @@
 package io.halcyon.sql.value;
 
+import io.halcyon.core.key.Hashes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,6 @@ public record Bytes(byte[] array) implements Comparable<Bytes> {
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(array);
+    return Hashes.of(array);
   }
 }

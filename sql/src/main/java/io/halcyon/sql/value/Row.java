@@ -1,5 +1,6 @@
 package io.halcyon.sql.value;
 
+import io.halcyon.core.key.Hashes;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,6 +39,6 @@ public record Row(List<String> names, List<SqlType> types, @Nullable Object[] va
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(values);
+    return Hashes.of(values);
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.value;
 
+import io.halcyon.core.key.Hashes;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
@@ -106,6 +107,6 @@ public record SqlArray(
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(elements);
+    return Hashes.of(elements);
   }
 }

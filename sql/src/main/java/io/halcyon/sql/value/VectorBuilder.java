@@ -46,6 +46,20 @@ public final class VectorBuilder {
     }
   }
 
+  /// Returns whether the carrier is `int` or `long`.
+  public boolean holdsIntegers() {
+    return carrier == Carrier.INT || carrier == Carrier.LONG;
+  }
+
+  /// Sets one row of a vector that {@link #holdsIntegers}, without a box.
+  public void setInteger(int row, long value) {
+    if (array instanceof int[] narrow) {
+      narrow[row] = (int) value;
+    } else {
+      ((long[]) array)[row] = value;
+    }
+  }
+
   /// Sets one row to what another vector of the same carrier has in one of its own.
   public void copy(int row, Vector source, int from) {
     if (source.isNull(from)) {

@@ -91,7 +91,6 @@ public final class TimestampCache implements ReadCache {
   }
 
   private int slot(Key key) {
-    int hash = key.hashCode() * 0x9E3779B9;
-    return (hash ^ (hash >>> 16)) & (greatest.length - 1);
+    return key.hashCode() & (greatest.length - 1);
   }
 }

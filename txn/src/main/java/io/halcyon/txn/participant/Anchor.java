@@ -78,6 +78,11 @@ final class Anchor {
             : new Heard(turn.millis(), before.waitsFor, before.toldMillis));
   }
 
+  /// Takes note that an attempt is decided: nobody will ask whether it is alive.
+  void over(TxnRef txn) {
+    heard.remove(txn.id());
+  }
+
   private void heard(TxnId txn, Heard news) {
     heard.put(txn, news);
     if (heard.size() > config.heardMax()) {
@@ -202,7 +207,7 @@ final class Anchor {
 
   private Wait decide(
       Turn turn, Call call, TxnRef txn, List<Change> changes, Response.Ended ended) {
-    heard.remove(txn.id());
+    over(txn);
     scene
         .flights()
         .propose(

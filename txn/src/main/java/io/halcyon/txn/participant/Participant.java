@@ -152,7 +152,10 @@ public final class Participant {
       case Request.Heartbeat heartbeat -> anchor.heartbeat(turn, call, heartbeat);
       case Request.Forget forget -> anchor.forget(turn, call, forget);
       case Request.Status status -> anchor.status(turn, call, status);
-      case Request.Resolve resolve -> resolver.resolve(turn, call, resolve);
+      case Request.Resolve resolve -> {
+        anchor.over(resolve.txn());
+        yield resolver.resolve(turn, call, resolve);
+      }
       case Request.Release release -> release(turn, call, release);
       case Request.Touch touch -> {
         locks.touch(touch.txn().id().owner(), turn.millis());

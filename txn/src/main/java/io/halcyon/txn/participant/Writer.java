@@ -347,6 +347,7 @@ final class Writer {
       Turn turn, Call call, Request.CommitOnePhase commit, long at, List<Change> more) {
     TxnRef txn = commit.txn();
     RequestId request = txn.id().request();
+    anchor.over(txn);
     List<Change> changes = new ArrayList<>(more);
     for (Write write : commit.writes()) {
       changes.add(new Change.PutVersion(write.key(), at, write.value()));

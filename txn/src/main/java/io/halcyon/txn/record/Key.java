@@ -1,5 +1,6 @@
 package io.halcyon.txn.record;
 
+import io.halcyon.core.key.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -10,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// The array is not copied: whoever hands it over must not change it afterwards.
 public final class Key implements Comparable<Key> {
   private final byte[] bytes;
-  private final int hash;
+  // Computed when first needed, by any thread; 0 until then.
+  private int hash;
 
   public Key(byte[] bytes) {
     this.bytes = bytes;
-    this.hash = Arrays.hashCode(bytes);
   }
 
   /// Returns a key with the UTF-8 bytes of `text`.
@@ -38,12 +39,17 @@ public final class Key implements Comparable<Key> {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof Key key && hash == key.hash && Arrays.equals(bytes, key.bytes);
+    return other instanceof Key key && Arrays.equals(bytes, key.bytes);
   }
 
   @Override
   public int hashCode() {
-    return hash;
+    int known = hash;
+    if (known == 0) {
+      known = Hashes.of(bytes);
+      hash = known;
+    }
+    return known;
   }
 
   /// Printable bytes as text, others as hexadecimal: keys appear in messages for people.
