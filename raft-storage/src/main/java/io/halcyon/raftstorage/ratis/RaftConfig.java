@@ -16,7 +16,7 @@ import java.time.Duration;
 ///   lowered below the largest entry in an existing log
 /// @param pendingEntriesMax entries of one shard that wait for their commit; more are refused
 /// @param pendingBytesMax bytes of one shard that wait for their commit; more are refused
-/// @param segmentBytes size of a log file
+/// @param segmentBytes size of a log file; each shard keeps the entries of its open one in the heap
 /// @param cachedSegments closed log files of one shard whose entries stay in memory
 /// @param cacheBytes limit in bytes of the same
 /// @param flushEntries the store is flushed, so that the log can be purged, after this many entries
@@ -50,9 +50,9 @@ public record RaftConfig(
           4 * MIB,
           1024,
           32L * MIB,
-          8L * MIB,
-          2,
-          16L * MIB,
+          2L * MIB,
+          1,
+          4L * MIB,
           20_000,
           2_000,
           256L * MIB);

@@ -47,10 +47,10 @@ final class WeakCache implements ReadCache {
   }
 
   @Override
-  public long latest(Key key, Owner writer) {
+  public long latest(Key key, Owner writer, long atLeast) {
     boolean decides = evaluating.get() instanceof Request.Commit;
     return decides && scene.weak(TxnWeakening.DECISION_IGNORES_PUSHES)
-        ? 0
-        : cache.latest(key, writer);
+        ? atLeast
+        : cache.latest(key, writer, atLeast);
   }
 }

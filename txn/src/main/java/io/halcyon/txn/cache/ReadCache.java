@@ -18,5 +18,6 @@ public interface ReadCache {
   /// Returns a timestamp at or above every read of `key` by others that was noted.
   ///
   /// @param writer whose own reads do not count
-  long latest(Key key, Owner writer);
+  /// @param atLeast the least that is returned; the later it is, the fewer reads are looked at
+  long latest(Key key, Owner writer, long atLeast);
 }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe: reads may note themselves from any thread.
 public final class TimestampCache implements ReadCache {
-  private record NotedRange(Span span, long readAt, @Nullable Owner reader) {}
+  /// @param latestYet of this read and of all ranges that were noted before it
+  private record NotedRange(Span span, long readAt, @Nullable Owner reader, long latestYet) {}
 
   private final long[] greatest;
   private final long[] greatestOfOthers;
@@ -66,23 +67,26 @@ public final class TimestampCache implements ReadCache {
       return;
     }
     NotedRange newest = ranges.peekLast();
+    long at = readAt;
     if (newest != null && newest.span.equals(span) && Objects.equals(newest.reader, reader)) {
-      ranges.removeLast();
-      ranges.addLast(new NotedRange(span, Math.max(newest.readAt, readAt), reader));
-      return;
+      at = Math.max(ranges.removeLast().readAt, readAt);
     }
-    ranges.addLast(new NotedRange(span, readAt, reader));
+    ranges.addLast(
+        new NotedRange(span, at, reader, newest == null ? at : Math.max(newest.latestYet, at)));
     if (ranges.size() > rangesMax) {
       mark = Math.max(mark, ranges.removeFirst().readAt);
     }
   }
 
   @Override
-  public synchronized long latest(Key key, Owner writer) {
+  public synchronized long latest(Key key, Owner writer, long atLeast) {
     int slot = slot(key);
-    long latest =
-        Math.max(mark, writer.equals(readers[slot]) ? greatestOfOthers[slot] : greatest[slot]);
-    for (NotedRange range : ranges) {
+    long ofPoints = writer.equals(readers[slot]) ? greatestOfOthers[slot] : greatest[slot];
+    long latest = Math.max(atLeast, Math.max(mark, ofPoints));
+    for (NotedRange range : ranges.reversed()) {
+      if (range.latestYet <= latest) {
+        break;
+      }
       if (range.readAt > latest && !writer.equals(range.reader) && range.span.contains(key)) {
         latest = range.readAt;
       }

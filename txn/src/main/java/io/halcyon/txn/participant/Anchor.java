@@ -143,15 +143,15 @@ final class Anchor {
     return turn.reply(call, new Response.Pending(push.above(), silent, waitsFor), 0);
   }
 
-  /// Returns the least timestamp at which an attempt may commit: above the low-water mark and every
-  /// push.
-  long leastCommit(TxnRef txn) {
+  /// Returns the least timestamp from `atLeast` on at which an attempt may commit: above the
+  /// low-water mark and every push; `Long.MAX_VALUE` if the term is over.
+  long leastCommit(TxnRef txn, long atLeast) {
     long lowWater = scene.bound().lowWater();
     if (lowWater == Long.MAX_VALUE) {
       return Long.MAX_VALUE;
     }
-    long pushed = scene.cache().latest(recordKey(txn.id()), txn.id().owner());
-    return Math.max(lowWater, pushed) + 1;
+    long above = Math.max(lowWater, atLeast - 1);
+    return scene.cache().latest(recordKey(txn.id()), txn.id().owner(), above) + 1;
   }
 
   Wait commit(Turn turn, Call call, Request.Commit commit) {
@@ -168,13 +168,12 @@ final class Anchor {
       return turn.reply(call, new Response.TooOld(), 0);
     }
     heardOf(turn, txn);
-    long least = leastCommit(txn);
-    if (least == Long.MAX_VALUE) {
+    long at = leastCommit(txn, commit.at());
+    if (at == Long.MAX_VALUE) {
       return turn.drop(call);
     }
-    long at = Math.max(commit.at(), least);
     if (at > commit.notAfter()) {
-      return turn.reply(call, new Response.MustMove(Math.max(least, turn.hlc())), 0);
+      return turn.reply(call, new Response.MustMove(Math.max(at, turn.hlc())), 0);
     }
     RequestOutcome remembered = new RequestOutcome(txn.id(), at, commit.answer());
     return decide(

@@ -264,7 +264,7 @@ final class Writer {
     }
     long at = Math.max(atLeast == 0 ? turn.hlc() : atLeast, Math.max(lowWater, closed) + 1);
     for (Write write : writes) {
-      at = Math.max(at, scene.cache().latest(write.key(), writer) + 1);
+      at = scene.cache().latest(write.key(), writer, at - 1) + 1;
       long last = scene.state().lastWriteAfter(write.key(), at - 1);
       at = Math.max(at, last + 1);
     }
@@ -314,7 +314,7 @@ final class Writer {
     TxnRef txn = commit.txn();
     Owner owner = txn.id().owner();
     long wanted = Math.max(commit.atLeast(), call.readAt);
-    long at = Math.max(timestamp(turn, owner, commit.writes(), wanted), anchor.leastCommit(txn));
+    long at = anchor.leastCommit(txn, timestamp(turn, owner, commit.writes(), wanted));
     if (at == Long.MAX_VALUE) {
       return turn.drop(call);
     }
@@ -401,9 +401,7 @@ final class Writer {
       return turn.reply(call, conflict, Reader.shownBy(conflict));
     }
     long at =
-        Math.max(
-            timestamp(turn, txn.id().owner(), commit.writes(), commit.at()),
-            anchor.leastCommit(txn));
+        anchor.leastCommit(txn, timestamp(turn, txn.id().owner(), commit.writes(), commit.at()));
     if (at == Long.MAX_VALUE) {
       return turn.drop(call);
     }

@@ -39,7 +39,10 @@ class TimestampCachePropertyTest {
               .mapToLong(Noted::at)
               .max()
               .orElse(0);
-      assertThat(cache.latest(written, OWN)).isGreaterThanOrEqualTo(Math.max(exact, lowWater));
+      long latest = cache.latest(written, OWN, 0);
+      assertThat(latest).isGreaterThanOrEqualTo(Math.max(exact, lowWater));
+      long atLeast = random.nextLong(1_000);
+      assertThat(cache.latest(written, OWN, atLeast)).isEqualTo(Math.max(latest, atLeast));
     }
   }
 
@@ -53,30 +56,30 @@ class TimestampCachePropertyTest {
     Key key = Key.of("k");
     cache.note(key, 100, OWN);
 
-    assertThat(cache.latest(key, OWN)).isEqualTo(5);
-    assertThat(cache.latest(key, OTHER)).isEqualTo(100);
+    assertThat(cache.latest(key, OWN, 0)).isEqualTo(5);
+    assertThat(cache.latest(key, OTHER, 0)).isEqualTo(100);
 
     cache.note(key, 90, OTHER);
-    assertThat(cache.latest(key, OWN)).isEqualTo(90);
+    assertThat(cache.latest(key, OWN, 0)).isEqualTo(90);
 
     cache.note(key, 100, null);
-    assertThat(cache.latest(key, OWN)).isEqualTo(100);
+    assertThat(cache.latest(key, OWN, 0)).isEqualTo(100);
   }
 
   @Test
   void aRangeThatFallsOutRaisesTheMarkForEveryKey() {
     TimestampCache cache = new TimestampCache(64, 1, 0);
     cache.note(new Span(Key.of("a"), Key.of("b")), 70, OTHER);
-    assertThat(cache.latest(Key.of("z"), OWN)).isZero();
+    assertThat(cache.latest(Key.of("z"), OWN, 0)).isZero();
 
     cache.note(new Span(Key.of("c"), Key.of("d")), 60, OTHER);
 
-    assertThat(cache.latest(Key.of("z"), OWN)).isEqualTo(70);
-    assertThat(cache.latest(Key.of("a1"), OWN)).isEqualTo(70);
+    assertThat(cache.latest(Key.of("z"), OWN, 0)).isEqualTo(70);
+    assertThat(cache.latest(Key.of("a1"), OWN, 0)).isEqualTo(70);
   }
 
   @Test
   void everythingUpToTheLowWaterMarkCountsAsRead() {
-    assertThat(new TimestampCache(1, 1, 42).latest(Key.of("k"), OWN)).isEqualTo(42);
+    assertThat(new TimestampCache(1, 1, 42).latest(Key.of("k"), OWN, 0)).isEqualTo(42);
   }
 }
