@@ -24,7 +24,8 @@ class HashesTest {
 
   /// As many keys as slots, thrown at random, hit 63 % of them.
   private static void spread(IntUnaryOperator hash) {
-    long hit = IntStream.range(0, SLOTS).map(hash).map(code -> code & (SLOTS - 1)).distinct().count();
+    long hit =
+        IntStream.range(0, SLOTS).map(hash).map(code -> code & (SLOTS - 1)).distinct().count();
     assertThat(hit).isGreaterThan(SLOTS / 2);
   }
 }

@@ -35,14 +35,18 @@ class AttemptMarksTest {
             default -> entry.putRecord(ColumnFamily.REMEMBERED.code(), moved, moved.length, VALUE);
           }
         });
-        var _ = kind < 2 ? decided.add(number) : kind < 4 ? decided.remove(number) : remembered.add(number);
+        var _ =
+            kind < 2
+                ? decided.add(number)
+                : kind < 4 ? decided.remove(number) : remembered.add(number);
         if (step % 100 == 99) {
           db.store.flush();
           db.reopen();
         }
         for (int each = 0; each < KEYS; each++) {
           assertThat(db.store.txn(key(each)) != null).isEqualTo(decided.contains(each));
-          assertThat(db.store.remembered(created(each), key(each)) != null).isEqualTo(remembered.contains(each));
+          assertThat(db.store.remembered(created(each), key(each)) != null)
+              .isEqualTo(remembered.contains(each));
         }
       }
     }

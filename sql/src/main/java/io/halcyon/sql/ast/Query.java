@@ -33,6 +33,24 @@ public record Query(
         : this;
   }
 
+  /// Returns the `CREATE TABLE … AS` that a `SELECT … INTO` is; null if it is none.
+  public TableStatement.@Nullable CreateTableAs intoTable() {
+    if (!(body instanceof Select select) || select.into() == null) {
+      return null;
+    }
+    return new TableStatement.CreateTableAs(
+        at,
+        select.into().persistence(),
+        false,
+        false,
+        select.into().name(),
+        List.of(),
+        new TableStatement.TableParameters(
+            null, List.of(), false, TableStatement.OnCommit.UNSPECIFIED, null, List.of()),
+        new Query(at, with, select.withoutInto(), orderBy, limit, locking),
+        true);
+  }
+
   /// What rows the query begins with.
   public sealed interface Body {}
 
@@ -52,6 +70,10 @@ public record Query(
       @Nullable Expression having,
       List<Window.Definition> windows)
       implements Body {
+    Select withoutInto() {
+      return new Select(at, distinct, items, null, from, asOf, where, groupBy, having, windows);
+    }
+
     Select ofNow() {
       return new Select(at, distinct, items, into, from, null, where, groupBy, having, windows);
     }

@@ -16,7 +16,9 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -93,6 +95,9 @@ public final class ChangeBinder {
           throw new SqlError(
               SqlState.WRONG_OBJECT_TYPE,
               "cannot change materialized view \"%s\"".formatted(found.name()));
+      case SEQUENCE ->
+          throw new SqlError(
+              SqlState.WRONG_OBJECT_TYPE, "cannot change sequence \"%s\"".formatted(found.name()));
       case VIRTUAL ->
           throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
@@ -106,7 +111,7 @@ public final class ChangeBinder {
     Scope scope = new Scope(null);
     BoundQuery source = source(target, update.table(), update.from(), update.where(), scope);
     SortedMap<Integer, BoundExpression> assignments =
-        assignments(update.assignments(), target, scope);
+        assignments(update.assignments(), target, scope, 0);
     return new BoundChange.Update(
         target, source, assignments, returning(update.returning(), scope));
   }
@@ -152,13 +157,15 @@ public final class ChangeBinder {
   }
 
   /// Binds `SET`.
+  ///
+  /// @param first where the target's columns begin in the scope
   SortedMap<Integer, BoundExpression> assignments(
-      List<DataStatement.Assignment> assignments, Target target, Scope scope) {
+      List<DataStatement.Assignment> assignments, Target target, Scope scope, int first) {
     SortedMap<Integer, BoundExpression> bound = new TreeMap<>();
     for (DataStatement.Assignment assignment : assignments) {
       List<DataStatement.Target> columns = assignment.targets();
       if (!assignment.row()) {
-        assign(columns.getFirst(), assignment.value(), target, scope, bound);
+        assign(columns.getFirst(), assignment.value(), target, scope, first, bound);
       } else if (assignment.value() instanceof Expression.Row row) {
         if (row.fields().size() != columns.size()) {
           throw new SqlError(
@@ -167,12 +174,13 @@ public final class ChangeBinder {
               assignment.at());
         }
         for (int i = 0; i < columns.size(); i++) {
-          assign(columns.get(i), row.fields().get(i), target, scope, bound);
+          assign(columns.get(i), row.fields().get(i), target, scope, first, bound);
         }
       } else {
         throw SqlError.unsupported("a subquery as the source of several columns", assignment.at());
       }
     }
+    requireOnce(assignments);
     return bound;
   }
 
@@ -181,7 +189,12 @@ public final class ChangeBinder {
       Expression value,
       Target target,
       Scope scope,
+      int first,
       SortedMap<Integer, BoundExpression> bound) {
+    if (!column.path().isEmpty()) {
+      assignPart(column, value, target, scope, first, bound);
+      return;
+    }
     int ordinal = ordinal(column, target);
     BoundExpression assigned;
     if (value instanceof Expression.Default) {
@@ -194,12 +207,50 @@ public final class ChangeBinder {
     if (target.kinds().get(ordinal) == Target.Kind.GENERATED) {
       return;
     }
-    if (bound.put(ordinal, assigned) != null) {
-      throw new SqlError(
-          SqlState.SYNTAX_ERROR,
-          "multiple assignments to same column \"%s\"".formatted(column.column()),
-          column.at());
+    bound.put(ordinal, assigned);
+  }
+
+  /// Only parts of a column may be assigned to more than once.
+  private static void requireOnce(List<DataStatement.Assignment> assignments) {
+    Map<String, DataStatement.Target> named = new HashMap<>();
+    for (DataStatement.Assignment assignment : assignments) {
+      for (DataStatement.Target column : assignment.targets()) {
+        DataStatement.Target before = named.put(column.column(), column);
+        if (before != null && (before.path().isEmpty() || column.path().isEmpty())) {
+          throw new SqlError(
+              SqlState.SYNTAX_ERROR,
+              "multiple assignments to same column \"%s\"".formatted(column.column()),
+              column.at());
+        }
+      }
     }
+  }
+
+  /// Several parts of one column may be assigned to, one after the other.
+  private void assignPart(
+      DataStatement.Target column,
+      Expression value,
+      Target target,
+      Scope scope,
+      int first,
+      SortedMap<Integer, BoundExpression> bound) {
+    int ordinal =
+        ordinal(new DataStatement.Target(column.at(), column.column(), List.of()), target);
+    requirePlain(target, ordinal, column.at());
+    RelationDescriptor.Column described = target.relation().columns().get(ordinal);
+    BoundExpression stored =
+        new BoundExpression.Column(
+            column.at(),
+            described.type(),
+            described.modifier(),
+            0,
+            first + ordinal,
+            target.relation().name(),
+            described.name());
+    BoundExpression changed =
+        new PartAssignment(context, expressions(scope, Clause.UPDATE))
+            .bind(bound.getOrDefault(ordinal, stored), column, value);
+    bound.put(ordinal, assigned(changed, target.relation(), ordinal));
   }
 
   private static void requirePlain(Target target, int ordinal, Position at) {
@@ -239,7 +290,7 @@ public final class ChangeBinder {
 
   static int ordinal(DataStatement.Target column, Target target) {
     if (!column.path().isEmpty()) {
-      throw SqlError.unsupported("assigning to a part of a column", column.at());
+      throw SqlError.unsupported("inserting a part of a column", column.at());
     }
     List<RelationDescriptor.Column> columns = target.relation().columns();
     for (int i = 0; i < columns.size(); i++) {

@@ -236,14 +236,17 @@ final class FromBinder {
     }
     List<OutputColumn> columns = found.outputs();
     List<OutputColumn> named = named(columns, relation.alias(), found.name());
-    scope.add(known, alias == null ? found.schema() : null, named);
+    long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
+    scope.addTable(known, alias == null ? found.schema() : null, named, oid);
     return switch (found.kind()) {
       case TABLE, VIRTUAL -> new BoundQuery.Scan(found, named, lock(known));
-      case MATERIALIZED, UNPOPULATED -> {
+      case MATERIALIZED, UNPOPULATED, SEQUENCE -> {
         if (lock(known) != null) {
           throw new SqlError(
               SqlState.WRONG_OBJECT_TYPE,
-              "cannot lock rows in materialized view \"%s\"".formatted(found.name()));
+              "cannot lock rows in %s \"%s\""
+                  .formatted(
+                      found.kind().computed() ? "sequence" : "materialized view", found.name()));
         }
         yield new BoundQuery.Scan(found, named, null);
       }
@@ -308,12 +311,23 @@ final class FromBinder {
 
   private BoundQuery functions(TableRef.Functions functions) {
     TableRef.@Nullable Alias alias = functions.alias();
+    boolean declared = alias != null && !alias.typedColumns().isEmpty();
     if (functions.items().stream().anyMatch(item -> !item.columns().isEmpty())
-        || (alias != null && !alias.typedColumns().isEmpty())) {
-      throw SqlError.unsupported("a column definition list", functions.at());
+        || (declared && (functions.items().size() > 1 || functions.ordinality()))) {
+      throw SqlError.unsupported(
+          "a column definition list in ROWS FROM or WITH ORDINALITY", functions.at());
     }
     ExpressionBinder expressions =
         new ExpressionBinder(context, new Scope(scope), Clause.FROM_FUNCTION, queries);
+    if (alias != null && declared) {
+      Expression call = functions.items().getFirst().call();
+      BoundQuery rows =
+          scope.within(
+              Clause.FROM_FUNCTION,
+              () -> new JsonRecords(context, expressions).rows(call, alias.typedColumns()));
+      scope.add(alias.name() == null ? ColumnNames.of(call) : alias.name(), null, rows.columns());
+      return rows;
+    }
     List<BoundExpression> calls = new ArrayList<>();
     List<OutputColumn> columns = new ArrayList<>();
     String name = ColumnNames.of(functions.items().getFirst().call());

@@ -285,7 +285,7 @@ final class InsertBinder {
     scope.add("excluded", null, target.relation().outputs());
     Expression where = conflict.where();
     return new BoundChange.ConflictUpdate(
-        changes.assignments(conflict.assignments(), target, scope),
+        changes.assignments(conflict.assignments(), target, scope, 0),
         where == null ? null : changes.expressions(scope, Clause.WHERE).condition(where, "WHERE"));
   }
 }

@@ -107,7 +107,12 @@ final class MergeBinder {
           case DataStatement.MergeNothing _ -> new Merge.Nothing();
           case DataStatement.MergeDelete _ -> new Merge.Remove();
           case DataStatement.MergeUpdate(var assignments) ->
-              new Merge.Replace(changes.assignments(assignments, target, scope));
+              new Merge.Replace(
+                  changes.assignments(
+                      assignments,
+                      target,
+                      scope,
+                      scope.width() - target.stored().columns().size()));
           case DataStatement.MergeInsert insert ->
               new Merge.Add(new InsertBinder(changes, queries).values(insert, target, scope));
         };

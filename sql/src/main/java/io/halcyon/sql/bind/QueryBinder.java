@@ -257,12 +257,11 @@ public final class QueryBinder {
 
   /// Puts `LIMIT` and `OFFSET` on rows.
   BoundQuery limit(BoundQuery input, Query.Limit limit, Scope scope) {
-    if (limit.withTies()) {
-      throw SqlError.unsupported("WITH TIES");
-    }
     @Nullable BoundExpression count = bound(limit.count(), Clause.LIMIT, scope);
     @Nullable BoundExpression offset = bound(limit.offset(), Clause.OFFSET, scope);
-    return new BoundQuery.Limit(input, count, offset);
+    return limit.withTies()
+        ? new Ties(context).first(input, Objects.requireNonNull(count), offset)
+        : new BoundQuery.Limit(input, count, offset);
   }
 
   private @Nullable BoundExpression bound(

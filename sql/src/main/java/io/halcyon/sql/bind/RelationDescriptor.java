@@ -75,7 +75,14 @@ public record RelationDescriptor(
     /// The rows of a query.
     VIEW,
     /// Computed when they are read: system catalogs.
-    VIRTUAL
+    VIRTUAL,
+    /// One row, made when it is read: where a sequence stands.
+    SEQUENCE;
+
+    /// Returns whether its rows are made when they are read.
+    public boolean computed() {
+      return this == VIRTUAL || this == SEQUENCE;
+    }
   }
 
   /// A column.

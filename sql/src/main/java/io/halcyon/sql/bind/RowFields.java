@@ -10,21 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// Rows as values, and their fields. Stateless.
 final class RowFields {
   private static final Function FIELD =
-      new Function(
-          0,
+      Function.internal(
           "field",
-          Function.Kind.FUNCTION,
           "record_field",
-          null,
           true,
-          false,
           Function.Volatility.IMMUTABLE,
-          Types.ANY,
-          List.of(Types.RECORD, Types.INT4),
-          List.of(),
-          List.of(),
-          List.of(),
-          0);
+          List.of(Types.RECORD, Types.INT4));
 
   private RowFields() {}
 
@@ -34,10 +25,10 @@ final class RowFields {
   /// @param known its fields, and the columns that are hidden
   static BoundExpression nullIfMissing(BoundExpression row, BoundExpression known) {
     Position at = row.at();
-    BoundExpression none = new BoundExpression.Constant(at, Types.RECORD, -1, null);
+    BoundExpression none = new BoundExpression.Constant(at, row.type(), -1, null);
     return new BoundExpression.Case(
         at,
-        Types.RECORD,
+        row.type(),
         -1,
         null,
         Coercion.SLOT,

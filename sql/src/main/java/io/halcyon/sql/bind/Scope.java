@@ -34,10 +34,16 @@ public final class Scope {
   ///
   /// @param schema null if it is known by an alias
   /// @param first index of its first column among all of the query's input
+  /// @param table its OID, if it is a table; else 0
   private record Source(
-      String name, @Nullable String schema, List<OutputColumn> columns, int first, Shape shape) {
+      String name,
+      @Nullable String schema,
+      List<OutputColumn> columns,
+      int first,
+      Shape shape,
+      long table) {
     Source shifted(int offset) {
-      return new Source(name, schema, columns, first + offset, shape);
+      return new Source(name, schema, columns, first + offset, shape, table);
     }
   }
 
@@ -95,8 +101,18 @@ public final class Scope {
   }
 
   void add(String name, @Nullable String schema, List<OutputColumn> columns, Shape shape) {
+    add(new Source(name, schema, List.copyOf(columns), width, shape, 0));
+  }
+
+  /// Adds an item that is a table, and so has a `tableoid`.
+  void addTable(String name, @Nullable String schema, List<OutputColumn> columns, long oid) {
+    add(new Source(name, schema, List.copyOf(columns), width, Shape.ROW, oid));
+  }
+
+  private void add(Source source) {
+    String name = source.name();
+    List<OutputColumn> columns = source.columns();
     requireNew(name);
-    Source source = new Source(name, schema, List.copyOf(columns), width, shape);
     sources.add(source);
     for (int i = 0; i < columns.size(); i++) {
       if (!columns.get(i).name().isEmpty()) {
@@ -166,7 +182,8 @@ public final class Scope {
                 source.schema(),
                 source.columns(),
                 source.first(),
-                Shape.OPTIONAL_ROW)
+                Shape.OPTIONAL_ROW,
+                source.table())
             : source);
   }
 
@@ -192,12 +209,32 @@ public final class Scope {
           parts.size() == 1
               ? scope.findBare(parts.getFirst(), levels, at)
               : scope.findQualified(parts, levels, at);
+      if (found == null && parts.getLast().equals("tableoid")) {
+        found = scope.tableOid(parts, levels, at);
+      }
       if (found != null) {
         return found;
       }
       levels++;
     }
     return null;
+  }
+
+  private @Nullable BoundExpression tableOid(List<String> parts, int levels, Position at) {
+    List<Source> tables =
+        sources.stream()
+            .filter(
+                source -> source.table() != 0 && (parts.size() == 1 || qualifies(source, parts)))
+            .toList();
+    if (tables.isEmpty()) {
+      return null;
+    }
+    if (tables.size() > 1) {
+      throw ambiguous(parts.getLast(), at);
+    }
+    Source source = tables.getFirst();
+    return BoundTrees.raise(
+        ifFound(source, new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
   }
 
   private @Nullable BoundExpression findBare(String name, int levels, Position at) {
@@ -278,10 +315,15 @@ public final class Scope {
     if (source.shape() == Shape.VALUE) {
       return reference(source, 0, 0, at);
     }
-    BoundExpression row = row(source, at, column -> !column.name().isEmpty());
+    return ifFound(source, row(source, at, column -> !column.name().isEmpty()));
+  }
+
+  /// Returns what is a value, but NULL where an outer join has found no row of an item.
+  private static BoundExpression ifFound(Source source, BoundExpression value) {
     return source.shape() == Shape.ROW
-        ? row
-        : RowFields.nullIfMissing(row, row(source, at, column -> !column.equals(UNSHOWN)));
+        ? value
+        : RowFields.nullIfMissing(
+            value, row(source, value.at(), column -> !column.equals(UNSHOWN)));
   }
 
   private static BoundExpression row(Source source, Position at, Predicate<OutputColumn> wanted) {

@@ -142,7 +142,7 @@ final class SelectBinder {
 
   private static void refuse(Query.Select select) {
     if (select.into() != null) {
-      throw SqlError.unsupported("SELECT INTO", select.into().at());
+      throw SqlError.unsupported("SELECT INTO within another query", select.into().at());
     }
     if (select.asOf() != null) {
       throw SqlError.unsupported("AS OF SYSTEM TIME", select.asOf().at());

@@ -61,6 +61,11 @@ final class SetBinder {
           new BoundQuery.DistinctOn(typed(input, columns), keys);
       case BoundQuery.Limit(var input, var count, var offset) ->
           new BoundQuery.Limit(typed(input, columns), count, offset);
+      // The next two are what `WITH TIES` makes.
+      case BoundQuery.Filter(var input, var condition) ->
+          new BoundQuery.Filter(typed(input, columns), condition);
+      case BoundQuery.Windows(var input, var own, var calls) ->
+          new BoundQuery.Windows(typed(input, columns), typed(own, columns), calls);
       default -> throw new IllegalStateException("no select list: " + query);
     };
   }

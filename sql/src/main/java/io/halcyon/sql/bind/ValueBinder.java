@@ -175,6 +175,14 @@ final class ValueBinder {
 
   private BoundExpression subscript(BoundExpression base, List<Accessor> subscripts, Position at) {
     SqlType container = base.type();
+    // Of a name only the first byte is ever asked for, by pg_dump: to know the types of arrays.
+    if (container.equals(Types.NAME)
+        && subscripts.size() == 1
+        && subscripts.getFirst() instanceof Accessor.Element(Expression index)
+        && expressions.bind(index) instanceof BoundExpression.Constant first
+        && Integer.valueOf(0).equals(first.value())) {
+      return coercion.assignable(coercion.implicit(base, Types.TEXT), Types.CHAR, "a subscript");
+    }
     boolean vector = container.equals(Types.INT2VECTOR) || container.equals(Types.OIDVECTOR);
     if (!container.isArray() && !vector) {
       throw new SqlError(

@@ -9,9 +9,11 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +34,7 @@ public final class CatalogSnapshot {
   private final long version;
   private final SortedMap<Integer, Descriptor> byId;
   private final Map<String, SchemaDescriptor> schemas = new HashMap<>();
-  private final Map<String, RoleDescriptor> roles = new HashMap<>();
+  private final Map<String, RoleDescriptor> roles = new LinkedHashMap<>();
   private final Map<Name, Relation> relations = new HashMap<>();
   private final Map<Name, TableDescriptor> indexes = new HashMap<>();
   // tables by the table that their foreign keys refer to
@@ -139,6 +141,21 @@ public final class CatalogSnapshot {
     return roles.getOrDefault(RoleDescriptor.PUBLIC.name(), RoleDescriptor.PUBLIC);
   }
 
+  /// Returns all roles, {@link #everybody} among them.
+  public Collection<RoleDescriptor> roles() {
+    return Collections.unmodifiableCollection(roles.values());
+  }
+
+  /// Returns the owner of an object. What nobody owns is the first role's.
+  public RoleDescriptor owner(int object) {
+    for (RoleDescriptor role : roles.values()) {
+      if (role.owns().contains(object)) {
+        return role;
+      }
+    }
+    return (RoleDescriptor) Objects.requireNonNull(find(RoleDescriptor.FIRST.id()));
+  }
+
   /// Returns the name of a schema that is there.
   public String schemaName(int id) {
     return byId.get(id) instanceof SchemaDescriptor schema ? schema.name() : "?";
@@ -229,13 +246,27 @@ public final class CatalogSnapshot {
   }
 
   /// Returns a table or view as the binder sees it; null for a sequence.
-  public synchronized @Nullable RelationDescriptor described(Relation relation) {
+  public synchronized RelationDescriptor described(Relation relation) {
     return switch (relation) {
       case TableDescriptor table ->
           bound.computeIfAbsent(table.id(), _ -> table.relation(schemaName(table.schema())));
       case ViewDescriptor view -> bound.computeIfAbsent(view.id(), _ -> view(view));
-      case SequenceDescriptor _ -> null;
+      case SequenceDescriptor sequence -> sequence(sequence);
     };
+  }
+
+  private RelationDescriptor sequence(SequenceDescriptor sequence) {
+    return new RelationDescriptor(
+        sequence.id(),
+        version,
+        schemaName(sequence.schema()),
+        sequence.name(),
+        List.of(
+            new RelationDescriptor.Column("last_value", Types.INT8, -1, true, false),
+            new RelationDescriptor.Column("log_cnt", Types.INT8, -1, true, false),
+            new RelationDescriptor.Column("is_called", Types.BOOL, -1, true, false)),
+        RelationDescriptor.Kind.SEQUENCE,
+        null);
   }
 
   private RelationDescriptor view(ViewDescriptor view) {

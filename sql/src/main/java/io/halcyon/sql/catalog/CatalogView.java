@@ -61,7 +61,7 @@ public final class CatalogView implements Catalog {
     for (int id : view.uses()) {
       if (snapshot.find(id) instanceof Relation used) {
         if (found != null && found.id() == id) {
-          return Objects.requireNonNull(snapshot.described(used)).showing(found.columns());
+          return snapshot.described(used).showing(found.columns());
         }
         // Views that were made before names were kept go by those that their tables have now.
         if (view.names().isEmpty() && used.name().equals(name.getLast())) {
@@ -109,11 +109,7 @@ public final class CatalogView implements Catalog {
       }
       Relation found = inside == null ? stored(schema, last) : null;
       if (found != null) {
-        RelationDescriptor described = snapshot.described(found);
-        if (described == null) {
-          throw SqlError.unsupported("reading sequence \"" + last + "\" as a table");
-        }
-        return described;
+        return snapshot.described(found);
       }
     }
     return null;

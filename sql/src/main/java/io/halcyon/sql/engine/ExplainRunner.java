@@ -61,6 +61,7 @@ final class ExplainRunner {
             yield query(query, changes, false);
           }
           case PreparedStatement.OfSchema _,
+              PreparedStatement.OfLock _,
               PreparedStatement.OfRefresh _,
               PreparedStatement.OfAnalyze _,
               PreparedStatement.OfExplain _ ->

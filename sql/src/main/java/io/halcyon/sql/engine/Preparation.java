@@ -7,6 +7,7 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.RefusedStatement;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.ChangeBinder;
@@ -15,6 +16,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.schema.Materializer;
@@ -22,7 +24,9 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Finds out what a statement means in one version of the catalog, and who may run it.
 ///
@@ -46,6 +50,8 @@ final class Preparation {
   /// @throws SqlError if it means nothing, or must not be run by this user
   PreparedStatement of(Statement statement) {
     return switch (statement) {
+      case Query query when query.intoTable() != null ->
+          of(Objects.requireNonNull(query.intoTable()));
       case Query query -> {
         QueryBinder.Bound bound =
             QueryBinder.prepare(query.ofNow(), guard, targets, context, declared);
@@ -62,7 +68,8 @@ final class Preparation {
             guard.uses(),
             guard.tables());
       }
-      case DataStatement.Truncate _, DataStatement.Lock _ ->
+      case DataStatement.Lock lock -> lock(lock);
+      case DataStatement.Truncate _ ->
           PreparedStatement.ofSchema(statement, declared, within.snapshot());
       case MaintenanceStatement.Vacuum vacuum when vacuum.analyzes() ->
           PreparedStatement.withoutRows(
@@ -123,6 +130,26 @@ final class Preparation {
                   .replaceAll("(?<!^)([A-Z])", " $1")
                   .toUpperCase(java.util.Locale.ROOT));
     };
+  }
+
+  /// The modes that reading and writing take exclude nothing but changes of the schema, which wait
+  /// for a table's users here, too. Gates can be lost, so they cannot stand for the others.
+  private PreparedStatement lock(DataStatement.Lock lock) {
+    if (!Set.of("ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE").contains(lock.mode())) {
+      throw SqlError.unsupported("LOCK TABLE in a mode that keeps others out", lock.at())
+          .withHint(
+              "SERIALIZABLE transactions need none; to take turns use pg_advisory_xact_lock().");
+    }
+    if (lock.nowait()) {
+      throw SqlError.unsupported("LOCK TABLE with NOWAIT", lock.at()).withHint("Set lock_timeout.");
+    }
+    for (TableRef.Relation table : lock.tables()) {
+      String name =
+          table.name().parts().stream().map(QuotedName::of).collect(Collectors.joining("."));
+      var _ = QueryBinder.bind((Query) Parser.parse("TABLE " + name).getFirst(), guard, context);
+    }
+    guard.require(List.of());
+    return withoutRows(lock, List.of(), new PreparedStatement.OfLock());
   }
 
   private PreparedStatement refresh(TableStatement.RefreshView refresh) {

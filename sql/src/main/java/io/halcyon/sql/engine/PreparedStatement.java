@@ -49,6 +49,9 @@ record PreparedStatement(
   /// @param query of the materialized view
   record OfRefresh(TableStatement.RefreshView statement, BoundQuery query) implements Meaning {}
 
+  /// Its tables are claimed, as for any statement; nothing else happens.
+  record OfLock() implements Meaning {}
+
   record OfSchema(Statement statement) implements Meaning {}
 
   record OfAnalyze(MaintenanceStatement.Vacuum statement) implements Meaning {}

@@ -6,6 +6,7 @@ import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.SessionServices.SequencePosition;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Values of sequences. They are taken in transactions of their own, so that nobody waits for
 /// another's transaction to end, and a value that was given is never given again, whatever becomes
@@ -64,39 +64,32 @@ final class Sequences {
 
   private Block take(SequenceDescriptor sequence) {
     return repeated(transaction -> {
-      byte[] key = key(sequence.positionKey());
-      byte[] stored = transaction.get(List.of(key)).getFirst();
-      long first;
-      if (stored == null) {
-        first = sequence.first();
-      } else {
-        ByteBuffer buffer = ByteBuffer.wrap(stored);
-        long last = buffer.getLong();
-        first = buffer.get() == 0 ? last : after(sequence, last);
-      }
+      SequencePosition now = position(sequence, transaction);
+      long first = now.called() ? after(sequence, now.last()) : now.last();
       long count = 1;
       long end = first;
       while (count < sequence.cache() && hasNext(sequence, end)) {
         end += sequence.increment();
         count++;
       }
-      transaction.put(key, value(end, true));
+      transaction.put(key(sequence.positionKey()), value(end, true));
       return new Block(fingerprint(sequence), first, count);
     });
   }
 
-  /// Returns the last value that was taken; null if none was.
-  @Nullable Long position(SequenceDescriptor sequence) {
-    byte @Nullable [] stored =
-        storage
-            .look(transaction -> transaction.get(List.of(key(sequence.positionKey()))))
-            .getFirst();
+  /// Returns where a sequence stands: behind all values that routers have taken.
+  SequencePosition position(SequenceDescriptor sequence) {
+    return storage.look(transaction -> position(sequence, transaction));
+  }
+
+  private static SequencePosition position(
+      SequenceDescriptor sequence, StorageTransaction transaction) {
+    byte[] stored = transaction.get(List.of(key(sequence.positionKey()))).getFirst();
     if (stored == null) {
-      return null;
+      return new SequencePosition(sequence.first(), false);
     }
     ByteBuffer buffer = ByteBuffer.wrap(stored);
-    long last = buffer.getLong();
-    return buffer.get() == 0 ? null : (Long) last;
+    return new SequencePosition(buffer.getLong(), buffer.get() != 0);
   }
 
   private static boolean hasNext(SequenceDescriptor sequence, long value) {

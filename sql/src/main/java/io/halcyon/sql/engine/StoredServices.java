@@ -23,8 +23,11 @@ import io.halcyon.sql.session.AdvisoryLock;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
+import io.halcyon.sql.session.SessionServices.SequencePosition;
+import io.halcyon.sql.system.Rights;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.system.ViewText;
 import io.halcyon.sql.table.IndexEntries;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
@@ -251,7 +254,7 @@ final class StoredServices implements SessionServices {
   }
 
   @Override
-  public @Nullable Long sequencePosition(long oid) {
+  public SequencePosition sequencePosition(long oid) {
     return engine.sequences().position(sequence(oid));
   }
 
@@ -400,7 +403,7 @@ final class StoredServices implements SessionServices {
 
   @Override
   public @Nullable String indexDefinition(long oid, int part) {
-    return SystemTexts.index(oid, part, view().snapshot());
+    return SystemTexts.index(oid, part, view().searchPath(), view().snapshot());
   }
 
   @Override
@@ -409,10 +412,16 @@ final class StoredServices implements SessionServices {
   }
 
   @Override
-  public @Nullable String viewDefinition(long oid) {
-    return view().snapshot().find((int) oid) instanceof Relation found && found.query() != null
-        ? " " + found.query() + ";"
+  public @Nullable String viewDefinition(long oid, SessionContext session) {
+    CatalogSnapshot now = view().snapshot();
+    return now.find((int) oid) instanceof Relation found && found.query() != null
+        ? ViewText.of(found, now, session)
         : null;
+  }
+
+  @Override
+  public @Nullable String roleName(long oid, SessionContext session) {
+    return Rights.roleName(oid, view().snapshot(), session);
   }
 
   @Override

@@ -209,6 +209,11 @@ final class StoredSession implements EngineSession {
         now.changesSchema();
         yield new RefreshRunner(engine, budget).run(refresh, query, now, evaluation, implicit);
       }
+      case PreparedStatement.OfLock _ when implicit ->
+          throw new SqlError(
+              SqlState.NO_ACTIVE_SQL_TRANSACTION,
+              "LOCK TABLE can only be used in transaction blocks");
+      case PreparedStatement.OfLock _ -> Outcome.of("LOCK TABLE");
       case PreparedStatement.OfAnalyze(var analyze) ->
           new AnalyzeRunner(engine, context, () -> cancelled).run(analyze, now);
       case PreparedStatement.OfSchema(var schema) -> {

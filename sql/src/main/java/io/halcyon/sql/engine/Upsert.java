@@ -67,16 +67,9 @@ final class Upsert {
     if (conflict.elements().isEmpty()) {
       return unique;
     }
-    Set<Integer> wanted = new HashSet<>();
-    for (BoundExpression element : conflict.elements()) {
-      if (!(element instanceof BoundExpression.Column column)) {
-        throw SqlError.unsupported("ON CONFLICT on an expression", conflict.at());
-      }
-      wanted.add(table.columns().get(column.index()).id());
-    }
     List<IndexDescriptor> found =
         unique.stream()
-            .filter(index -> new HashSet<>(index.columns()).equals(wanted))
+            .filter(index -> layout.isOn(index.number(), conflict.elements()))
             .filter(index -> layout.hasAllRows(index.number(), conflict.predicate()))
             // One that has all rows finds whatever a partial one would.
             .sorted(Comparator.comparing(index -> index.predicate() != null))

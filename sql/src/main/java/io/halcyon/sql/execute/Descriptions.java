@@ -5,7 +5,6 @@ import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
-import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -80,7 +79,7 @@ final class Descriptions {
     checked.removeAll(bounding);
     to.detail("Index Cond", bounding, scan);
     to.detail("Filter", checked, scan);
-    if (scan.relation().kind() != RelationDescriptor.Kind.VIRTUAL) {
+    if (!scan.relation().kind().computed()) {
       to.detail("Shards", path.oneShard() ? "one" : "all");
     }
     if (path.reverse()) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.function;
 
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.List;
 
 /// A function, aggregate or window function: its signature.
@@ -31,6 +32,32 @@ public record Function(
     List<String> argumentNames,
     List<String> defaults,
     int directArguments) {
+  /// Returns a function that SQL cannot name, for what the binder makes of other forms.
+  ///
+  /// @param strict whether it is NULL where an argument is
+  public static Function internal(
+      String name,
+      String implementation,
+      boolean strict,
+      Volatility volatility,
+      List<SqlType> arguments) {
+    return new Function(
+        0,
+        name,
+        Kind.FUNCTION,
+        implementation,
+        null,
+        strict,
+        false,
+        volatility,
+        Types.ANY,
+        arguments,
+        List.of(),
+        List.of(),
+        List.of(),
+        0);
+  }
+
   /// What can be called how.
   public enum Kind {
     FUNCTION,

@@ -7,12 +7,15 @@ import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.lexer.Keyword;
 import io.halcyon.sql.lexer.Keywords;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.SessionServices;
+import io.halcyon.sql.text.AclText;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +62,41 @@ final class CatalogFunctions {
     table.rows("_pg_expandarray(anyarray)", (a, _) -> numbered((SqlArray) of(a[0])));
     table.any("record_field", (a, _) -> ((Row) of(a[0])).values()[(Integer) of(a[1])]);
     table.typed("row_member", _ -> RowSet.membership());
-    table.any(
-        "pg_sequence_last_value",
-        (a, session) -> session.services().sequencePosition((Long) of(a[0])));
+    table.oneIn("pg_sequence_last_value", CatalogFunctions::lastValue);
+    table.oneIn("pg_get_userbyid", CatalogFunctions::roleName);
+    table.twoIn("acldefault_sql", CatalogFunctions::defaultPrivileges);
+    table.rows("pg_options_to_table", (a, _) -> options((SqlArray) of(a[0])));
+  }
+
+  private static @Nullable Long lastValue(Long sequence, SessionContext session) {
+    SessionServices services = session.services();
+    SessionServices.SequencePosition position = services.sequencePosition(sequence);
+    if (!services.may(null, SessionServices.Asked.SEQUENCE, sequence, "select, usage")) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "permission denied for sequence " + services.relationName(sequence));
+    }
+    return position.called() ? position.last() : null;
+  }
+
+  private static String roleName(Long oid, SessionContext session) {
+    String name = session.services().roleName(oid, session);
+    return name == null ? "unknown (OID=" + oid + ")" : name;
+  }
+
+  private static SqlArray defaultPrivileges(String kind, Long owner, SessionContext session) {
+    return SqlArray.of(
+        Objects.requireNonNull(Types.find("aclitem")),
+        AclText.ofNew(kind, roleName(owner, session)));
+  }
+
+  /// Returns the name and the value of each `name=value`.
+  private static List<Object> options(SqlArray options) {
+    List<Object> rows = new ArrayList<>();
+    for (Object option : options.elements()) {
+      rows.add(Arrays.copyOf(((String) of(option)).split("=", 2), 2, Object[].class));
+    }
+    return rows;
   }
 
   private static void comments(KernelTable table) {

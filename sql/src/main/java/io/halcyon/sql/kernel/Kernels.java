@@ -36,6 +36,7 @@ public final class Kernels {
     PrivilegeFunctions.define(TABLE);
     JsonbFunctions.define(TABLE);
     JsonBuildFunctions.define(TABLE);
+    PartFunctions.define(TABLE);
     BytesFunctions.define(TABLE);
     BitFunctions.define(TABLE);
     FormatFunctions.define(TABLE);

@@ -44,7 +44,6 @@ final class SessionFunctions {
     table.any("setval3_oid", (a, session) -> set(session, a[0], a[1], (Boolean) of(a[2])));
     table.any("pg_backend_pid", (_, session) -> session.services().processId());
     table.any("pg_table_is_visible", (a, session) -> session.services().visible((Long) of(a[0])));
-    table.any("pg_get_userbyid", (a, session) -> session.user());
     table.any("pg_get_expr", (a, _) -> a[0]);
     table.any("pg_get_expr_ext", (a, _) -> a[0]);
     table.any(
@@ -61,12 +60,12 @@ final class SessionFunctions {
           String text = session.services().constraintDefinition((Long) of(a[0]));
           boolean pretty = Boolean.TRUE.equals(a[1]);
           // Asked to be pretty, it is without what is not needed.
-          return pretty && text != null && text.startsWith("CHECK ((") && text.endsWith("))")
-              ? "CHECK " + text.substring("CHECK (".length(), text.length() - 1)
+          return pretty && text != null
+              ? text.replaceFirst("(?s)^CHECK \\((\\(.*\\))\\)( NOT VALID)?$", "CHECK $1$2")
               : text;
         });
     for (String name : List.of("pg_get_viewdef", "pg_get_viewdef_ext", "pg_get_viewdef_wrap")) {
-      table.any(name, (a, session) -> session.services().viewDefinition((Long) of(a[0])));
+      table.any(name, (a, session) -> session.services().viewDefinition((Long) of(a[0]), session));
     }
     table.any(
         "pg_sleep",

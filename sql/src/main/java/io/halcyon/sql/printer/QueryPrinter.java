@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.ast.TableRef.Alias;
 import io.halcyon.sql.ast.TableRef.ColumnType;
 import io.halcyon.sql.ast.Window;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ final class QueryPrinter {
   private final SqlText out;
   private final ExpressionPrinter expressions;
   private final Consumer<Statement> statements;
+
+  /// Names of the queries of `WITH` that can be meant here.
+  private final List<String> common = new ArrayList<>();
 
   /// @param statements prints what stands in a `WITH`
   QueryPrinter(SqlText out, Consumer<Statement> statements) {
@@ -36,6 +40,7 @@ final class QueryPrinter {
   }
 
   void print(Query query) {
+    int around = common.size();
     with(query.with());
     body(query.body());
     expressions.orderBy(" ", query.orderBy());
@@ -50,6 +55,7 @@ final class QueryPrinter {
       out.when(locking.waiting() == Query.Wait.NOWAIT, " NOWAIT");
       out.when(locking.waiting() == Query.Wait.SKIP_LOCKED, " SKIP LOCKED");
     }
+    common.subList(around, common.size()).clear();
   }
 
   private void limit(Query.Limit limit) {
@@ -72,6 +78,9 @@ final class QueryPrinter {
   void with(Query.@Nullable With with) {
     if (with != null) {
       out.raw(with.recursive() ? "WITH RECURSIVE " : "WITH ");
+      if (with.recursive()) {
+        with.tables().forEach(table -> common.add(table.name()));
+      }
       out.list(with.tables(), this::commonTable).raw(" ");
     }
   }
@@ -84,6 +93,7 @@ final class QueryPrinter {
     out.raw("(");
     statements.accept(table.statement());
     out.raw(")");
+    common.add(table.name());
     Query.Search search = table.search();
     if (search != null) {
       out.raw(search.breadthFirst() ? " SEARCH BREADTH" : " SEARCH DEPTH");
@@ -203,7 +213,10 @@ final class QueryPrinter {
   }
 
   void table(TableRef table) {
-    switch (table) {
+    boolean stored =
+        table instanceof TableRef.Relation named
+            && !(named.name().parts().size() == 1 && common.contains(named.name().last()));
+    switch (stored ? out.spelling().table((TableRef.Relation) table) : table) {
       case TableRef.Relation relation -> relation(relation);
       case TableRef.Subquery subquery -> {
         out.when(subquery.lateral(), "LATERAL ");

@@ -2,6 +2,7 @@ package io.halcyon.sql.printer;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.TableRef;
 import java.util.List;
 
 /// What the printer writes for names and strings, where that is not to be what was written.
@@ -15,6 +16,11 @@ public interface Spelling {
 
   default QualifiedName type(QualifiedName name) {
     return name;
+  }
+
+  /// Returns what stands for a table or view in `FROM`; not asked for queries of a `WITH`.
+  default TableRef table(TableRef.Relation relation) {
+    return relation;
   }
 
   /// Returns the name of a column, with what qualifies it.

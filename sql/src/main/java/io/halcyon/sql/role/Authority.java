@@ -47,12 +47,9 @@ public final class Authority {
 
   /// Returns the authority of an object's owner. What nobody owns is the first role's.
   static Authority ofOwner(CatalogSnapshot catalog, int object) {
-    for (Descriptor each : catalog.all()) {
-      if (each instanceof RoleDescriptor role && role.owns().contains(object)) {
-        return of(catalog, role.name());
-      }
-    }
-    return new Authority(catalog, RoleDescriptor.FIRST, true);
+    RoleDescriptor owner = catalog.owner(object);
+    boolean first = owner.id() == RoleDescriptor.FIRST.id();
+    return new Authority(catalog, owner, first || owner.is(Attribute.SUPERUSER));
   }
 
   /// Returns a role, all that it is a member of, and everybody.

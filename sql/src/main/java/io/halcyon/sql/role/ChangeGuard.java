@@ -31,9 +31,21 @@ public final class ChangeGuard {
   /// @throws SqlError 42501 if the user may not do that
   public static void settle(
       Authority authority, Statement statement, CatalogSnapshot before, CatalogEdit edit) {
-    if (authority.isSuperuser()) {
-      return;
+    if (!authority.isSuperuser()) {
+      judge(authority, statement, before, edit);
     }
+    // Whoever has added a column, its sequence is the table's owner's.
+    for (Descriptor now : List.copyOf(edit.snapshot().all())) {
+      if (now instanceof SequenceDescriptor sequence
+          && before.find(sequence.id()) == null
+          && before.find(sequence.ownerTable()) instanceof TableDescriptor table) {
+        Owners.transfer(edit, Set.of(sequence.id()), before.owner(table.id()));
+      }
+    }
+  }
+
+  private static void judge(
+      Authority authority, Statement statement, CatalogSnapshot before, CatalogEdit edit) {
     CatalogSnapshot after = edit.snapshot();
     Set<Integer> made = new HashSet<>();
     for (Descriptor now : List.copyOf(after.all())) {

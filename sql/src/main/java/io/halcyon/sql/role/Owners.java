@@ -1,6 +1,7 @@
 package io.halcyon.sql.role;
 
 import io.halcyon.sql.ast.RoleSpec;
+import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
@@ -44,15 +45,20 @@ public final class Owners {
         given.add(sequence.id());
       }
     }
-    for (Descriptor other : List.copyOf(catalog.all())) {
-      if (other instanceof RoleDescriptor role && role.owns().stream().anyMatch(given::contains)) {
-        transaction.edit().put(role.disowning(given));
+    transfer(transaction.edit(), given, owner);
+  }
+
+  /// Makes objects a role's, whoever has owned them.
+  static void transfer(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
+    for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
+      if (role.owns().stream().anyMatch(given::contains)) {
+        edit.put(role.disowning(given));
       }
     }
     // What nobody owns is the first role's.
     if (owner.id() != RoleDescriptor.FIRST.id()
-        && transaction.snapshot().find(owner.id()) instanceof RoleDescriptor now) {
-      transaction.edit().put(now.owning(given));
+        && edit.snapshot().find(owner.id()) instanceof RoleDescriptor now) {
+      edit.put(now.owning(given));
     }
   }
 

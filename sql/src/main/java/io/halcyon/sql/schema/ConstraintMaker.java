@@ -278,7 +278,9 @@ final class ConstraintMaker {
   }
 
   /// Adds a foreign key; other constraints are left alone.
-  void addForeignKey(Constraint constraint) {
+  ///
+  /// @param validated whether the rows that there are will be looked at
+  void addForeignKey(Constraint constraint, boolean validated) {
     if (!(constraint.body() instanceof Constraint.ForeignKey key)) {
       return;
     }
@@ -325,7 +327,7 @@ final class ConstraintMaker {
                 .toList(),
             initially || Boolean.TRUE.equals(attributes.deferrable()),
             initially,
-            true);
+            validated);
     List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
     keys.add(made);
     table = table.withForeignKeys(keys);

@@ -5,8 +5,8 @@ import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
-import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
@@ -18,18 +18,17 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.RowLoad;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +45,12 @@ final class TableAlterer {
     return new SqlError(
         SqlState.UNDEFINED_COLUMN,
         "column \"%s\" of relation \"%s\" does not exist".formatted(name, table.name()));
+  }
+
+  static SqlError noConstraint(TableDescriptor table, String name) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT,
+        "constraint \"%s\" of relation \"%s\" does not exist".formatted(name, table.name()));
   }
 
   String alter(TableStatement.AlterTable alter) {
@@ -73,6 +78,9 @@ final class TableAlterer {
         case AlterAction.AddConstraint(_, Constraint constraint) ->
             addConstraint(table, constraint);
         case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
+        case AlterAction.Simple(_, String what, QualifiedName name, _)
+            when what.equals("VALIDATE CONSTRAINT") ->
+            put(new Validation(schema).validated(table, Objects.requireNonNull(name).last()));
         case AlterAction.AddIdentity add ->
             put(new Identities(schema).add(table, required(table, add.column()), add));
         case AlterAction.AlterIdentity(_, String column, var changes) ->
@@ -128,8 +136,8 @@ final class TableAlterer {
     }
   }
 
-  private io.halcyon.sql.ast.QualifiedName nameOf(TableDescriptor table) {
-    return new io.halcyon.sql.ast.QualifiedName(
+  private QualifiedName nameOf(TableDescriptor table) {
+    return new QualifiedName(
         new io.halcyon.sql.ast.Position(0),
         List.of(schema.snapshot().schemaName(table.schema()), table.name()));
   }
@@ -296,13 +304,13 @@ final class TableAlterer {
 
   private void addConstraint(TableDescriptor table, Constraint constraint) {
     ConstraintMaker maker = new ConstraintMaker(schema, table);
+    boolean validated = !constraint.attributes().notValid();
     switch (constraint.body()) {
       case Constraint.Check(Expression condition) -> {
-        if (constraint.attributes().notValid()) {
-          throw SqlError.unsupported("NOT VALID", constraint.at());
+        CheckDescriptor check = maker.addCheck(constraint, condition, validated);
+        if (validated) {
+          new Validation(schema).requireMet(table, check);
         }
-        CheckDescriptor check = maker.addCheck(constraint, condition, true);
-        requireMet(table, check);
         put(maker.table());
       }
       case Constraint.Key key when key.primary() -> addPrimaryKey(table, constraint, key);
@@ -312,20 +320,12 @@ final class TableAlterer {
         new IndexMaker(schema).fill(maker.table().next(), maker.table().indexes().getLast());
       }
       case Constraint.ForeignKey _ -> {
-        if (constraint.attributes().notValid()) {
-          throw SqlError.unsupported("NOT VALID", constraint.at());
-        }
-        maker.addForeignKey(constraint);
+        maker.addForeignKey(constraint, validated);
         put(maker.table());
-        EvaluationContext context = context();
-        schema.transaction().changes().statement(context);
-        ForeignKeyDescriptor added = maker.table().foreignKeys().getLast();
-        new IndexMaker(schema)
-            .forEach(
-                schema.table(nameOf(table)),
-                context,
-                rows -> schema.transaction().changes().checkForeignKey(maker.table(), added, rows));
-        schema.transaction().changes().statementEnded();
+        if (validated) {
+          new Validation(schema)
+              .requireMet(schema.table(nameOf(table)), maker.table().foreignKeys().getLast());
+        }
       }
       default -> throw SqlError.unsupported("this kind of constraint", constraint.at());
     }
@@ -379,44 +379,6 @@ final class TableAlterer {
     }
   }
 
-  private void requireMet(TableDescriptor table, CheckDescriptor check) {
-    RowExpressions expressions =
-        RowExpressions.over(
-            schema.view(),
-            schema.session(),
-            table.relation(schema.snapshot().schemaName(table.schema())));
-    CompiledExpression condition =
-        CompiledExpression.of(
-            expressions.condition(Texts.parse(check.condition())), table.columns().size());
-    EvaluationContext context = context();
-    new IndexMaker(schema)
-        .forEach(
-            table,
-            context,
-            rows -> {
-              BooleanVector met = (BooleanVector) condition.evaluate(rows, context);
-              for (int row = 0; row < rows.size(); row++) {
-                if (!met.isNull(row) && !met.values()[row]) {
-                  throw violated(table, check);
-                }
-              }
-            });
-  }
-
-  private SqlError violated(TableDescriptor table, CheckDescriptor check) {
-    return new SqlError(
-            SqlState.CHECK_VIOLATION,
-            "check constraint \"%s\" of relation \"%s\" is violated by some row"
-                .formatted(check.name(), table.name()))
-        .about(
-            new SqlError.Subject(
-                schema.snapshot().schemaName(table.schema()),
-                table.name(),
-                null,
-                null,
-                check.name()));
-  }
-
   private void dropConstraint(TableDescriptor table, AlterAction.DropConstraint drop) {
     IndexDescriptor index = table.index(drop.name());
     if (index != null && index.constraint()) {
@@ -431,10 +393,7 @@ final class TableAlterer {
       if (drop.ifExists()) {
         return;
       }
-      throw new SqlError(
-          SqlState.UNDEFINED_OBJECT,
-          "constraint \"%s\" of relation \"%s\" does not exist"
-              .formatted(drop.name(), table.name()));
+      throw noConstraint(table, drop.name());
     }
     put(table.withChecks(checks).withForeignKeys(keys));
   }

@@ -56,7 +56,8 @@ final class TableMaker {
     int id = schema.newId();
     List<ColumnDescriptor> columns = new ArrayList<>();
     List<Constraint> constraints = new ArrayList<>();
-    for (TableStatement.TableElement element : create.elements()) {
+    Likes likes = new Likes(schema);
+    for (TableStatement.TableElement element : likes.spelledOut(create.elements())) {
       switch (element) {
         case TableStatement.Column column -> {
           requireNew(columns, column);
@@ -65,7 +66,7 @@ final class TableMaker {
           constraints.addAll(made.constraints());
         }
         case TableStatement.TableConstraint(Constraint constraint) -> constraints.add(constraint);
-        case TableStatement.Like like -> throw SqlError.unsupported("LIKE", like.at());
+        case TableStatement.Like _ -> throw new IllegalStateException("LIKE is spelled out");
       }
     }
     if (columns.size() > COLUMNS_MAX) {
@@ -81,8 +82,9 @@ final class TableMaker {
     // A table may refer to itself, so it must be known.
     schema.transaction().edit().put(made.table());
     schema.transaction().catalogChanged();
-    constraints.forEach(made::addForeignKey);
+    constraints.forEach(constraint -> made.addForeignKey(constraint, true));
     schema.transaction().edit().put(settled(made.table(), _ -> true));
+    likes.complete(place, name);
     return "CREATE TABLE";
   }
 

@@ -62,8 +62,13 @@ public interface SessionServices {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 
-  /// Returns the last value that anybody took of a sequence; null if nobody has.
-  default @Nullable Long sequencePosition(long sequence) {
+  /// Where a sequence stands.
+  ///
+  /// @param called whether `last` has been given; else it is the next
+  record SequencePosition(long last, boolean called) {}
+
+  /// Returns where a sequence stands, whatever the user's rights.
+  default SequencePosition sequencePosition(long sequence) {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 
@@ -101,7 +106,12 @@ public interface SessionServices {
   }
 
   /// Returns the query of a view as SQL; null if there is none.
-  default @Nullable String viewDefinition(long oid) {
+  default @Nullable String viewDefinition(long oid, SessionContext session) {
+    return null;
+  }
+
+  /// Returns the name of a role; null if there is none of that OID.
+  default @Nullable String roleName(long oid, SessionContext session) {
     return null;
   }
 

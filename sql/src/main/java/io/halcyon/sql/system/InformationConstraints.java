@@ -197,7 +197,9 @@ final class InformationConstraints {
         for (CheckDescriptor check : domain.checks()) {
           var _ =
               named(domain.schema(), check.name())
-                  .set("check_clause", "((" + SystemTexts.ofValue(check) + "))");
+                  .set(
+                      "check_clause",
+                      "((" + SystemTexts.ofValue(check, session.searchPath(), catalog) + "))");
         }
       }
     }

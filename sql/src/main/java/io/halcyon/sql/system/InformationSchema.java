@@ -2,6 +2,7 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -26,21 +27,21 @@ final class InformationSchema {
 
   private static void schemata(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (String name : List.of("pg_catalog", "information_schema")) {
-      schema(rows, name, session);
+      schema(rows, name, Rights.name(RoleDescriptor.FIRST, catalog, session), session);
     }
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof SchemaDescriptor schema) {
-        schema(rows, schema.name(), session);
+        schema(rows, schema.name(), Rights.ownerName(schema.id(), catalog, session), session);
       }
     }
   }
 
-  private static void schema(SystemRows rows, String name, SessionContext session) {
+  private static void schema(SystemRows rows, String name, String owner, SessionContext session) {
     var _ =
         rows.next()
             .set("catalog_name", session.database())
             .set("schema_name", name)
-            .set("schema_owner", session.user());
+            .set("schema_owner", owner);
   }
 
   private static void relations(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -86,7 +87,7 @@ final class InformationSchema {
                 .set("table_catalog", session.database())
                 .set("table_schema", catalog.schemaName(view.schema()))
                 .set("table_name", view.name())
-                .set("view_definition", " " + view.query() + ";")
+                .set("view_definition", ViewText.of(view, catalog, session))
                 .set("check_option", "NONE")
                 .all("NO", "is_updatable", "is_insertable_into", "is_trigger_updatable")
                 .all("NO", "is_trigger_deletable", "is_trigger_insertable_into");

@@ -3,12 +3,10 @@ package io.halcyon.sql.system;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
-import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
@@ -17,19 +15,16 @@ import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/// `pg_index`, `pg_constraint`, and `pg_depend` as far as it tells whose a sequence is. Stateless.
+/// `pg_index` and `pg_constraint`. Stateless.
 final class PgConstraints {
-  private static final long CLASSES = 1259;
 
   private PgConstraints() {}
 
   static List<SystemTable> tables() {
     return List.of(
         SystemTable.of("pg_catalog.pg_index", PgConstraints::indexes),
-        SystemTable.of("pg_catalog.pg_constraint", PgConstraints::constraints),
-        SystemTable.of("pg_catalog.pg_depend", PgConstraints::dependencies));
+        SystemTable.of("pg_catalog.pg_constraint", PgConstraints::constraints));
   }
 
   private static void indexes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -98,7 +93,9 @@ final class PgConstraints {
       if (descriptor instanceof DomainDescriptor domain) {
         for (CheckDescriptor check : domain.checks()) {
           constraint(rows, check.id(), check.name(), "c", domain.schema(), 0);
-          var _ = rows.set("contypid", domain.id()).set("conbin", SystemTexts.ofValue(check));
+          var _ =
+              rows.set("contypid", domain.id())
+                  .set("conbin", SystemTexts.ofValue(check, session.searchPath(), catalog));
         }
       }
       if (!(descriptor instanceof TableDescriptor table)) {
@@ -174,27 +171,5 @@ final class PgConstraints {
       case SET_NULL -> "n";
       case SET_DEFAULT -> "d";
     };
-  }
-
-  private static void dependencies(
-      CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof SequenceDescriptor sequence
-          && catalog.find(sequence.ownerTable()) instanceof TableDescriptor table) {
-        @Nullable ColumnDescriptor column =
-            table.columns().stream()
-                .filter(known -> known.id() == sequence.ownerColumn())
-                .findFirst()
-                .orElse(null);
-        var _ =
-            rows.next()
-                .all(CLASSES, "classid", "refclassid")
-                .set("objid", sequence.id())
-                .set("objsubid", 0)
-                .set("refobjid", table.id())
-                .set("refobjsubid", sequence.ownerColumn())
-                .set("deptype", column != null && column.identity() ? "i" : "a");
-      }
-    }
   }
 }

@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.BitSet;
 import java.util.List;
 
 /// `pg_class`, `pg_attribute` and `pg_attrdef`. Stateless.
@@ -46,11 +47,15 @@ final class PgRelations {
     }
     for (Descriptor descriptor : catalog.all()) {
       switch (descriptor) {
-        case TableDescriptor table -> table(rows, table, catalog);
-        case ViewDescriptor view ->
-            relation(rows, view.id(), view.name(), view.schema(), "v", view.columns().size());
-        case SequenceDescriptor sequence ->
-            relation(rows, sequence.id(), sequence.name(), sequence.schema(), "S", 3);
+        case TableDescriptor table -> table(rows, table, catalog, session);
+        case ViewDescriptor view -> {
+          relation(rows, view.id(), view.name(), view.schema(), "v", view.columns().size());
+          rights(rows, view.id(), "r", catalog, session);
+        }
+        case SequenceDescriptor sequence -> {
+          relation(rows, sequence.id(), sequence.name(), sequence.schema(), "S", 3);
+          rights(rows, sequence.id(), "s", catalog, session);
+        }
         default -> {
           // Not a relation.
         }
@@ -58,12 +63,20 @@ final class PgRelations {
     }
   }
 
-  private static void table(SystemRows rows, TableDescriptor table, CatalogSnapshot catalog) {
+  private static void rights(
+      SystemRows rows, int id, String kind, CatalogSnapshot catalog, SessionContext session) {
+    var _ =
+        rows.set("relowner", catalog.owner(id).id())
+            .set("relacl", Rights.granted(id, kind, catalog, session));
+  }
+
+  private static void table(
+      SystemRows rows, TableDescriptor table, CatalogSnapshot catalog, SessionContext session) {
     boolean keys = !table.foreignKeys().isEmpty() || !catalog.referring(table.id()).isEmpty();
-    int width = SystemTexts.visible(table).size();
     Materialized view = table.materialized();
     String kind = view == null ? "r" : "m";
-    relation(rows, table.id(), table.name(), table.schema(), kind, width);
+    relation(rows, table.id(), table.name(), table.schema(), kind, lastNumber(table));
+    rights(rows, table.id(), "r", catalog, session);
     var _ =
         rows.set("relam", HEAP)
             .set("relispopulated", view == null || view.populated())
@@ -74,7 +87,10 @@ final class PgRelations {
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
       int parts = index.parts().size() + index.include().size();
       relation(rows, index.id(), index.name(), table.schema(), "i", parts);
-      var _ = rows.set("relam", BTREE).set("relreplident", "n");
+      var _ =
+          rows.set("relam", BTREE)
+              .set("relreplident", "n")
+              .set("relowner", catalog.owner(table.id()).id());
     }
   }
 
@@ -110,7 +126,7 @@ final class PgRelations {
     for (Descriptor descriptor : catalog.all()) {
       switch (descriptor) {
         case TableDescriptor table -> {
-          SystemTexts.visible(table).forEach(column -> column(rows, table, column));
+          columns(rows, table);
           SystemTexts.indexesOf(table).forEach(index -> parts(rows, table, index, catalog));
         }
         case ViewDescriptor view -> {
@@ -129,6 +145,26 @@ final class PgRelations {
           // No columns.
         }
       }
+    }
+  }
+
+  private static int lastNumber(TableDescriptor table) {
+    return SystemTexts.visible(table).stream().mapToInt(ColumnDescriptor::id).max().orElse(0);
+  }
+
+  /// Numbers have no gaps: pg_dump relies on it. What is gone or hidden counts as dropped.
+  private static void columns(SystemRows rows, TableDescriptor table) {
+    BitSet shown = new BitSet();
+    for (ColumnDescriptor column : SystemTexts.visible(table)) {
+      column(rows, table, column);
+      shown.set(column.id());
+    }
+    for (int number = shown.nextClearBit(1);
+        number < shown.length();
+        number = shown.nextClearBit(number + 1)) {
+      attribute(
+          rows, table.id(), "........pg.dropped." + number + "........", Types.INT4, number, -1);
+      var _ = rows.set("atttypid", 0).set("attisdropped", true);
     }
   }
 
@@ -187,6 +223,11 @@ final class PgRelations {
             .all(false, "attnotnull", "atthasdef", "atthasmissing", "attisdropped");
   }
 
+  /// Returns the OID of a column's default.
+  static long defaultId(TableDescriptor table, ColumnDescriptor column) {
+    return ATTRDEFS_FROM + table.id() * 1_600L + column.id();
+  }
+
   private static void defaults(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof TableDescriptor table) {
@@ -195,7 +236,7 @@ final class PgRelations {
             String text = SystemTexts.defaultOf(column, session.searchPath(), catalog);
             var _ =
                 rows.next()
-                    .set("oid", ATTRDEFS_FROM + table.id() * 1_600L + column.id())
+                    .set("oid", defaultId(table, column))
                     .set("adrelid", table.id())
                     .set("adnum", column.id())
                     .set("adbin", text);

@@ -59,6 +59,9 @@ final class PgServer {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof SchemaDescriptor schema) {
         schema(rows, schema.id(), schema.name());
+        var _ =
+            rows.set("nspowner", catalog.owner(schema.id()).id())
+                .set("nspacl", Rights.granted(schema.id(), "n", catalog, session));
       }
     }
   }

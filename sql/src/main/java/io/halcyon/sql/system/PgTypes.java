@@ -27,12 +27,13 @@ final class PgTypes {
   }
 
   private static void types(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    Types.all().forEach(type -> type(rows, type, PgServer.PG_CATALOG));
+    Types.all().forEach(type -> type(rows, type, PgServer.PG_CATALOG, PgServer.OWNER));
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof EnumDescriptor listed) {
         SqlType type = listed.type();
-        type(rows, type, listed.schema());
-        type(rows, Objects.requireNonNull(Types.arrayOf(type)), listed.schema());
+        int owner = catalog.owner(listed.id()).id();
+        type(rows, type, listed.schema(), owner);
+        type(rows, Objects.requireNonNull(Types.arrayOf(type)), listed.schema(), owner);
       }
       if (descriptor instanceof DomainDescriptor domain) {
         domain(rows, domain, catalog, session);
@@ -44,7 +45,7 @@ final class PgTypes {
       SystemRows rows, DomainDescriptor domain, CatalogSnapshot catalog, SessionContext session) {
     SqlType type = catalog.type(domain.type());
     String text = SystemTexts.shown(domain.defaultText(), type, session.searchPath(), catalog);
-    type(rows, type, domain.schema());
+    type(rows, type, domain.schema(), catalog.owner(domain.id()).id());
     var _ =
         rows.set("oid", domain.id())
             .set("typname", domain.name())
@@ -58,7 +59,7 @@ final class PgTypes {
             .all(0, "typelem", "typarray");
   }
 
-  private static void type(SystemRows rows, SqlType type, long schema) {
+  private static void type(SystemRows rows, SqlType type, long schema, long owner) {
     String kind =
         switch (type.kind()) {
           case BASE -> "b";
@@ -74,7 +75,7 @@ final class PgTypes {
             .set("oid", type.oid())
             .set("typname", type.name())
             .set("typnamespace", schema)
-            .set("typowner", PgServer.OWNER)
+            .set("typowner", owner)
             .set("typlen", type.length())
             .set("typbyval", type.length() > 0 && type.length() <= Long.BYTES)
             .set("typtype", kind)

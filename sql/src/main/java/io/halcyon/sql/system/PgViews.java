@@ -32,7 +32,7 @@ final class PgViews {
             rows.next()
                 .set("schemaname", catalog.schemaName(table.schema()))
                 .set("tablename", table.name())
-                .set("tableowner", session.user())
+                .set("tableowner", Rights.ownerName(table.id(), catalog, session))
                 .set("hasindexes", !SystemTexts.indexesOf(table).isEmpty())
                 .set("hastriggers", keys)
                 .all(false, "hasrules", "rowsecurity");
@@ -62,7 +62,7 @@ final class PgViews {
                   .set("schemaname", catalog.schemaName(table.schema()))
                   .set("tablename", table.name())
                   .set("indexname", index.name())
-                  .set("indexdef", SystemTexts.index(index.id(), 0, catalog));
+                  .set("indexdef", SystemTexts.index(index.id(), 0, session.searchPath(), catalog));
         }
       }
     }
@@ -75,8 +75,8 @@ final class PgViews {
             rows.next()
                 .set("schemaname", catalog.schemaName(view.schema()))
                 .set("viewname", view.name())
-                .set("viewowner", session.user())
-                .set("definition", " " + view.query() + ";");
+                .set("viewowner", Rights.ownerName(view.id(), catalog, session))
+                .set("definition", ViewText.of(view, catalog, session));
       }
     }
   }
@@ -89,10 +89,10 @@ final class PgViews {
             rows.next()
                 .set("schemaname", catalog.schemaName(table.schema()))
                 .set("matviewname", table.name())
-                .set("matviewowner", session.user())
+                .set("matviewowner", Rights.ownerName(table.id(), catalog, session))
                 .set("hasindexes", !SystemTexts.indexesOf(table).isEmpty())
                 .set("ispopulated", table.materialized().populated())
-                .set("definition", " " + table.materialized().query() + ";");
+                .set("definition", ViewText.of(table, catalog, session));
       }
     }
   }
@@ -121,7 +121,7 @@ final class PgViews {
             rows.next()
                 .set("schemaname", catalog.schemaName(sequence.schema()))
                 .set("sequencename", sequence.name())
-                .set("sequenceowner", session.user())
+                .set("sequenceowner", Rights.ownerName(sequence.id(), catalog, session))
                 .set("data_type", sequence.type())
                 .set("start_value", sequence.start())
                 .set("min_value", sequence.min())

@@ -7,7 +7,6 @@ import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.role.KeyRights;
 import io.halcyon.sql.session.SessionContext;
-import java.util.ArrayList;
 import java.util.List;
 
 /// The tables of `pg_catalog` about roles. Stateless.
@@ -22,7 +21,7 @@ final class RoleRows {
       var _ =
           rows.next()
               .set("oid", role.id())
-              .set("rolname", name(role, catalog, session))
+              .set("rolname", Rights.name(role, catalog, session))
               .set("rolpassword", HIDDEN)
               .set("rolconnlimit", role.connections())
               .set("rolinherit", true)
@@ -38,7 +37,7 @@ final class RoleRows {
       if (role.is(Attribute.LOGIN)) {
         var _ =
             rows.next()
-                .set("usename", name(role, catalog, session))
+                .set("usename", Rights.name(role, catalog, session))
                 .set("usesysid", role.id())
                 .set("passwd", HIDDEN)
                 .all(role.is(Attribute.SUPERUSER), "usecreatedb", "usesuper", "usebypassrls")
@@ -79,18 +78,6 @@ final class RoleRows {
   }
 
   private static List<RoleDescriptor> all(CatalogSnapshot catalog) {
-    List<RoleDescriptor> found = new ArrayList<>();
-    for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof RoleDescriptor role && role.id() != RoleDescriptor.PUBLIC.id()) {
-        found.add(role);
-      }
-    }
-    return found;
-  }
-
-  /// Where nobody proves who he is, a name without a role stands for the owner of everything.
-  private static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
-    boolean stands = role.id() == PgServer.OWNER && catalog.role(session.user()) == null;
-    return stands ? session.user() : role.name();
+    return catalog.roles().stream().filter(role -> !Rights.isEverybody(role)).toList();
   }
 }

@@ -13,6 +13,8 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.SessionServices.SequencePosition;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ public final class SystemTables implements Tables {
       Stream.of(
               PgRelations.tables(),
               PgConstraints.tables(),
+              PgDependencies.tables(),
               PgTypes.tables(),
               PgFunctions.tables(),
               PgServer.tables(),
@@ -80,7 +83,7 @@ public final class SystemTables implements Tables {
 
   @Override
   public List<AccessPath> paths(TableAccess access) {
-    if (access.relation().kind() != RelationDescriptor.Kind.VIRTUAL) {
+    if (!access.relation().kind().computed()) {
       return stored.paths(access);
     }
     return List.of(
@@ -90,15 +93,13 @@ public final class SystemTables implements Tables {
 
   @Override
   public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
-    return access.relation().kind() == RelationDescriptor.Kind.VIRTUAL
-        ? List.of()
-        : stored.bounding(access, path);
+    return access.relation().kind().computed() ? List.of() : stored.bounding(access, path);
   }
 
   @Override
   public BatchSource openGrouped(
       TableAccess access, AccessPath path, GroupStates groups, EvaluationContext context) {
-    return access.relation().kind() == RelationDescriptor.Kind.VIRTUAL
+    return access.relation().kind().computed()
         ? open(access, path, context)
         : stored.openGrouped(access, path, groups, context);
   }
@@ -106,22 +107,20 @@ public final class SystemTables implements Tables {
   @Override
   public BatchSource openRanked(
       TableAccess access, AccessPath path, Ranking ranking, EvaluationContext context) {
-    return access.relation().kind() == RelationDescriptor.Kind.VIRTUAL
+    return access.relation().kind().computed()
         ? open(access, path, context)
         : stored.openRanked(access, path, ranking, context);
   }
 
   @Override
   public BatchSource open(TableAccess access, AccessPath path, EvaluationContext context) {
-    SystemTable table = BY_ID.get(access.relation().id());
-    if (access.relation().kind() != RelationDescriptor.Kind.VIRTUAL || table == null) {
+    RelationDescriptor relation = access.relation();
+    if (!relation.kind().computed()) {
       return stored.open(access, path, context);
     }
-    List<OutputColumn> columns = table.relation().outputs();
+    List<OutputColumn> columns = relation.outputs();
     Batch rows =
-        read.computeIfAbsent(
-            access.relation().id(),
-            _ -> Batches.of(table.rows(catalog.get(), context.session()), columns));
+        read.computeIfAbsent(relation.id(), id -> Batches.of(rows(id, context.session()), columns));
     for (BoundExpression condition : access.conditions()) {
       if (rows.size() > 0) {
         rows = CompiledExpression.folded(condition, columns.size(), context).filter(rows, context);
@@ -132,5 +131,14 @@ public final class SystemTables implements Tables {
       wanted.add(rows.columns().get(column));
     }
     return BatchSource.of(new Batch(rows.size(), wanted));
+  }
+
+  private List<@Nullable Object[]> rows(long id, SessionContext session) {
+    SystemTable table = BY_ID.get(id);
+    if (table != null) {
+      return table.rows(catalog.get(), session);
+    }
+    SequencePosition position = session.services().sequencePosition(id);
+    return List.<@Nullable Object[]>of(new Object[] {position.last(), 0L, position.called()});
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.sql.ast.Constraint.ActionKind;
+import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
@@ -17,6 +18,8 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -29,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Objects of the catalog as SQL: `pg_get_indexdef` and its kin. Stateless.
 public final class SystemTexts {
-  private static final Pattern SEQUENCE =
-      Pattern.compile("nextval\\((\\d+)::(?:pg_catalog\\.)?regclass\\)");
-
   /// Literals and quoted names, in which nothing is meant, or the value of a domain.
   private static final Pattern VALUE =
       Pattern.compile("'(?:[^']|'')*'|(?<!\\.)\"value\"|\"[^\"]*\"|(?<![\\w$.])value(?![\\w$])");
@@ -121,19 +121,13 @@ public final class SystemTexts {
     if (text == null) {
       return null;
     }
-    Matcher matcher = SEQUENCE.matcher(text);
-    if (matcher.find()
-        && catalog.find(Integer.parseInt(matcher.group(1)))
-            instanceof SequenceDescriptor sequence) {
-      String schema = catalog.schemaName(sequence.schema());
-      String prefix = path.contains(schema) ? "" : QuotedName.of(schema) + ".";
-      return "nextval('" + prefix + QuotedName.of(sequence.name()) + "'::regclass)";
-    }
     // A literal has the column's type, and PostgreSQL says so.
     if (LITERAL.matcher(text).matches()) {
       return text + "::" + typeName(type, path, catalog);
     }
-    return text.matches("-\\d+") && type.category() == 'N' ? "'" + text + "'::integer" : text;
+    return text.matches("-\\d{1,9}") && type.category() == 'N'
+        ? "'" + text + "'::integer"
+        : ExpressionTexts.shown(text, path, catalog);
   }
 
   /// Returns the OID of a schema; null if there is none of that name.
@@ -237,7 +231,8 @@ public final class SystemTexts {
   /// Returns the statement that makes an index; null if there is none of that OID.
   ///
   /// @param part which of its columns alone, counted from 1; 0 for the statement
-  public static @Nullable String index(long oid, int part, CatalogSnapshot catalog) {
+  public static @Nullable String index(
+      long oid, int part, List<String> path, CatalogSnapshot catalog) {
     TableDescriptor table = tableOfIndex(oid, catalog);
     if (table == null) {
       return null;
@@ -245,20 +240,10 @@ public final class SystemTexts {
     IndexDescriptor index =
         table.indexes().stream().filter(i -> i.id() == oid).findFirst().orElseThrow();
     if (part > 0) {
-      return part <= index.parts().size() ? part(table, index.parts().get(part - 1)) : "";
+      return part <= index.parts().size()
+          ? part(table, index.parts().get(part - 1), path, catalog)
+          : "";
     }
-    List<String> parts = new ArrayList<>();
-    for (IndexDescriptor.Part one : index.parts()) {
-      String order = one.descending() ? " DESC" : "";
-      boolean usual = one.nullsFirst() == one.descending();
-      String nulls = usual ? "" : one.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
-      parts.add(part(table, one) + order + nulls);
-    }
-    String include =
-        index.include().isEmpty()
-            ? ""
-            : " INCLUDE (" + String.join(", ", names(table, index.include())) + ")";
-    String where = index.predicate() == null ? "" : " WHERE (" + index.predicate() + ")";
     return "CREATE "
         + (index.unique() ? "UNIQUE " : "")
         + "INDEX "
@@ -267,20 +252,50 @@ public final class SystemTexts {
         + QuotedName.of(catalog.schemaName(table.schema()))
         + "."
         + QuotedName.of(table.name())
-        + " USING btree ("
+        + " "
+        + indexed(table, index, path, catalog);
+  }
+
+  /// Returns what stands behind the name of the table in `CREATE INDEX`.
+  static String indexed(
+      TableDescriptor table, IndexDescriptor index, List<String> path, CatalogSnapshot catalog) {
+    List<String> parts = new ArrayList<>();
+    for (IndexDescriptor.Part one : index.parts()) {
+      String order = one.descending() ? " DESC" : "";
+      boolean usual = one.nullsFirst() == one.descending();
+      String nulls = usual ? "" : one.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
+      parts.add(part(table, one, path, catalog) + order + nulls);
+    }
+    String where =
+        index.predicate() == null
+            ? ""
+            : " WHERE (" + ExpressionTexts.shown(index.predicate(), path, catalog) + ")";
+    return "USING btree ("
         + String.join(", ", parts)
         + ")"
-        + include
+        + include(table, index)
         + (index.nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
         + where;
   }
 
-  private static String part(TableDescriptor table, IndexDescriptor.Part part) {
+  private static String include(TableDescriptor table, IndexDescriptor index) {
+    return index.include().isEmpty()
+        ? ""
+        : " INCLUDE (" + String.join(", ", names(table, index.include())) + ")";
+  }
+
+  private static String part(
+      TableDescriptor table,
+      IndexDescriptor.Part part,
+      List<String> path,
+      CatalogSnapshot catalog) {
     String expression = part.expression();
     if (expression == null) {
       return QuotedName.of(table.columnById(part.column()).name());
     }
-    return expression.matches("[a-z_.]+\\(.*\\)") ? expression : "(" + expression + ")";
+    String text = ExpressionTexts.shown(expression, path, catalog);
+    boolean call = new Parser(ParserConfig.DEFAULT).expression(text) instanceof Expression.Call;
+    return call ? text : "(" + text + ")";
   }
 
   private static List<String> names(TableDescriptor table, List<Integer> columns) {
@@ -293,7 +308,7 @@ public final class SystemTexts {
       if (descriptor instanceof DomainDescriptor domain) {
         for (CheckDescriptor check : domain.checks()) {
           if (check.id() == oid) {
-            return "CHECK ((" + ofValue(check) + "))";
+            return "CHECK ((" + ofValue(check, path, catalog) + "))";
           }
         }
       }
@@ -302,14 +317,15 @@ public final class SystemTexts {
       }
       for (IndexDescriptor index : table.indexes()) {
         if (constraintId(index) == oid) {
-          return (index.primary() ? "PRIMARY KEY (" : "UNIQUE (")
-              + String.join(", ", names(table, index.columns()))
-              + ")";
+          return key(table, index);
         }
       }
       for (CheckDescriptor check : table.checks()) {
         if (check.id() == oid) {
-          return "CHECK ((" + check.condition() + "))";
+          return "CHECK (("
+              + ExpressionTexts.shown(check.condition(), path, catalog)
+              + "))"
+              + (check.validated() ? "" : " NOT VALID");
         }
       }
       for (ForeignKeyDescriptor key : table.foreignKeys()) {
@@ -321,10 +337,19 @@ public final class SystemTexts {
     return null;
   }
 
+  /// Returns the constraint that an index is there for.
+  static String key(TableDescriptor table, IndexDescriptor index) {
+    return (index.primary() ? "PRIMARY KEY " : "UNIQUE ")
+        + (index.nullsNotDistinct() ? "NULLS NOT DISTINCT (" : "(")
+        + String.join(", ", names(table, index.columns()))
+        + ")"
+        + include(table, index);
+  }
+
   /// Returns the condition of a domain with `VALUE` as PostgreSQL writes it.
-  static String ofValue(CheckDescriptor check) {
+  static String ofValue(CheckDescriptor check, List<String> path, CatalogSnapshot catalog) {
     return VALUE
-        .matcher(check.condition())
+        .matcher(ExpressionTexts.shown(check.condition(), path, catalog))
         .replaceAll(found ->
             found.group().matches("\"?value\"?")
                 ? "VALUE"
@@ -343,10 +368,15 @@ public final class SystemTexts {
         + "("
         + String.join(", ", names(parent, key.referenced()))
         + ")"
+        + (key.matchFull() ? " MATCH FULL" : "")
         + action(" ON UPDATE ", key.onUpdate())
         + action(" ON DELETE ", key.onDelete())
+        + (key.setColumns().isEmpty()
+            ? ""
+            : " (" + String.join(", ", names(table, key.setColumns())) + ")")
         + (key.deferrable() ? " DEFERRABLE" : "")
-        + (key.initiallyDeferred() ? " INITIALLY DEFERRED" : "");
+        + (key.initiallyDeferred() ? " INITIALLY DEFERRED" : "")
+        + (key.validated() ? "" : " NOT VALID");
   }
 
   private static String action(String words, ActionKind action) {

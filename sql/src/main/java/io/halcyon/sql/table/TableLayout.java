@@ -13,8 +13,11 @@ import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// One version of a table, made ready for reading and writing: how its entries are stored, and what
@@ -141,6 +144,25 @@ public final class TableLayout {
           default -> List.of(condition);
         };
     return StoredTables.covers(indexNumbered(index), conditions);
+  }
+
+  /// Returns whether the keys of an index are made of just some columns and expressions, in any
+  /// order.
+  public boolean isOn(int index, List<BoundExpression> elements) {
+    IndexLayout layout = indexNumbered(index);
+    Set<Object> parts = new HashSet<>();
+    for (EntryLayout.KeyPart part : layout.entries().parts()) {
+      parts.add(
+          part.ordinal() < 0 ? named(layout.expressions().get(part.expression())) : part.ordinal());
+    }
+    return parts.equals(elements.stream().map(TableLayout::named).collect(Collectors.toSet()));
+  }
+
+  /// Returns a column's ordinal, or an expression as it is however it was written.
+  private static Object named(BoundExpression element) {
+    return element instanceof BoundExpression.Column column
+        ? column.index()
+        : Comparison.subject(element);
   }
 
   /// Returns what each column is given where nothing else is, converted to its type; null for NULL.

@@ -42,7 +42,8 @@ final class AnswerCorpus {
   static final List<String> GENERATED = List.of("generated");
 
   /// Sessions whose statements go on from each other, from an empty database to an empty one.
-  static final List<String> SESSIONS = List.of("materialized", "domain", "temporary", "tpch");
+  static final List<String> SESSIONS =
+      List.of("materialized", "domain", "temporary", "tpch", "migration", "parts");
 
   private AnswerCorpus() {}
 

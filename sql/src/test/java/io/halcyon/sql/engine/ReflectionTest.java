@@ -41,6 +41,38 @@ class ReflectionTest {
   }
 
   @Test
+  void aDefaultIsShownWholeAlsoWhereItTakesFromASequence() {
+    sql.run("create sequence s");
+    sql.run("create table t (a text default 'x' || nextval('s'))");
+    assertThat(
+            sql.run("select column_default from information_schema.columns where table_name = 't'"))
+        .containsExactly("'x' || nextval('s'::regclass)");
+  }
+
+  @Test
+  void theDefinitionOfAViewMakesTheSameViewWhateverHasBecomeOfItsTables() {
+    sql.run("create table t (a int)");
+    sql.run("insert into t values (1)");
+    sql.run("create view v (named) as with u as (select t.* from t) select * from u");
+    sql.run("alter table t add column late int");
+    sql.run("alter table t rename to u");
+
+    sql.run("create view again as " + sql.run("select pg_get_viewdef('v'::regclass)").getFirst());
+    assertThat(sql.run("select to_json(again) from again")).containsExactly("{\"named\":1}");
+  }
+
+  @Test
+  void aRowKnowsItsTableUnlessAnOuterJoinHasNotFoundIt() {
+    sql.run("create table t (a int)");
+    sql.run("insert into t values (null)");
+    assertThat(
+            sql.run("select t.tableoid = 't'::regclass, u.tableoid from t left join t u on false"))
+        .containsExactly("t,NULL");
+    assertThat(sql.run("select u.tableoid = 't'::regclass from t left join t u on true"))
+        .containsExactly("t");
+  }
+
+  @Test
   void vectorsBeginAtZero() {
     sql.run("create table k (a int, b text, c int, primary key (c, a))");
     assertThat(

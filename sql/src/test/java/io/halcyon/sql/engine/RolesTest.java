@@ -57,6 +57,62 @@ class RolesTest {
   }
 
   @Test
+  void theCatalogTellsOwnersAndPrivileges() {
+    owner.run("alter table orders owner to readers");
+    owner.run("grant update, select on orders to alice");
+
+    assertThat(
+            alice.run(
+                "select pg_get_userbyid(relowner), relacl from pg_class where relname = 'orders'"))
+        .containsExactly("readers,{readers=arwdDxt/readers,alice=rw/readers}");
+    assertThat(
+            alice.run(
+                "select tableowner, pg_get_userbyid(7) from pg_tables where tablename = 'orders'"))
+        .containsExactly("readers,unknown (OID=7)");
+  }
+
+  @Test
+  void theSequenceOfANewColumnIsItsTablesOwners() {
+    owner.run("alter table orders owner to alice");
+    owner.run("alter table orders add column n serial");
+
+    alice.run("alter sequence orders_n_seq restart 9");
+    alice.run("drop table orders");
+  }
+
+  @Test
+  void whereASequenceStandsIsNotForEverybody() {
+    owner.run("create sequence s start 4");
+    refused(alice, "select * from s", "42501", "permission denied for sequence s");
+    refused(
+        alice, "select pg_sequence_last_value('s')", "42501", "permission denied for sequence s");
+
+    owner.run("grant select on s to alice");
+    assertThat(alice.run("select last_value, is_called, pg_sequence_last_value('s') from s"))
+        .containsExactly("4,f,NULL");
+    owner.run("select nextval('s')");
+    assertThat(alice.run("select last_value, is_called, pg_sequence_last_value('s') from s"))
+        .containsExactly("4,t,4");
+  }
+
+  @Test
+  void aTableIsLockedByThoseWhoMayReadItAndAgainstNobodyButChangesOfItsSchema() {
+    owner.block("lock orders in access share mode", "lock orders in row exclusive mode");
+    assertThatThrownBy(() -> alice.block("lock orders in access share mode"))
+        .hasMessage("permission denied for table orders");
+    refused(
+        owner,
+        "lock orders in row share mode",
+        "25P01",
+        "LOCK TABLE can only be used in transaction blocks");
+    refused(
+        owner,
+        "lock orders",
+        "0A000",
+        "LOCK TABLE in a mode that keeps others out is not supported");
+  }
+
+  @Test
   void eachPrivilegeAllowsItsOwnStatements() {
     denied("select * from orders");
     denied("insert into orders values (3, 'c')");

@@ -16,7 +16,10 @@ class SortingLoadTest {
       new KeyLoad() {
         @Override
         public void put(byte[] key, byte[] value) {
-          written.add(new String(key, StandardCharsets.ISO_8859_1) + " " + new String(value, StandardCharsets.ISO_8859_1));
+          written.add(
+              new String(key, StandardCharsets.ISO_8859_1)
+                  + " "
+                  + new String(value, StandardCharsets.ISO_8859_1));
         }
 
         @Override
@@ -64,14 +67,23 @@ class SortingLoadTest {
   private static List<String> shuffled() {
     var random = Randomness.seeded(3);
     return IntStream.range(0, 2_000)
-        .mapToObj(i -> (char) (120 + random.nextInt(20)) + "-".repeat(7 * random.nextInt(4)) + random.nextInt(9) + "/" + i + " " + "v".repeat(i % 5))
+        .mapToObj(i ->
+            (char) (120 + random.nextInt(20))
+                + "-".repeat(7 * random.nextInt(4))
+                + random.nextInt(9)
+                + "/"
+                + i
+                + " "
+                + "v".repeat(i % 5))
         .toList();
   }
 
   private static void put(KeyLoad load, List<String> pairs) {
     for (String pair : pairs) {
       String[] parts = pair.split(" ", 2);
-      load.put(parts[0].getBytes(StandardCharsets.ISO_8859_1), parts[1].getBytes(StandardCharsets.ISO_8859_1));
+      load.put(
+          parts[0].getBytes(StandardCharsets.ISO_8859_1),
+          parts[1].getBytes(StandardCharsets.ISO_8859_1));
     }
   }
 }

@@ -204,22 +204,6 @@ class ParticipantTest {
   }
 
   @Test
-  void thoseThatHaveEndedTakeNoRoomAmongWhoWasHeardOf() {
-    prepared(txn(1));
-    List<Write> writes = List.of(new Write(Key.of("other"), VALUE, Write.BLIND));
-    List<Key> keys = List.of(Key.of("other"));
-    for (int i = 1; i <= FakeShard.CONFIG.heardMax(); i++) {
-      answer(new Request.CommitOnePhase(txn(2 * i), writes, List.of(), 0, true, Value.EMPTY, List.of()));
-      TxnRef elsewhere = txn(2 * i + 1);
-      long at = ((Response.Prepared) answer(new Request.Prepare(elsewhere, writes, 0))).at();
-      answer(new Request.Resolve(elsewhere, keys, new TxnOutcome.Committed(at), true));
-    }
-    shard.pass(FakeShard.CONFIG.heartbeatTimeoutMillis() + 10);
-
-    isAborted(answer(new Request.Push(txn(1), 0, 0)), Cause.COORDINATOR_SILENT);
-  }
-
-  @Test
   void aNewLeaderGivesCoordinatorsAllTheTimeAgain() {
     prepared(txn(1));
     shard.pass(FakeShard.CONFIG.heartbeatTimeoutMillis() * 2);

@@ -1,0 +1,94 @@
+package io.halcyon.clients.scripts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `pg_dump` and `pg_restore`, between clusters of their own: a dump is of a whole database.
+class DumpIT {
+  private static final Path SCHEMA = Path.of("src", "test", "resources", "dumped.sql");
+
+  /// Defaults are compared by what they give: their text is as it was written, and changes by a
+  /// dump.
+  private static final String DEFAULTS =
+      """
+      insert into users (email) values ('new') returning *;
+      insert into app.orders (note) values ('new') returning *;
+      insert into "no key" default values returning *;
+      """;
+
+  private static final String VIEWS =
+      "table starred; table a_over; table of_renamed; table a_doubled; table grouped order by id";
+
+  @Test
+  void whatIsRestoredIsWhatWasDumped(@TempDir Path directory) throws IOException {
+    Command.Result version = Command.run(directory, Map.of(), List.of("pg_dump", "--version"));
+    assumeTrue(version.succeeded(), "no pg_dump here: install postgresql-client");
+    String archive = directory.resolve("archive").toString();
+    try (EmbeddedCluster source = start();
+        EmbeddedCluster target = start()) {
+      run(source, "psql", "-X", "--set=ON_ERROR_STOP=1", "--file=" + SCHEMA);
+      run(source, "pg_dump", "--format=custom", "--file=" + archive);
+      psql(target, "create role dump_owner; create role \"dump reader\"");
+      run(target, "pg_restore", "--exit-on-error", "--dbname=halcyon", archive);
+
+      assertThat(dump(target))
+          .isEqualTo(dump(source))
+          .contains(
+              "ALTER TABLE app.orders OWNER TO dump_owner;",
+              "GRANT SELECT,UPDATE ON TABLE public.users TO \"dump reader\";",
+              "SELECT pg_catalog.setval('app.\"un''used\"', 42, false);",
+              "10\t1\t3.50\ta\\tb\\\\")
+          .anyMatch(line -> line.endsWith("MATCH FULL ON DELETE CASCADE DEFERRABLE;"))
+          .anyMatch(line -> line.endsWith("ON DELETE SET NULL (a);"))
+          .anyMatch(line -> line.endsWith("UNIQUE NULLS NOT DISTINCT (note) INCLUDE (total);"));
+      assertThat(psql(target, VIEWS)).isEqualTo(psql(source, VIEWS));
+      assertThat(psql(target, DEFAULTS)).isEqualTo(psql(source, DEFAULTS));
+    }
+    System.out.println("covered: " + version.output().strip() + ": a dump and its restore");
+  }
+
+  private static EmbeddedCluster start() throws IOException {
+    return Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(5)).start();
+  }
+
+  private static List<String> dump(EmbeddedCluster cluster) {
+    return run(cluster, "pg_dump")
+        .lines()
+        // Newer releases guard a dump by a random key.
+        .filter(line -> !line.matches("\\\\(un)?restrict .*"))
+        .map(line -> line.replaceAll(" DEFAULT .*", ""))
+        .toList();
+  }
+
+  private static String psql(EmbeddedCluster cluster, String statements) {
+    return run(cluster, "psql", "-X", "--command=" + statements);
+  }
+
+  private static String run(EmbeddedCluster cluster, String... command) {
+    String address = cluster.routerPostgresAddress();
+    int colon = address.lastIndexOf(':');
+    Map<String, String> environment =
+        Map.of(
+            "PGHOST",
+            address.substring(0, colon),
+            "PGPORT",
+            address.substring(colon + 1),
+            "PGUSER",
+            "halcyon",
+            "PGDATABASE",
+            "halcyon");
+    Command.Result result = Command.run(Path.of("."), environment, List.of(command));
+    assertThat(result.code()).as("%s says: %s", List.of(command), result.output()).isZero();
+    return result.output();
+  }
+}

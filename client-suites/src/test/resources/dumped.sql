@@ -1,0 +1,76 @@
+-- What DumpIT dumps and restores: things that are easily lost on the way.
+create schema app;
+create role dump_owner;
+create role "dump reader";
+grant usage, create on schema app to dump_owner;
+
+create type mood as enum ('sad', 'ok');
+create domain a_mood as mood not null default 'ok';
+create domain posint as int check (value > 0);
+create sequence zz_numbers start 5 increment 2;
+create sequence app."un'used" maxvalue 100 cycle;
+
+create table users (
+  id serial primary key,
+  gone int,
+  email text not null unique,
+  m mood default 'ok' check (m <> 'sad'::mood or id > 1),
+  n posint,
+  code char(3) default 'abc',
+  low bigint default -5000000000,
+  ticket text default 't' || nextval('zz_numbers'),
+  tags text[],
+  doc jsonb,
+  seen timestamptz default '2020-01-01 00:00+00');
+alter table users drop column gone;
+create table app.orders (
+  id bigint generated always as identity (start 10) primary key,
+  user_id int references users match full on delete cascade deferrable,
+  total numeric(10, 2) check (total >= 0),
+  twice numeric generated always as (total * 2) stored,
+  note varchar(20),
+  unique nulls not distinct (note) include (total));
+create table "no key" (a int, "B" a_mood);
+alter table "no key" add column c bytea default '\x00ff';
+create table pairs (a int, b int, primary key (b, a));
+create table refs (a int, b int, foreign key (b, a) references pairs on delete set null (a));
+alter table refs alter column a type bigint;
+
+create index by_user on app.orders (user_id desc nulls last) include (total) where total > 0;
+create unique index by_email on users (lower(email));
+create index by_sum on pairs ((abs(a) + abs(b)));
+create index of_sad on users (n) where m = 'sad'::mood;
+
+create view starred as select * from pairs;
+alter table pairs add column late int;
+create view a_named (who, mail) as with users as (select id, email from users) select * from users;
+create view a_over as select who from a_named where who > 1;
+create view grouped as select u.id, u.email, count(*) n from users u join app.orders o on o.user_id = u.id group by u.id;
+create table old_name (x int);
+create view of_renamed as select old_name.x from old_name;
+alter table old_name rename to new_name;
+alter table new_name set schema app;
+
+insert into users (email, n, tags, doc) values ('a@b', 1, '{x,"y z"}', '{"a": 1}'), ('c@d', null, null, null);
+insert into app.orders (user_id, total, note) values (1, 3.5, e'a\tb\\'), (2, null, null);
+insert into "no key" (a) values (1), (1);
+insert into pairs values (1, 2, 3);
+insert into refs values (1, 2);
+insert into app.new_name values (7);
+select setval('app."un''used"', 42, false);
+
+alter table pairs add constraint small check (a < 1) not valid;
+alter table app.new_name add foreign key (x) references users not valid;
+
+create materialized view m_counted as select count(*) c from users;
+create materialized view a_doubled as select 2 * c d from m_counted;
+create materialized view m_empty as select 1 one with no data;
+
+comment on table users is 'people';
+comment on column users.email is 'it''s mail';
+comment on index by_email is 'folded';
+alter table app.orders owner to dump_owner;
+grant usage on schema app to "dump reader";
+grant select, update on users to "dump reader";
+grant select on starred to public;
+grant usage on sequence zz_numbers to "dump reader";

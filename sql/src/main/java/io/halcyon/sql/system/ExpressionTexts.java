@@ -1,0 +1,80 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.bind.Catalog;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Expressions of the catalog as they are shown: so that they mean the same to who reads them along
+/// his search path, also in another database. Stateless.
+final class ExpressionTexts {
+  /// A literal, in which nothing is meant, or a sequence as the catalog or the printer names it.
+  private static final Pattern SEQUENCE =
+      Pattern.compile(
+          "'[^']*'|\\b(\\d{1,9})::(?:pg_catalog\\.)?regclass|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
+
+  private ExpressionTexts() {}
+
+  /// @param stored as the catalog keeps it: sequences by OID, types of `public` without schema
+  static String shown(String stored, List<String> path, CatalogSnapshot catalog) {
+    return SEQUENCE
+        .matcher(withSchemas(stored, path, catalog))
+        .replaceAll(found ->
+            Matcher.quoteReplacement(
+                catalog.find(id(found)) instanceof SequenceDescriptor sequence
+                    ? named(sequence, path, catalog)
+                    : found.group()));
+  }
+
+  /// Returns the ids of the sequences that a stored text names.
+  static List<Integer> sequences(String stored) {
+    return SEQUENCE
+        .matcher(stored)
+        .results()
+        .map(ExpressionTexts::id)
+        .filter(id -> id != 0)
+        .distinct()
+        .toList();
+  }
+
+  private static int id(MatchResult found) {
+    String digits = found.group(1) == null ? found.group(2) : found.group(1);
+    return digits == null ? 0 : Integer.parseInt(digits);
+  }
+
+  private static String named(
+      SequenceDescriptor sequence, List<String> path, CatalogSnapshot catalog) {
+    String schema = catalog.schemaName(sequence.schema());
+    String name =
+        (path.contains(schema) ? "" : QuotedName.of(schema) + ".") + QuotedName.of(sequence.name());
+    return "'" + name.replace("'", "''") + "'::regclass";
+  }
+
+  private static String withSchemas(String stored, List<String> path, CatalogSnapshot catalog) {
+    if (path.contains("public")) {
+      return stored;
+    }
+    return Printer.print(
+        new Parser(ParserConfig.DEFAULT).expression(stored),
+        new Spelling() {
+          @Override
+          public QualifiedName type(QualifiedName name) {
+            boolean own =
+                name.parts().size() == 1
+                    && Catalog.BUILT_IN.type(name.parts()) == null
+                    && catalog.ownType(SchemaDescriptor.PUBLIC_ID, name.last()) != null;
+            return own ? new QualifiedName(name.at(), List.of("public", name.last())) : name;
+          }
+        });
+  }
+}

@@ -1,0 +1,137 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+
+/// `pg_depend`, as far as it tells whose a sequence is and in which order objects can be made, and
+/// `pg_rewrite`, by way of which views depend on what they read. Stateless.
+final class PgDependencies {
+  private static final long TYPES = 1247;
+  private static final long CLASSES = 1259;
+  private static final long DEFAULTS = 2604;
+  private static final long CONSTRAINTS = 2606;
+  private static final long SCHEMAS = 2615;
+  private static final long RULES = 2618;
+
+  /// The rules of views have an OID of their own, which nothing else is near to.
+  private static final long RULES_FROM = 3L << 29;
+
+  /// An object, by its system table and its OID there.
+  private record Address(long catalog, long id) {}
+
+  private PgDependencies() {}
+
+  static List<SystemTable> tables() {
+    return List.of(
+        SystemTable.of("pg_catalog.pg_depend", PgDependencies::dependencies),
+        SystemTable.of("pg_catalog.pg_rewrite", PgDependencies::rules));
+  }
+
+  private static void rules(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof Relation view && view.query() != null) {
+        var _ =
+            rows.next()
+                .set("oid", RULES_FROM + view.id())
+                .set("rulename", "_RETURN")
+                .set("ev_class", view.id())
+                .set("ev_type", "1")
+                .set("ev_enabled", "O")
+                .set("is_instead", true);
+      }
+    }
+  }
+
+  private static void dependencies(
+      CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof Relation relation) {
+        add(rows, relation(relation.id()), new Address(SCHEMAS, relation.schema()), "n");
+        ofQuery(rows, relation, catalog);
+      }
+      switch (descriptor) {
+        case TableDescriptor table -> ofDefaults(rows, table);
+        case SequenceDescriptor sequence -> ofSequence(rows, sequence, catalog);
+        case DomainDescriptor domain -> ofDomain(rows, domain, catalog);
+        default -> {
+          // Nothing more has to be there before it.
+        }
+      }
+    }
+  }
+
+  private static void ofQuery(SystemRows rows, Relation view, CatalogSnapshot catalog) {
+    String query = view.query();
+    if (query == null) {
+      return;
+    }
+    Address rule = new Address(RULES, RULES_FROM + view.id());
+    add(rows, rule, relation(view.id()), "i");
+    for (int used : view.uses()) {
+      add(rows, rule, relation(used), "n");
+      // Who groups by a primary key may name the other columns. Whether it does is not kept.
+      if (query.contains(" GROUP BY ")
+          && catalog.find(used) instanceof TableDescriptor table
+          && table.hasPrimaryKey()) {
+        add(rows, rule, new Address(CONSTRAINTS, SystemTexts.constraintId(table.primary())), "n");
+      }
+    }
+  }
+
+  private static void ofDefaults(SystemRows rows, TableDescriptor table) {
+    for (ColumnDescriptor column : SystemTexts.visible(table)) {
+      if (column.defaultText() != null && !column.identity()) {
+        Address own = new Address(DEFAULTS, PgRelations.defaultId(table, column));
+        ExpressionTexts.sequences(column.defaultText())
+            .forEach(id -> add(rows, own, relation(id), "n"));
+      }
+    }
+  }
+
+  private static void ofSequence(
+      SystemRows rows, SequenceDescriptor sequence, CatalogSnapshot catalog) {
+    if (catalog.find(sequence.ownerTable()) instanceof TableDescriptor table) {
+      boolean identity =
+          table.columns().stream()
+              .anyMatch(column -> column.id() == sequence.ownerColumn() && column.identity());
+      add(rows, relation(sequence.id()), relation(table.id()), identity ? "i" : "a");
+      var _ = rows.set("refobjsubid", sequence.ownerColumn());
+    }
+  }
+
+  private static void ofDomain(SystemRows rows, DomainDescriptor domain, CatalogSnapshot catalog) {
+    Address own = new Address(TYPES, domain.id());
+    SqlType base = catalog.type(domain.type());
+    if (catalog.find(base.isArray() ? base.elementOid() : base.oid()) instanceof OwnType type) {
+      add(rows, own, new Address(TYPES, type.id()), "n");
+    }
+    if (domain.defaultText() != null) {
+      ExpressionTexts.sequences(domain.defaultText())
+          .forEach(id -> add(rows, own, relation(id), "n"));
+    }
+  }
+
+  private static Address relation(int id) {
+    return new Address(CLASSES, id);
+  }
+
+  private static void add(SystemRows rows, Address dependent, Address needed, String kind) {
+    var _ =
+        rows.next()
+            .set("classid", dependent.catalog())
+            .set("objid", dependent.id())
+            .set("refclassid", needed.catalog())
+            .set("refobjid", needed.id())
+            .all(0, "objsubid", "refobjsubid")
+            .set("deptype", kind);
+  }
+}

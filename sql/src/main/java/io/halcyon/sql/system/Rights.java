@@ -1,0 +1,67 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.text.AclText;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Whose an object is and who may use it, as system tables show it. Stateless.
+public final class Rights {
+  private Rights() {}
+
+  /// Returns the name of a role; null if there is none of that OID.
+  public static @Nullable String roleName(
+      long oid, CatalogSnapshot catalog, SessionContext session) {
+    return catalog.find((int) oid) instanceof RoleDescriptor role && !isEverybody(role)
+        ? name(role, catalog, session)
+        : null;
+  }
+
+  /// Where nobody proves who he is, a name without a role stands for the owner of everything.
+  static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
+    boolean stands = role.id() == PgServer.OWNER && catalog.role(session.user()) == null;
+    return stands ? session.user() : role.name();
+  }
+
+  static String ownerName(int object, CatalogSnapshot catalog, SessionContext session) {
+    return name(catalog.owner(object), catalog, session);
+  }
+
+  /// Returns the privileges on an object; null if nobody but its owner has any.
+  ///
+  /// @param kind of the object, as {@link AclText#ofNew} has it
+  static @Nullable SqlArray granted(
+      int object, String kind, CatalogSnapshot catalog, SessionContext session) {
+    RoleDescriptor owner = catalog.owner(object);
+    String grantor = name(owner, catalog, session);
+    List<String> items = AclText.ofNew(kind, grantor);
+    int own = items.size();
+    for (RoleDescriptor role : catalog.roles()) {
+      Set<Privilege> allowed = role.privileges().getOrDefault(object, Set.of());
+      if (!allowed.isEmpty() && role.id() != owner.id()) {
+        String letters =
+            allowed.stream()
+                .sorted()
+                .map(each -> String.valueOf(each.letter))
+                .collect(Collectors.joining());
+        items.add(
+            AclText.item(isEverybody(role) ? "" : name(role, catalog, session), letters, grantor));
+      }
+    }
+    // Of the schema public, NULL would be taken to say that it is as it was made: open to all.
+    boolean untouched = items.size() == own && object != SchemaDescriptor.PUBLIC_ID;
+    return untouched ? null : SqlArray.of(Types.TEXT, items);
+  }
+
+  static boolean isEverybody(RoleDescriptor role) {
+    return role.id() == RoleDescriptor.PUBLIC.id();
+  }
+}

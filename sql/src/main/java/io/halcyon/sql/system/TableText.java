@@ -1,0 +1,129 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.SequenceDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/// Parts of a table as the SQL that gives them to another one, for `CREATE TABLE … LIKE`.
+public final class TableText {
+  private final TableDescriptor table;
+  private final CatalogSnapshot catalog;
+  private final Predicate<String> including;
+
+  /// @param including whether a kind of thing is wanted, by its word in upper case: `DEFAULTS`
+  public TableText(TableDescriptor table, CatalogSnapshot catalog, Predicate<String> including) {
+    this.table = table;
+    this.catalog = catalog;
+    this.including = including;
+  }
+
+  /// Returns what stands between the parentheses of `CREATE TABLE`.
+  public List<String> elements() {
+    List<String> elements = new ArrayList<>();
+    SystemTexts.visible(table).forEach(column -> elements.add(column(column)));
+    if (including.test("CONSTRAINTS")) {
+      for (CheckDescriptor check : table.checks()) {
+        elements.add(
+            "CONSTRAINT %s CHECK (%s)"
+                .formatted(QuotedName.of(check.name()), shown(check.condition())));
+      }
+    }
+    for (IndexDescriptor index : indexes()) {
+      if (index.constraint()) {
+        elements.add(SystemTexts.key(table, index));
+      }
+    }
+    return elements;
+  }
+
+  /// Returns the statements that follow the making of a table.
+  ///
+  /// @param name of that table, as SQL
+  public List<String> following(String name) {
+    List<String> statements = new ArrayList<>();
+    for (IndexDescriptor index : indexes()) {
+      if (!index.constraint()) {
+        statements.add(
+            "CREATE %sINDEX ON %s %s"
+                .formatted(
+                    index.unique() ? "UNIQUE " : "",
+                    name,
+                    SystemTexts.indexed(table, index, List.of(), catalog)));
+      }
+    }
+    for (ColumnDescriptor column : SystemTexts.visible(table)) {
+      String comment = column.comment();
+      if (comment != null && including.test("COMMENTS")) {
+        statements.add(
+            "COMMENT ON COLUMN %s.%s IS '%s'"
+                .formatted(name, QuotedName.of(column.name()), comment.replace("'", "''")));
+      }
+    }
+    return statements;
+  }
+
+  private List<IndexDescriptor> indexes() {
+    return including.test("INDEXES") ? SystemTexts.indexesOf(table) : List.of();
+  }
+
+  private String column(ColumnDescriptor column) {
+    SqlType type = column.sqlType();
+    String typeName =
+        type.declaredOid() < CatalogSnapshot.FIRST_USER_ID
+            ? TypeNames.display(type, column.modifier())
+            : SystemTexts.typeName(type, List.of(), catalog);
+    return QuotedName.of(column.name())
+        + " "
+        + typeName
+        + (column.notNull() ? " NOT NULL" : "")
+        + value(column);
+  }
+
+  private String value(ColumnDescriptor column) {
+    String text = column.defaultText();
+    if (text == null) {
+      return "";
+    }
+    return switch (column.generated()) {
+      case NO -> including.test("DEFAULTS") ? " DEFAULT (" + shown(text) + ")" : "";
+      case STORED ->
+          including.test("GENERATED") ? " GENERATED ALWAYS AS (" + shown(text) + ") STORED" : "";
+      case IDENTITY_ALWAYS -> identity("ALWAYS", text);
+      case IDENTITY_BY_DEFAULT -> identity("BY DEFAULT", text);
+    };
+  }
+
+  private String identity(String when, String text) {
+    if (!including.test("IDENTITY")) {
+      return "";
+    }
+    SequenceDescriptor like =
+        (SequenceDescriptor)
+            Objects.requireNonNull(catalog.find(ExpressionTexts.sequences(text).getFirst()));
+    return String.format(
+        Locale.ROOT,
+        " GENERATED %s AS IDENTITY (START %d INCREMENT %d MINVALUE %d MAXVALUE %d CACHE %d %s)",
+        when,
+        like.start(),
+        like.increment(),
+        like.min(),
+        like.max(),
+        like.cache(),
+        like.cycle() ? "CYCLE" : "NO CYCLE");
+  }
+
+  private String shown(String stored) {
+    return ExpressionTexts.shown(stored, List.of(), catalog);
+  }
+}

@@ -1,0 +1,121 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.session.SessionContext;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// The query of a view as it is shown: a text that makes the same view now, along the reader's
+/// search path. What is stored is as it was written; since then tables may have got other names and
+/// more columns. Serves one call.
+public final class ViewText implements Spelling {
+  private final String written;
+  private final CatalogView reader;
+  private final CatalogView inside;
+
+  private ViewText(Relation view, CatalogView reader) {
+    this.written = Objects.requireNonNull(view.query());
+    this.reader = reader;
+    this.inside = reader.inside(view);
+  }
+
+  /// Returns it as `pg_get_viewdef` does.
+  public static String of(Relation view, CatalogSnapshot catalog, SessionContext session) {
+    ViewText spelling =
+        new ViewText(view, new CatalogView(catalog, session.searchPath(), SystemTables.byName()));
+    Query query = parse(spelling.written);
+    String text = Printer.print(query, spelling);
+    List<String> names = shown(catalog.described(view).outputs());
+    if (!spelling.gives(query, names, session)) {
+      text =
+          "SELECT %1$s FROM (%2$s) AS %3$s (%1$s)"
+              .formatted(list(names), text, QuotedName.of(view.name()));
+    }
+    return " " + text + ";";
+  }
+
+  /// Returns whether the query by itself has the view's names for its columns.
+  private boolean gives(Query query, List<String> names, SessionContext session) {
+    try {
+      return names.equals(shown(QueryBinder.bind(query, inside, session).columns()));
+    } catch (SqlError meansNothingToThisReader) {
+      // As when it names a sequence off his path. To give the names is never wrong.
+      return false;
+    }
+  }
+
+  @Override
+  public TableRef table(TableRef.Relation relation) {
+    RelationDescriptor meant = inside.relation(relation.name().parts());
+    if (meant == null || !(reader.snapshot().find((int) meant.id()) instanceof Relation stored)) {
+      return relation;
+    }
+    RelationDescriptor found = reader.relation(List.of(meant.name()));
+    List<String> name =
+        found != null
+                && found.id() == meant.id()
+                && relation.name().parts().equals(List.of(meant.name()))
+            ? List.of(meant.name())
+            : List.of(meant.schema(), meant.name());
+    TableRef.Alias known =
+        relation.alias() == null
+            ? new TableRef.Alias(relation.name().last(), List.of(), List.of())
+            : relation.alias();
+    List<String> seen = shown(meant.outputs());
+    List<String> all = shown(reader.snapshot().described(stored).outputs());
+    if (all.subList(seen.size(), all.size()).stream().anyMatch(this::wouldShow)) {
+      String from = name.stream().map(QuotedName::of).collect(Collectors.joining("."));
+      return new TableRef.Subquery(
+          relation.at(), false, parse("SELECT " + list(seen) + " FROM " + from), known);
+    }
+    return new TableRef.Relation(
+        relation.at(),
+        new QualifiedName(relation.at(), name),
+        relation.only(),
+        meant.name().equals(relation.name().last()) ? relation.alias() : known,
+        relation.sample());
+  }
+
+  /// Returns whether a column that has come since might make a difference to the query.
+  private boolean wouldShow(String column) {
+    return Pattern.compile(
+            "(SELECT|DISTINCT|[,.)]) ?\\*(,| FROM|\\))|NATURAL |TABLE |_?json\\w*\\(|\\b"
+                + Pattern.quote(column)
+                + "\\b")
+        .matcher(written)
+        .find();
+  }
+
+  @Override
+  public List<String> column(List<String> parts) {
+    // The table may be in another schema by now.
+    return parts.subList(Math.max(0, parts.size() - 2), parts.size());
+  }
+
+  private static List<String> shown(List<OutputColumn> columns) {
+    return columns.stream().map(OutputColumn::name).filter(name -> !name.isEmpty()).toList();
+  }
+
+  private static String list(List<String> names) {
+    return names.stream().map(QuotedName::of).collect(Collectors.joining(", "));
+  }
+
+  private static Query parse(String text) {
+    return (Query) Parser.parse(text).getFirst();
+  }
+}
