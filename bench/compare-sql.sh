@@ -6,7 +6,8 @@
 #   STEPS="point update" SYSTEMS=halcyon bench/compare-sql.sh
 #
 # Environment: STEPS, CLIENTS (32), WARM_UP (30; PostgreSQL gets 3) and DURATION (10) in seconds, SCALE of tpcb (10),
-# HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres"). Needs psql and pgbench.
+# COMPILE (180: seconds of mixed load for the JVMs' compilers before the first step), HALCYON (./halcyon), BENCH_WORK,
+# SYSTEMS ("halcyon postgres"). Needs psql and pgbench.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 halcyon=${HALCYON:-$here/../halcyon}
@@ -28,8 +29,10 @@ rate() { # url step seconds; prints transactions a second and how many failed
     awk '/^number of failed/ { failed = $5 } /^tps/ { print $3, failed }'
 }
 
-measure() { # url seconds-of-warm-up
+measure() { # url seconds-of-warm-up seconds-for-compilers
   psql "$1" -Xq -v ON_ERROR_STOP=1 -f "$here/sql/schema.sql"
+  [ "$3" = 0 ] || pgbench "$1" -n -M prepared -c "${CLIENTS:-32}" -T "$3" -P 30 --max-tries 100 \
+    --file="$here"/sql/{point,index,update,insert,transfer}.sql >/dev/null
   local result
   for step in ${STEPS:-point index update insert transfer tpcb}; do
     [ "$step" != tpcb ] || pgbench "$1" -q -i -s "${SCALE:-10}"
@@ -43,12 +46,12 @@ measure() { # url seconds-of-warm-up
 measure_halcyon() {
   rm -rf "$data"
   "$halcyon" cluster start --data "$data" >&2
-  measure postgresql://halcyon@127.0.0.1:7432/halcyon "${WARM_UP:-30}"
+  measure postgresql://halcyon@127.0.0.1:7432/halcyon "${WARM_UP:-30}" "${COMPILE:-180}"
 }
 
 measure_postgres() {
   "$here/peers/postgres.sh" start
-  measure postgresql://postgres@127.0.0.1:23931/postgres 3
+  measure postgresql://postgres@127.0.0.1:23931/postgres 3 0
 }
 
 rm -f "$work/sql.txt"
