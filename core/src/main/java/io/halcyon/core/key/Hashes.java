@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Hash codes for tables in memory whose keys are users' data; never stored or sent.
 ///
 /// Java's own, of arrays, lists and buffers, are polynomials in 31. Of a million consecutive keys
-/// of a table they make 16,000 different codes, and of the pairs of two small numbers hardly more.
+/// of a table they make 22,000 different codes, and of the pairs of two small numbers hardly more.
 public final class Hashes {
   private static final Hasher64 XXH3 = Hashing.xxh3_64();
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;

@@ -105,7 +105,6 @@ final class PendingKeys {
     target.set(timestamps[at], expiries[at], buffer, valueOffsets[at], valueLengths[at]);
   }
 
-  /// Returns a hash of the key at a slice, for tables of the engine.
   private void allocate(int keys) {
     slots = new int[2 * keys];
     hashes = new int[keys];

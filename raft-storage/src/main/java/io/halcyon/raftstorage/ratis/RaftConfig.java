@@ -18,7 +18,7 @@ import java.time.Duration;
 /// @param pendingBytesMax bytes of one shard that wait for their commit; more are refused
 /// @param segmentBytes size of a log file; each shard keeps the entries of its open one in the heap
 /// @param cachedSegments closed log files of one shard whose entries stay in memory
-/// @param cacheBytes limit in bytes of the same
+/// @param cacheBytes limit in bytes of the same; one file's worth at least is taken
 /// @param flushEntries the store is flushed, so that the log can be purged, after this many entries
 /// @param retainedEntries entries kept below the purge position for followers that are a bit behind
 /// @param logBytesMax a shard's log that is larger is purged to half of this, however few entries
@@ -68,7 +68,7 @@ public record RaftConfig(
     atLeast("pending-bytes-max", pendingBytesMax, entryBytesMax);
     atLeast("segment-bytes", segmentBytes, 16 * 1024);
     atLeast("cached-segments", cachedSegments, 1);
-    atLeast("cache-bytes", cacheBytes, segmentBytes);
+    atLeast("cache-bytes", cacheBytes, 0);
     atLeast("flush-entries", flushEntries, 1);
     atLeast("retained-entries", retainedEntries, 0);
     atLeast("log-bytes-max", logBytesMax, 2 * segmentBytes);

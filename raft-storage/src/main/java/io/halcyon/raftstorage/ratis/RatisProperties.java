@@ -80,7 +80,8 @@ final class RatisProperties {
     Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(config.segmentBytes()));
     Log.setPreallocatedSize(properties, SizeInBytes.valueOf(config.segmentBytes() / 2));
     Log.setSegmentCacheNumMax(properties, config.cachedSegments());
-    Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(config.cacheBytes()));
+    Log.setSegmentCacheSizeMax(
+        properties, SizeInBytes.valueOf(Math.max(config.cacheBytes(), config.segmentBytes())));
     Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(config.entryBytesMax() + WRITE_BUFFER_MARGIN));
     Log.setPurgeGap(properties, 1);
