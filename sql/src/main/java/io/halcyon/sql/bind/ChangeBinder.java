@@ -191,18 +191,25 @@ public final class ChangeBinder {
       Scope scope,
       int first,
       SortedMap<Integer, BoundExpression> bound) {
-    if (!column.path().isEmpty()) {
-      assignPart(column, value, target, scope, first, bound);
-      return;
-    }
     int ordinal = ordinal(column, target);
+    boolean whole = column.path().isEmpty();
     BoundExpression assigned;
-    if (value instanceof Expression.Default) {
+    if (whole && value instanceof Expression.Default) {
       assigned = orNull(target.defaults().get(ordinal), target, ordinal, column.at());
     } else {
       requirePlain(target, ordinal, column.at());
-      assigned =
-          assigned(expressions(scope, Clause.UPDATE).bind(value), target.relation(), ordinal);
+      ExpressionBinder expressions = expressions(scope, Clause.UPDATE);
+      // Several parts of one column may be assigned to, one after the other.
+      BoundExpression given =
+          whole
+              ? expressions.bind(value)
+              : new PartAssignment(context, expressions)
+                  .bind(
+                      bound.getOrDefault(
+                          ordinal, stored(target.relation(), ordinal, first, column.at())),
+                      column,
+                      value);
+      assigned = assigned(given, target.relation(), ordinal);
     }
     if (target.kinds().get(ordinal) == Target.Kind.GENERATED) {
       return;
@@ -226,31 +233,11 @@ public final class ChangeBinder {
     }
   }
 
-  /// Several parts of one column may be assigned to, one after the other.
-  private void assignPart(
-      DataStatement.Target column,
-      Expression value,
-      Target target,
-      Scope scope,
-      int first,
-      SortedMap<Integer, BoundExpression> bound) {
-    int ordinal =
-        ordinal(new DataStatement.Target(column.at(), column.column(), List.of()), target);
-    requirePlain(target, ordinal, column.at());
-    RelationDescriptor.Column described = target.relation().columns().get(ordinal);
-    BoundExpression stored =
-        new BoundExpression.Column(
-            column.at(),
-            described.type(),
-            described.modifier(),
-            0,
-            first + ordinal,
-            target.relation().name(),
-            described.name());
-    BoundExpression changed =
-        new PartAssignment(context, expressions(scope, Clause.UPDATE))
-            .bind(bound.getOrDefault(ordinal, stored), column, value);
-    bound.put(ordinal, assigned(changed, target.relation(), ordinal));
+  private static BoundExpression stored(
+      RelationDescriptor relation, int ordinal, int first, Position at) {
+    RelationDescriptor.Column column = relation.columns().get(ordinal);
+    return new BoundExpression.Column(
+        at, column.type(), column.modifier(), 0, first + ordinal, relation.name(), column.name());
   }
 
   private static void requirePlain(Target target, int ordinal, Position at) {
@@ -289,9 +276,6 @@ public final class ChangeBinder {
   }
 
   static int ordinal(DataStatement.Target column, Target target) {
-    if (!column.path().isEmpty()) {
-      throw SqlError.unsupported("inserting a part of a column", column.at());
-    }
     List<RelationDescriptor.Column> columns = target.relation().columns();
     for (int i = 0; i < columns.size(); i++) {
       if (columns.get(i).name().equals(column.column()) && !columns.get(i).hidden()) {

@@ -72,6 +72,9 @@ final class InsertBinder {
       return ordinals;
     }
     for (DataStatement.Target column : given) {
+      if (!column.path().isEmpty()) {
+        throw SqlError.unsupported("inserting a part of a column", column.at());
+      }
       int ordinal = ChangeBinder.ordinal(column, target);
       if (ordinals.contains(ordinal)) {
         throw new SqlError(

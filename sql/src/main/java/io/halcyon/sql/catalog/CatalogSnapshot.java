@@ -245,7 +245,7 @@ public final class CatalogSnapshot {
     return relations.containsKey(wanted) || indexes.containsKey(wanted);
   }
 
-  /// Returns a table or view as the binder sees it; null for a sequence.
+  /// Returns a relation as the binder sees it.
   public synchronized RelationDescriptor described(Relation relation) {
     return switch (relation) {
       case TableDescriptor table ->

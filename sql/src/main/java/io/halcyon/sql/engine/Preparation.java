@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /// Finds out what a statement means in one version of the catalog, and who may run it.
 ///
@@ -144,8 +143,7 @@ final class Preparation {
       throw SqlError.unsupported("LOCK TABLE with NOWAIT", lock.at()).withHint("Set lock_timeout.");
     }
     for (TableRef.Relation table : lock.tables()) {
-      String name =
-          table.name().parts().stream().map(QuotedName::of).collect(Collectors.joining("."));
+      String name = QuotedName.joined(table.name().parts());
       var _ = QueryBinder.bind((Query) Parser.parse("TABLE " + name).getFirst(), guard, context);
     }
     guard.require(List.of());

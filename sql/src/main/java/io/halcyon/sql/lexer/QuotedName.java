@@ -2,6 +2,7 @@ package io.halcyon.sql.lexer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Names as SQL needs them written: PostgreSQL's `quote_identifier`. Stateless.
@@ -16,6 +17,16 @@ public final class QuotedName {
       plain = keyword == null || keyword.kind() == KeywordKind.UNRESERVED;
     }
     return plain ? name : "\"" + name.replace("\"", "\"\"") + "\"";
+  }
+
+  /// Returns a name of several parts as SQL.
+  public static String joined(List<String> parts) {
+    return parts.stream().map(QuotedName::of).collect(Collectors.joining("."));
+  }
+
+  /// Returns the name of an object as SQL, with its schema unless that is on a search path.
+  public static String along(List<String> path, String schema, String name) {
+    return path.contains(schema) ? of(name) : joined(List.of(schema, name));
   }
 
   /// Takes a name apart as the lexer would: `shop."Order"` are two.

@@ -62,7 +62,7 @@ final class Likes {
 
   /// Gives the new table what is no element: indexes and comments.
   void complete(SchemaDescriptor place, String table) {
-    String name = QuotedName.of(place.name()) + "." + QuotedName.of(table);
+    String name = QuotedName.joined(List.of(place.name(), table));
     for (TableText source : sources) {
       for (String statement : source.following(name)) {
         schema.transaction().catalogChanged();

@@ -55,8 +55,7 @@ final class ExpressionTexts {
   private static String named(
       SequenceDescriptor sequence, List<String> path, CatalogSnapshot catalog) {
     String schema = catalog.schemaName(sequence.schema());
-    String name =
-        (path.contains(schema) ? "" : QuotedName.of(schema) + ".") + QuotedName.of(sequence.name());
+    String name = QuotedName.along(path, schema, sequence.name());
     return "'" + name.replace("'", "''") + "'::regclass";
   }
 

@@ -117,12 +117,7 @@ final class PgRelations {
   }
 
   private static void attributes(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (SystemTable table : SystemTables.all()) {
-      int number = 1;
-      for (RelationDescriptor.Column column : table.relation().columns()) {
-        attribute(rows, table.relation().id(), column.name(), column.type(), number++, -1);
-      }
-    }
+    SystemTables.all().forEach(table -> columns(rows, table.relation()));
     for (Descriptor descriptor : catalog.all()) {
       switch (descriptor) {
         case TableDescriptor table -> {
@@ -136,11 +131,7 @@ final class PgRelations {
             attribute(rows, view.id(), name, type, i + 1, view.modifiers().get(i));
           }
         }
-        case SequenceDescriptor sequence -> {
-          attribute(rows, sequence.id(), "last_value", Types.INT8, 1, -1);
-          attribute(rows, sequence.id(), "log_cnt", Types.INT8, 2, -1);
-          attribute(rows, sequence.id(), "is_called", Types.BOOL, 3, -1);
-        }
+        case SequenceDescriptor sequence -> columns(rows, catalog.described(sequence));
         default -> {
           // No columns.
         }
@@ -150,6 +141,13 @@ final class PgRelations {
 
   private static int lastNumber(TableDescriptor table) {
     return SystemTexts.visible(table).stream().mapToInt(ColumnDescriptor::id).max().orElse(0);
+  }
+
+  private static void columns(SystemRows rows, RelationDescriptor computed) {
+    int number = 1;
+    for (RelationDescriptor.Column column : computed.columns()) {
+      attribute(rows, computed.id(), column.name(), column.type(), number++, -1);
+    }
   }
 
   /// Numbers have no gaps: pg_dump relies on it. What is gone or hidden counts as dropped.

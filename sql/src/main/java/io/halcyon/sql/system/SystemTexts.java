@@ -103,8 +103,7 @@ public final class SystemTexts {
     IndexDescriptor index =
         table.indexes().stream().filter(i -> i.id() == oid).findFirst().orElseThrow();
     String schema = catalog.schemaName(table.schema());
-    String name = QuotedName.of(index.name());
-    return path.contains(schema) ? name : QuotedName.of(schema) + "." + name;
+    return QuotedName.along(path, schema, index.name());
   }
 
   /// Returns a default as PostgreSQL shows it, sequences by their names; null if there is none.
@@ -224,8 +223,7 @@ public final class SystemTexts {
       return TypeNames.display(type, -1);
     }
     String schema = catalog.schemaName(own.schema());
-    String prefix = path.contains(schema) ? "" : QuotedName.of(schema) + ".";
-    return prefix + QuotedName.of(own.name()) + (array ? "[]" : "");
+    return QuotedName.along(path, schema, own.name()) + (array ? "[]" : "");
   }
 
   /// Returns the statement that makes an index; null if there is none of that OID.
@@ -363,8 +361,7 @@ public final class SystemTexts {
     return "FOREIGN KEY ("
         + String.join(", ", names(table, key.columns()))
         + ") REFERENCES "
-        + (path.contains(schema) ? "" : QuotedName.of(schema) + ".")
-        + QuotedName.of(parent.name())
+        + QuotedName.along(path, schema, parent.name())
         + "("
         + String.join(", ", names(parent, key.referenced()))
         + ")"

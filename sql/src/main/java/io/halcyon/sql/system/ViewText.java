@@ -79,7 +79,7 @@ public final class ViewText implements Spelling {
     List<String> seen = shown(meant.outputs());
     List<String> all = shown(reader.snapshot().described(stored).outputs());
     if (all.subList(seen.size(), all.size()).stream().anyMatch(this::wouldShow)) {
-      String from = name.stream().map(QuotedName::of).collect(Collectors.joining("."));
+      String from = QuotedName.joined(name);
       return new TableRef.Subquery(
           relation.at(), false, parse("SELECT " + list(seen) + " FROM " + from), known);
     }
