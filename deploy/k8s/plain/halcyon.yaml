@@ -121,6 +121,22 @@ metadata:
     helm.sh/chart: halcyon-0.1.0
 automountServiceAccountToken: false
 ---
+# Source: halcyon/templates/contacts.yaml
+# Read when a pod starts. Were it in the pods' own specs, another node.count would restart all of them.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: halcyon-contacts
+  labels:
+    app.kubernetes.io/name: halcyon
+    app.kubernetes.io/instance: halcyon
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: halcyon-0.1.0
+data:
+  nodes: halcyon-node-0.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-1.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-2.halcyon-nodes.halcyon.svc.cluster.local:7410
+  count: "3"
+---
 # Source: halcyon/templates/services.yaml
 # Gives each node its name; also before it is ready, as nodes need each other to become so.
 apiVersion: v1
@@ -250,7 +266,10 @@ spec:
         - name: HALCYON_ROUTER_LISTEN_HOST
           value: 0.0.0.0
         - name: HALCYON_ROUTER_CONTACTS
-          value: halcyon-node-0.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-1.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-2.halcyon-nodes.halcyon.svc.cluster.local:7410
+          valueFrom:
+            configMapKeyRef:
+              key: nodes
+              name: halcyon-contacts
         - name: HALCYON_ROUTER_SQL_SPILL_BYTES_MAX
           value: "8589934592"
         - name: HALCYON_ROUTER_TLS_CA
@@ -360,6 +379,8 @@ spec:
   replicas: 3
   # A new cluster begins when all of its nodes are there, and a node is ready when its shards have leaders.
   podManagementPolicy: Parallel
+  # A node that is back catches up and gets its leaders again before the next one goes.
+  minReadySeconds: 10
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -423,12 +444,22 @@ spec:
           value: 0.0.0.0:7481
         - name: HALCYON_NODE_ADVERTISE_HOST
           value: $(POD_NAME).halcyon-nodes.halcyon.svc.cluster.local
+        - name: HALCYON_NODE_ADVERTISE_IP
+          valueFrom:
+            fieldRef:
+              fieldPath: status.podIP
         - name: HALCYON_NODE_LABELS
           value: host=$(MACHINE),region=$(REGION),zone=$(ZONE)
         - name: HALCYON_NODE_MEMBERSHIP_JOIN
-          value: halcyon-node-0.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-1.halcyon-nodes.halcyon.svc.cluster.local:7410,halcyon-node-2.halcyon-nodes.halcyon.svc.cluster.local:7410
+          valueFrom:
+            configMapKeyRef:
+              key: nodes
+              name: halcyon-contacts
         - name: HALCYON_NODE_MEMBERSHIP_BOOTSTRAP_NODES
-          value: "3"
+          valueFrom:
+            configMapKeyRef:
+              key: count
+              name: halcyon-contacts
         - name: HALCYON_NODE_MEMBERSHIP_SHARDS
           value: "6"
         - name: HALCYON_NODE_MEMBERSHIP_REPLICATION

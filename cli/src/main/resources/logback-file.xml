@@ -4,6 +4,7 @@
     <file>${halcyon.log.file}</file>
     <append>true</append>
     <encoder><pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level %logger{0} - %msg %kvp%n</pattern></encoder>
+    <filter class="io.halcyon.cli.output.HarmlessWarnings"/>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>

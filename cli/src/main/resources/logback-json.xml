@@ -1,15 +1,8 @@
 <!-- Servers with the flag log=json: one JSON object an event on standard output. -->
 <configuration>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
-      <withSequenceNumber>false</withSequenceNumber>
-      <withNanoseconds>false</withNanoseconds>
-      <withContext>false</withContext>
-      <withMDC>false</withMDC>
-      <withMessage>false</withMessage>
-      <withArguments>false</withArguments>
-      <withFormattedMessage>true</withFormattedMessage>
-    </encoder>
+    <encoder class="io.halcyon.cli.output.JsonLogEncoder"/>
+    <filter class="io.halcyon.cli.output.HarmlessWarnings"/>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>

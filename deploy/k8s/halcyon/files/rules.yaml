@@ -15,6 +15,14 @@ groups:
         annotations:
           summary: Shard {{ $labels.shard }} has no leader; its keys cannot be read or written.
           runbook: docs/operations.md#halcyonshardwithoutleader
+      # Told by routers: a node that is gone tells nothing.
+      - alert: HalcyonReplicasMissing
+        expr: max by (namespace) (halcyon_router_shards_underreplicated) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} shards have fewer replicas on working nodes than they should: a node is down."
+          runbook: docs/operations.md#halcyonreplicasmissing
       - alert: HalcyonReplicaFailed
         expr: halcyon_replica_failed == 1
         for: 2m

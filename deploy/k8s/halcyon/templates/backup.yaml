@@ -14,6 +14,20 @@ metadata:
 spec:
   schedule: {{ .Values.backup.schedule | quote }}
   {{- include "halcyon.backupJob" (dict "root" . "args" $rotate "size" .Values.backup "room" "256Mi") | nindent 2 }}
+---
+# Never runs by itself. Into an empty cluster: kubectl create job restore --from=cronjob/{{ $full }}-restore
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ $full }}-restore
+  labels:
+    {{- include "halcyon.labels" . | nindent 4 }}
+    app.kubernetes.io/component: backup
+spec:
+  schedule: "@yearly"
+  suspend: true
+  {{- $restore := list "restore" (printf "--router=%s:7400" $full) "--newest" (printf "--from=%s" .Values.backup.place) }}
+  {{- include "halcyon.backupJob" (dict "root" . "args" $restore "size" .Values.backup "room" "256Mi") | nindent 2 }}
 {{- if .Values.backup.verify.enabled }}
 ---
 # Restores the newest backup into a cluster inside the job's own process, and reads every table.

@@ -15,6 +15,8 @@ spec:
   replicas: {{ .Values.node.count }}
   # A new cluster begins when all of its nodes are there, and a node is ready when its shards have leaders.
   podManagementPolicy: Parallel
+  # A node that is back catches up and gets its leaders again before the next one goes.
+  minReadySeconds: 10
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ .Values.node.volumesWhenDeleted }}
     whenScaled: {{ .Values.node.volumesWhenScaled }}
@@ -109,12 +111,15 @@ spec:
         # The name stays when the pod comes back with another address.
         - name: HALCYON_NODE_ADVERTISE_HOST
           value: $(POD_NAME).{{ $full }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+        # Name servers tell the address of the pod before this one for half a minute.
+        - name: HALCYON_NODE_ADVERTISE_IP
+          valueFrom: {fieldRef: {fieldPath: status.podIP}}
         - name: HALCYON_NODE_LABELS
           value: host=$(MACHINE){{ range $key, $value := merge (dict) .Values.node.labels (dict "zone" "$(ZONE)" "region" "$(REGION)") }},{{ $key }}={{ $value }}{{ end }}
         - name: HALCYON_NODE_MEMBERSHIP_JOIN
-          value: {{ include "halcyon.nodes" . }}
+          valueFrom: {configMapKeyRef: {name: {{ $full }}-contacts, key: nodes}}
         - name: HALCYON_NODE_MEMBERSHIP_BOOTSTRAP_NODES
-          value: {{ .Values.node.count | quote }}
+          valueFrom: {configMapKeyRef: {name: {{ $full }}-contacts, key: count}}
         - name: HALCYON_NODE_MEMBERSHIP_SHARDS
           value: {{ .Values.cluster.shards | quote }}
         - name: HALCYON_NODE_MEMBERSHIP_REPLICATION

@@ -54,7 +54,7 @@ spec:
         - name: HALCYON_ROUTER_LISTEN_HOST
           value: 0.0.0.0
         - name: HALCYON_ROUTER_CONTACTS
-          value: {{ include "halcyon.nodes" . }}
+          valueFrom: {configMapKeyRef: {name: {{ $full }}-contacts, key: nodes}}
         - name: HALCYON_ROUTER_SQL_SPILL_BYTES_MAX
           value: {{ mul .Values.router.spillMiB 1048576 | quote }}
         {{- include "halcyon.tlsSettings" (dict "root" . "part" "router") | nindent 8 }}

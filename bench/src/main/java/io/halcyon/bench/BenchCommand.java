@@ -1,5 +1,6 @@
 package io.halcyon.bench;
 
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,6 +24,15 @@ public final class BenchCommand implements Runnable {
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  /// Returns the command, with options of TLS wherever it connects with routers.
+  public static CommandLine line(Supplier<? extends Protection> options) {
+    CommandLine bench = new CommandLine(new BenchCommand());
+    bench.getSubcommands().values().stream()
+        .filter(command -> command.getCommandSpec().findOption("--router") != null)
+        .forEach(command -> command.addMixin("tls", options.get()));
+    return bench;
   }
 
   /// Runs the command by itself.

@@ -5,11 +5,13 @@ import io.halcyon.client.AsyncClient;
 import io.halcyon.client.ClientConfig;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
+import io.halcyon.rpc.tls.Tls;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A Halcyon cluster by its Java client. Clients are spread evenly over the routers; when one
 /// router is lost, its share goes to the others.
@@ -21,7 +23,7 @@ final class HalcyonTarget implements KvTarget {
 
   /// @param routers `host:port` each
   /// @param connectionCount how many in all; at least one for each router is opened
-  HalcyonTarget(List<String> routers, int connectionCount) {
+  HalcyonTarget(List<String> routers, int connectionCount, @Nullable Tls tls) {
     int perRouter = Math.max(1, connectionCount / routers.size());
     // A client for each connection: they must share the cluster as those of many processes do.
     for (int i = 0; i < perRouter * routers.size(); i++) {
@@ -37,7 +39,7 @@ final class HalcyonTarget implements KvTarget {
                   1,
                   defaults.outstandingMax() / perRouter,
                   defaults.eventLoops(),
-                  defaults.tls())));
+                  tls)));
     }
     clients = connections.stream().map(HalcyonClient::async).toList();
   }

@@ -12,6 +12,7 @@ import io.halcyon.client.ReadOptions;
 import io.halcyon.client.TransactionContext;
 import io.halcyon.client.TransactionOptions;
 import io.halcyon.client.Write;
+import io.halcyon.rpc.tls.Tls;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Transfers in a Halcyon cluster, by its Java client. What is sent, each line a round trip:
 ///
@@ -42,7 +44,7 @@ final class HalcyonTransfers implements TransferTarget {
 
   /// @param routers `host:port` each; clients are spread over them
   /// @param hashTag keeps all accounts on one shard; empty: they are spread over all
-  HalcyonTransfers(List<String> routers, TransferPlan plan, String hashTag) {
+  HalcyonTransfers(List<String> routers, TransferPlan plan, String hashTag, @Nullable Tls tls) {
     if (plan.mode() == TransferPlan.Mode.ONE_SHOT
         && plan.isolation() != TransferPlan.Isolation.SERIALIZABLE) {
       throw new IllegalArgumentException("Halcyon's one-shot transactions are serializable");
@@ -59,7 +61,7 @@ final class HalcyonTransfers implements TransferTarget {
                         1,
                         defaults.outstandingMax(),
                         defaults.eventLoops(),
-                        defaults.tls())))
+                        tls)))
             .toList();
     this.plan = plan;
     this.options =

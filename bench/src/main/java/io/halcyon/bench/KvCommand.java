@@ -159,7 +159,7 @@ final class KvCommand implements Callable<Integer> {
   private KvTarget open() {
     KvTarget target =
         switch (system) {
-          case HALCYON -> new HalcyonTarget(endpoints, connections);
+          case HALCYON -> new HalcyonTarget(endpoints, connections, Protection.of(spec));
           case ETCD -> new EtcdTarget(endpoints, connections);
         };
     String label = measure.label();

@@ -194,7 +194,7 @@ final class TransferCommand implements Callable<Integer> {
 
   private TransferTarget halcyon(TransferPlan plan) {
     try {
-      return new HalcyonTransfers(endpoints, plan, hashTag);
+      return new HalcyonTransfers(endpoints, plan, hashTag, Protection.of(spec));
     } catch (IllegalArgumentException wrong) {
       throw wrong(String.valueOf(wrong.getMessage()));
     }

@@ -9,6 +9,7 @@ import io.halcyon.cli.certificate.CertificateCommand;
 import io.halcyon.cli.chaos.ChaosCommand;
 import io.halcyon.cli.chaos.OwnCommands;
 import io.halcyon.cli.cluster.ClusterCommand;
+import io.halcyon.cli.connection.TlsOptions;
 import io.halcyon.cli.dataset.DataSetCommand;
 import io.halcyon.cli.demo.DemoCommand;
 import io.halcyon.cli.feed.FeedCommand;
@@ -95,7 +96,7 @@ public final class HalcyonCommand implements Runnable {
     all.put("router", () -> new RouterCommand(terminal));
     all.put("config", () -> new ConfigCommand(terminal));
     all.put("dataset", () -> new DataSetCommand(terminal));
-    all.put("bench", () -> new BenchCommand());
+    all.put("bench", () -> BenchCommand.line(TlsOptions::new));
     all.put("version", () -> new VersionCommand(terminal));
     return all;
   }

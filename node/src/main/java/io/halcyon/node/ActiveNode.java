@@ -100,7 +100,7 @@ final class ActiveNode implements AutoCloseable {
             resources.config().peer(),
             new PeerIdentity(identity.clusterId(), self, resources.peerSecurity()),
             resources.peerBind(),
-            view::dialAddress,
+            node -> view.dialAddresses(node, resources.book()),
             clock::tick,
             new News(),
             clock.physical());
@@ -157,6 +157,7 @@ final class ActiveNode implements AutoCloseable {
         .map(node -> new NodeId(node.getId()))
         .filter(node -> !node.equals(identity.node()))
         .forEach(peers::open);
+    peers.addressesChanged();
   }
 
   private void adapt(ClusterState state) {

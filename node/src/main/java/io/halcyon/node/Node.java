@@ -19,15 +19,18 @@ import io.halcyon.node.rpc.NodeServer;
 import io.halcyon.node.watch.Watches;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
+import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.tls.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -55,6 +58,7 @@ public final class Node implements AutoCloseable {
   private final NodeMetrics metrics = new NodeMetrics();
   private final ClusterView view = new ClusterView();
   private final @Nullable Tls tls;
+  private final AddressBook book;
   private final EventLoops loops;
   private final GrpcPeers peers;
   private final Pools pools = Pools.start();
@@ -113,7 +117,10 @@ public final class Node implements AutoCloseable {
                     ClusterView.parse(config.rpcListen()).getHostString(),
                     ClusterView.parse(config.peerListen()).getHostString()))
             .orElse(null);
-    this.loops = EventLoops.start(tls);
+    InetAddress ip = AddressBook.parse(config.advertiseIp());
+    this.book = new AddressBook(ip == null ? Map.of() : Map.of(config.advertiseHost(), ip));
+    var _ = view.listen(book::learn);
+    this.loops = EventLoops.ofServer(tls, book);
     this.peers = new GrpcPeers(loops);
     this.storage = StorageEnvironment.open(config.storage());
     this.watches = new Watches(pools.background());
@@ -229,6 +236,7 @@ public final class Node implements AutoCloseable {
         metrics,
         storage,
         view,
+        book,
         peers,
         bootstrap,
         new GrpcCheckpoints(peers, view, new Bandwidth(config.placement(), clock.physical())),
@@ -261,7 +269,8 @@ public final class Node implements AutoCloseable {
     return new NodeAddresses(
         (host.isEmpty() ? rpc.getHostString() : host) + ":" + rpcPort,
         (host.isEmpty() ? peer.getHostString() : host) + ":" + peer.getPort(),
-        (host.isEmpty() ? page.getHostString() : host) + ":" + httpPort);
+        (host.isEmpty() ? page.getHostString() : host) + ":" + httpPort,
+        config.advertiseIp());
   }
 
   private InetSocketAddress peerBind() {

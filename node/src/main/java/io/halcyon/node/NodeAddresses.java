@@ -7,13 +7,16 @@ import io.halcyon.rpc.release.Release;
 import java.util.Map;
 
 /// Where others reach a node, each `host:port`.
-public record NodeAddresses(String rpc, String peer, String http) {
+///
+/// @param ip the address behind the host name; empty if it is not told
+public record NodeAddresses(String rpc, String peer, String http, String ip) {
   /// Returns what a node tells of itself when it registers, at this moment.
   RegisterRequest.Builder registration(HlcClock clock, Map<String, String> labels) {
     return RegisterRequest.newBuilder()
         .setRpcAddress(rpc)
         .setRaftAddress(peer)
         .setHttpAddress(http)
+        .setIp(ip)
         .setHlc(clock.tick())
         .setWallMillis(clock.physical().millis())
         .setRelease(Release.name())

@@ -10,6 +10,7 @@ import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.ratis.RaftConfig;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
+import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.tls.TlsConfig;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,6 +23,9 @@ public record NodeConfig(
     @Describe("Address of the HTTP server for metrics and health (host:port).") String httpListen,
     @Describe("Host name or address under which others reach this node; empty: as listened on.")
         String advertiseHost,
+    @Describe(
+            "The IP address behind that name, where it changes with a restart, as a pod's does: others then need not wait for their name servers.")
+        String advertiseIp,
     @Describe("TLS of all connections with other nodes and with routers.") TlsConfig tls,
     @Describe("Labels of the node, for instance zone=a.") Map<String, String> labels,
     @Describe("The hybrid logical clock.") ClockConfig clock,
@@ -40,6 +44,7 @@ public record NodeConfig(
           "127.0.0.1:7411",
           "127.0.0.1:7481",
           "",
+          "",
           TlsConfig.OFF,
           Map.of(),
           ClockConfig.DEFAULT,
@@ -54,6 +59,11 @@ public record NodeConfig(
 
   public NodeConfig {
     labels = Map.copyOf(labels);
+    if (!advertiseIp.isEmpty()
+        && (advertiseHost.isEmpty() || AddressBook.parse(advertiseIp) == null)) {
+      throw new IllegalArgumentException(
+          "node.advertise-ip must be the IP address of node.advertise-host: " + advertiseIp);
+    }
   }
 
   /// Returns a copy with other settings of the liveness lease.
@@ -64,6 +74,7 @@ public record NodeConfig(
         peerListen,
         httpListen,
         advertiseHost,
+        advertiseIp,
         tls,
         labels,
         clock,
@@ -85,6 +96,7 @@ public record NodeConfig(
         peerListen,
         httpListen,
         advertiseHost,
+        advertiseIp,
         tls,
         labels,
         clock,
@@ -106,6 +118,7 @@ public record NodeConfig(
         peerListen,
         httpListen,
         advertiseHost,
+        advertiseIp,
         tls,
         labels,
         clock,
@@ -127,6 +140,7 @@ public record NodeConfig(
         peerListen,
         httpListen,
         advertiseHost,
+        advertiseIp,
         protection,
         labels,
         clock,
@@ -148,6 +162,7 @@ public record NodeConfig(
         peerListen,
         httpListen,
         advertiseHost,
+        advertiseIp,
         tls,
         others,
         clock,
@@ -170,6 +185,7 @@ public record NodeConfig(
         peerAddress,
         http,
         advertiseHost,
+        advertiseIp,
         tls,
         labels,
         clock,

@@ -11,6 +11,7 @@ import io.halcyon.node.watch.Watches;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.log.CheckpointSource;
 import io.halcyon.raftstorage.transport.PeerSecurity;
+import io.halcyon.rpc.AddressBook;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -35,6 +36,7 @@ record NodeResources(
     NodeMetrics metrics,
     StorageEnvironment storage,
     ClusterView view,
+    AddressBook book,
     Peers peers,
     Bootstrap bootstrap,
     CheckpointSource checkpoints,

@@ -60,7 +60,7 @@ class NodeIT {
 
   @BeforeEach
   void prepare() {
-    loops = EventLoops.start();
+    loops = EventLoops.start(1);
     ports = Stream.generate(FreePorts::take).limit(12).sorted().toList();
   }
 

@@ -10,6 +10,7 @@ import io.halcyon.router.access.Access;
 import io.halcyon.router.activity.ClusterEvents;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.admin.ClusterAdmin;
+import io.halcyon.router.admin.ClusterFigures;
 import io.halcyon.router.backup.Exporter;
 import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
@@ -38,6 +39,7 @@ import io.halcyon.router.transact.TransactionDesk;
 import io.halcyon.router.transact.TransactionStorage;
 import io.halcyon.router.transact.Transactions;
 import io.halcyon.router.watch.Watches;
+import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.HlcExchange;
@@ -56,6 +58,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -115,7 +118,9 @@ public final class Router implements AutoCloseable {
   private void open(PhysicalClock clock) throws IOException {
     Tls tls =
         config.tls().open("router.tls", Tls::router, List.of(config.listen().host())).orElse(null);
-    EventLoops loops = EventLoops.start(tls);
+    AddressBook addresses = new AddressBook(Map.of());
+    view.onChange(map -> addresses.learn(map.state()));
+    EventLoops loops = EventLoops.ofServer(tls, addresses);
     closers.push(loops::close);
     RouterMetrics metrics = new RouterMetrics();
     closers.push(metrics::close);
@@ -214,6 +219,10 @@ public final class Router implements AutoCloseable {
         "halcyon.router.state.version",
         "Version of the cluster's state the router has",
         () -> view.current().version());
+    metrics.gauge(
+        "halcyon.router.shards.underreplicated",
+        "Shards with fewer replicas on active nodes than they should have",
+        () -> ClusterFigures.underreplicated(view.current().state()));
   }
 
   private void gauges(RouterMetrics metrics, Transactions transactions) {

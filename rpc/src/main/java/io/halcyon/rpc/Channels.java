@@ -35,7 +35,7 @@ public final class Channels {
   /// @param address `host:port`
   /// @throws IllegalArgumentException if it is not one
   public static ManagedChannel open(String address, ChannelConfig config, EventLoops loops) {
-    ManagedChannel channel = open(address, config, loops.group(), loops.tls());
+    ManagedChannel channel = open(address, config, loops.group(), loops);
     keepDialling(channel);
     return channel;
   }
@@ -56,13 +56,13 @@ public final class Channels {
 
   /// Opens a channel whose connections all live on one loop.
   static ManagedChannel openOn(EventLoop loop, EventLoops loops, String address) {
-    return open(address, ChannelConfig.DEFAULT, loop, loops.tls());
+    return open(address, ChannelConfig.DEFAULT, loop, loops);
   }
 
   private static ManagedChannel open(
-      String address, ChannelConfig config, EventLoopGroup group, @Nullable Tls tls) {
-    requireAddress(address);
-    NettyChannelBuilder builder = NettyChannelBuilder.forTarget("dns:///" + address);
+      String address, ChannelConfig config, EventLoopGroup group, EventLoops loops) {
+    NettyChannelBuilder builder = builder(address, loops.addresses());
+    Tls tls = loops.tls();
     if (tls == null) {
       builder.usePlaintext();
     } else {
@@ -86,7 +86,7 @@ public final class Channels {
         .build();
   }
 
-  private static void requireAddress(String address) {
+  private static NettyChannelBuilder builder(String address, @Nullable AddressBook book) {
     int colon = address.lastIndexOf(':');
     String port = address.substring(colon + 1);
     boolean wellFormed =
@@ -98,5 +98,8 @@ public final class Channels {
     if (!wellFormed) {
       throw new IllegalArgumentException("address must be host:port: " + address);
     }
+    return book == null
+        ? NettyChannelBuilder.forTarget("dns:///" + address)
+        : BookResolver.channel(address.substring(0, colon), Integer.parseInt(port), book);
   }
 }

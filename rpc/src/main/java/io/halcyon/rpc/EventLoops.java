@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The few event loops of a process, shared by its server, its channels and its batching streams.
 /// Few on purpose: a batch can only form from what passes through the same loop.
 ///
-/// They carry the process's TLS, if it has one: servers and channels on them use it.
+/// They carry the process's TLS, if it has one, and a server's {@link AddressBook}: servers and
+/// channels on them use these.
 ///
 /// Thread-safe. Nothing that runs on a loop may block.
 public final class EventLoops implements AutoCloseable {
@@ -25,22 +26,22 @@ public final class EventLoops implements AutoCloseable {
 
   private final MultiThreadIoEventLoopGroup group;
   private final @Nullable Tls tls;
+  private final @Nullable AddressBook addresses;
 
-  private EventLoops(int count, @Nullable Tls tls) {
+  private EventLoops(int count, @Nullable Tls tls, @Nullable AddressBook addresses) {
+    this.addresses = addresses;
     this.tls = tls;
     this.group =
         new MultiThreadIoEventLoopGroup(
             count, new DefaultThreadFactory("halcyon-loop", true), NioIoHandler.newFactory());
   }
 
-  /// Starts one loop for each four cores, at least one.
-  public static EventLoops start() {
-    return start(null);
-  }
-
-  /// The same with the process's TLS; null: connections are not protected.
-  public static EventLoops start(@Nullable Tls tls) {
-    return start(Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_LOOP), tls);
+  /// Starts those of a node or router: one loop for each four cores, at least one.
+  ///
+  /// @param tls null: connections are not protected
+  public static EventLoops ofServer(@Nullable Tls tls, AddressBook addresses) {
+    int count = Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_LOOP);
+    return new EventLoops(count, tls, addresses);
   }
 
   public static EventLoops start(int count) {
@@ -51,7 +52,11 @@ public final class EventLoops implements AutoCloseable {
     if (count < 1) {
       throw new IllegalArgumentException("event loops must be at least 1: " + count);
     }
-    return new EventLoops(count, tls);
+    return new EventLoops(count, tls, null);
+  }
+
+  @Nullable AddressBook addresses() {
+    return addresses;
   }
 
   @Nullable Tls tls() {

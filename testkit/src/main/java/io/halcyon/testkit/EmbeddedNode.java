@@ -36,9 +36,14 @@ public final class EmbeddedNode implements AutoCloseable {
 
   /// Starts the node with the data it has; without effect while it runs. Returns before it has
   /// joined: see {@link EmbeddedCluster#awaitReady}.
-  public synchronized EmbeddedNode start() throws IOException {
+  public EmbeddedNode start() throws IOException {
+    return start(config);
+  }
+
+  /// The same with other settings, for this time.
+  public synchronized EmbeddedNode start(NodeConfig settings) throws IOException {
     if (running == null) {
-      running = Node.start(config);
+      running = Node.start(settings);
     }
     return this;
   }

@@ -63,7 +63,7 @@ public final class Preload {
   private void put(long number) throws InterruptedException {
     acquire(1);
     if (failures.get() > count || failuresInARow.get() >= UNDER_WAY_MAX) {
-      throw new IllegalStateException("loading failed", lastFailure);
+      throw new IllegalStateException("loading failed: " + lastFailure, lastFailure);
     }
     target.put(
         (int) (number % UNDER_WAY_MAX),

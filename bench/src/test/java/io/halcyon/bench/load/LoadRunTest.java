@@ -56,7 +56,7 @@ class LoadRunTest {
 
       assertThatThrownBy(() -> new Preload(target, 1_000_000, 10, SILENT).run())
           .isInstanceOf(IllegalStateException.class)
-          .hasMessage("loading failed")
+          .hasMessageStartingWith("loading failed: ")
           .hasRootCauseMessage("refused");
       assertThat(Integer.MAX_VALUE - target.failing.get()).isLessThan(1_000);
     }

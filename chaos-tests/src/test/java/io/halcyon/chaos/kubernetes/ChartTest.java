@@ -216,7 +216,6 @@ class ChartTest {
       PodTemplateSpec template = job.getSpec().getJobTemplate().getSpec().getTemplate();
       Container container = container(template);
       assertThat(container.getArgs())
-          .startsWith("backup")
           .contains("--encrypt-key-file=/key/key")
           .anyMatch(arg -> arg.endsWith("s3://backups/shop"));
       assertThat(container.getEnvFrom().getFirst().getSecretRef().getName()).isEqualTo("store");
@@ -228,9 +227,27 @@ class ChartTest {
     }
     assertThat(Chart.all(FULL, CronJob.class))
         .extracting(job -> job.getMetadata().getName())
-        .containsExactlyInAnyOrder("shop-halcyon-backup", "shop-halcyon-backup-verify");
+        .containsExactlyInAnyOrder(
+            "shop-halcyon-backup", "shop-halcyon-backup-verify", "shop-halcyon-restore");
+    assertThat(Chart.named(FULL, CronJob.class, "shop-halcyon-restore").getSpec().getSuspend())
+        .isTrue();
     assertThatThrownBy(() -> Chart.render("backup.enabled", "true"))
         .hasMessageContaining("backup.place must say where backups go");
+  }
+
+  @Test
+  void anotherCountOfNodesRestartsNoPod() {
+    String more = Chart.render("node.count", "5");
+    assertThat(nodes(more)).isEqualTo(nodes(PLAIN));
+    assertThat(routers(more)).isEqualTo(routers(PLAIN));
+  }
+
+  @Test
+  void aNodeTellsItsPodsAddress() {
+    assertThat(container(nodes(PLAIN)).getEnv())
+        .filteredOn(variable -> variable.getName().equals("HALCYON_NODE_ADVERTISE_IP"))
+        .map(variable -> variable.getValueFrom().getFieldRef().getFieldPath())
+        .containsExactly("status.podIP");
   }
 
   @Test

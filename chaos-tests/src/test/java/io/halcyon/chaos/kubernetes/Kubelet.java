@@ -6,9 +6,11 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarSource;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -48,6 +50,7 @@ final class Kubelet implements AutoCloseable {
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<GenericContainer<?>> containers = new ArrayList<>();
   private final Map<String, Map<String, byte[]>> secrets = new HashMap<>();
+  private final Map<String, Map<String, String>> configMaps = new HashMap<>();
 
   /// @param directory holds the volumes
   Kubelet(Path directory) {
@@ -56,6 +59,10 @@ final class Kubelet implements AutoCloseable {
 
   void secret(String name, Map<String, byte[]> entries) {
     secrets.put(name, entries);
+  }
+
+  void configMap(ConfigMap map) {
+    configMaps.put(map.getMetadata().getName(), map.getData());
   }
 
   /// A pod that has been started.
@@ -259,25 +266,33 @@ final class Kubelet implements AutoCloseable {
     Files.setAttribute(file, "unix:mode", mode);
   }
 
-  private static Map<String, String> environment(String pod, Container container) {
+  private Map<String, String> environment(String pod, Container container) {
     Map<String, String> environment = new HashMap<>();
     for (EnvVar variable : container.getEnv()) {
       String value =
-          variable.getValueFrom() == null
-              ? variable.getValue()
-              : switch (variable.getValueFrom().getFieldRef().getFieldPath()) {
-                case "metadata.name" -> pod;
-                case "spec.nodeName" -> "machine-of-" + pod;
-                case "metadata.labels['topology.kubernetes.io/zone']" -> "zone-of-" + pod;
-                case "metadata.labels['topology.kubernetes.io/region']" -> "";
-                default -> throw new AssertionError("no such field here: " + variable);
-              };
+          variable.getValueFrom() == null ? variable.getValue() : of(variable.getValueFrom(), pod);
       for (Map.Entry<String, String> known : environment.entrySet()) {
         value = value.replace("$(" + known.getKey() + ")", known.getValue());
       }
       environment.put(variable.getName(), value);
     }
     return environment;
+  }
+
+  private String of(EnvVarSource source, String pod) {
+    var entry = source.getConfigMapKeyRef();
+    if (entry != null) {
+      return Objects.requireNonNull(
+          configMaps.getOrDefault(entry.getName(), Map.of()).get(entry.getKey()));
+    }
+    return switch (source.getFieldRef().getFieldPath()) {
+      case "metadata.name" -> pod;
+      case "spec.nodeName" -> "machine-of-" + pod;
+      case "metadata.labels['topology.kubernetes.io/zone']" -> "zone-of-" + pod;
+      // Docker gives an address only with the start; its names follow at once.
+      case "status.podIP", "metadata.labels['topology.kubernetes.io/region']" -> "";
+      default -> throw new AssertionError("no such field here: " + source);
+    };
   }
 
   @Override

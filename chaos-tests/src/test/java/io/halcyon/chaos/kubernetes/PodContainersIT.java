@@ -3,6 +3,7 @@ package io.halcyon.chaos.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -70,6 +71,7 @@ class PodContainersIT {
     assumeTrue(obstacle.isEmpty(), () -> "the pods are not run: " + obstacle.orElse(""));
     try (Kubelet kubelet = new Kubelet(directory)) {
       addSecrets(kubelet);
+      Chart.all(YAML, ConfigMap.class).forEach(kubelet::configMap);
       List<Kubelet.Running> nodes = new ArrayList<>();
       for (int i = 0; i < NODES; i++) {
         nodes.add(node(kubelet, i));
@@ -88,6 +90,7 @@ class PodContainersIT {
           .contains("1 row");
       assertThat(run(kubelet, scheduled("backup"), 0)).contains("full backup of");
       assertThat(run(kubelet, scheduled("backup-verify"), 0)).contains("1 rows in 1 tables");
+      assertThat(run(kubelet, scheduled("restore"), 1)).contains("empty");
 
       try (HalcyonClient client = client(kubelet, router)) {
         assertThat(nodes.get(1).delete()).as(nodes.get(1)::log).isZero();

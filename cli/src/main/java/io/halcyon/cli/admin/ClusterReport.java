@@ -40,7 +40,7 @@ public final class ClusterReport {
                 "cluster %s, version %d, ring epoch %d%n%n",
                 state.getClusterId(), state.getVersion(), state.getRing().getEpoch());
         Printer printer = new Printer(terminal, format);
-        printer.rows(state.getNodesList().stream().map(this::node).toList());
+        printer.rows(state.getNodesList().stream().map(this::briefly).toList());
         terminal.out().println();
         printer.rows(state.getShardsList().stream().map(this::shard).toList());
         problems().forEach((problem, where) -> terminal.out().printf("%n%s: %s%n", where, problem));
@@ -69,6 +69,16 @@ public final class ClusterReport {
         .with("ringEpoch", state.getRing().getEpoch())
         .with("nodes", state.getNodesList().stream().map(this::node).toList())
         .with("shards", state.getShardsList().stream().map(this::shard).toList());
+  }
+
+  /// A pod's name is as wide as a terminal, so it is shown once.
+  private Row briefly(NodeRecord node) {
+    String host = node.getRpcAddress().replaceFirst(":\\d+$", ":");
+    return node(
+        node.toBuilder()
+            .setRaftAddress(node.getRaftAddress().replace(host, ":"))
+            .setHttpAddress(node.getHttpAddress().replace(host, ":"))
+            .build());
   }
 
   private Row node(NodeRecord node) {

@@ -30,6 +30,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  halcyon restore --from /backups/tuesday",
       "  halcyon restore --from s3://backups/shop/tuesday --encrypt-key-file backup.key",
+      "  halcyon restore --newest --from s3://backups/shop",
       "  halcyon restore --from /backups/tuesday --at 1764000000000.3",
       "  halcyon restore --from /backups/tuesday --table shop.orders --table shop.lines",
       "  halcyon restore --from /backups/tuesday --prefix country/ --overwrite"
@@ -37,6 +38,7 @@ import picocli.CommandLine.Option;
 public final class RestoreCommand implements Callable<Integer> {
   @Mixin private final BackupOptions options = new BackupOptions();
   @Mixin private final PlaceOptions places = new PlaceOptions();
+  @Mixin private final NewestOption newest = new NewestOption();
   private final Terminal terminal;
 
   @Option(
@@ -83,7 +85,11 @@ public final class RestoreCommand implements Callable<Integer> {
         var progress = new Progress(terminal, "records")) {
       RestoreRun.Request request =
           new RestoreRun.Request(
-              places.at(from), options.timestamp(at), options.range(), tables, overwrite);
+              newest.of(places.at(from)),
+              options.timestamp(at),
+              options.range(),
+              tables,
+              overwrite);
       RestoreRun.Result result = new RestoreRun(connection, request, progress::at).run();
       Duration took = progress.elapsed();
       progress.clear();

@@ -4,7 +4,6 @@ import io.halcyon.backup.KeyRange;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.restore.RestoreRun;
 import io.halcyon.backup.rpc.BackupConnection;
-import io.halcyon.backup.series.Series;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
@@ -40,15 +39,11 @@ final class TryCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @Mixin private final PlaceOptions places = new PlaceOptions();
+  @Mixin private final NewestOption newest = new NewestOption();
   private final Terminal terminal;
 
   @Parameters(paramLabel = "PLACE", description = "The backup's directory or s3://BUCKET/PATH.")
   private String place = "";
-
-  @Option(
-      names = "--newest",
-      description = "PLACE has several backups, as `rotate` makes them: try the newest.")
-  private boolean newest;
 
   @Option(
       names = {"-o", "--output"},
@@ -65,7 +60,7 @@ final class TryCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (places;
         var progress = new Progress(terminal, "records")) {
-      BackupDirectory backup = backup();
+      BackupDirectory backup = newest.of(places.at(place));
       RestoreRun.Request request =
           new RestoreRun.Request(backup, 0, KeyRange.ALL, List.of(), false);
       try (EmbeddedCluster cluster = Halcyon.cluster(1).shards(1).start()) {
@@ -80,11 +75,6 @@ final class TryCommand implements Callable<Integer> {
         return 0;
       }
     }
-  }
-
-  private BackupDirectory backup() throws IOException {
-    BackupDirectory named = places.at(place);
-    return newest ? new Series(named).newest() : named;
   }
 
   /// Reads all rows, which decodes them; returns how many tables and rows there are.

@@ -1,5 +1,6 @@
 package io.halcyon.cli.connection;
 
+import io.halcyon.bench.Protection;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.PemFiles;
 import io.halcyon.rpc.tls.Tls;
@@ -16,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// The options that protect the connection with a router.
-public final class TlsOptions {
+public final class TlsOptions implements Protection {
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init") // set by picocli
   private CommandSpec spec;
@@ -73,7 +74,8 @@ public final class TlsOptions {
   /// Returns the protection; null if none is asked for.
   ///
   /// @throws ParameterException if files cannot be used
-  @Nullable Tls open() {
+  @Override
+  public @Nullable Tls open() {
     if (ca.isEmpty()) {
       if (!cert.isEmpty() || !key.isEmpty()) {
         throw wrong("--tls-cert and --tls-key need --tls-ca");

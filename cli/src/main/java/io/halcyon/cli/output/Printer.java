@@ -8,6 +8,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class Printer {
   private static final JsonFactory JSON = new JsonFactory();
   private static final int ROWS_AT_A_TIME = 1_000;
-  private static final int COLUMN_WIDTH_MAX = 60;
+
+  /// One long cell sticks out, and does not pull all other rows apart.
+  private static final int PADDING_MAX = 60;
 
   private final Terminal terminal;
   private final OutputFormat format;
@@ -89,11 +92,11 @@ public final class Printer {
   private static List<Integer> measure(List<String> names, List<List<String>> cells) {
     List<Integer> measured = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
-      int widest = names.get(i).length();
-      for (List<String> line : cells) {
-        widest = Math.max(widest, width(line.get(i)));
-      }
-      measured.add(Math.min(widest, COLUMN_WIDTH_MAX));
+      int column = i;
+      IntSummaryStatistics cell =
+          cells.stream().mapToInt(line -> width(line.get(column))).summaryStatistics();
+      measured.add(
+          Math.max(names.get(i).length(), Math.min(cell.getMax(), cell.getMin() + PADDING_MAX)));
     }
     return Collections.unmodifiableList(measured);
   }

@@ -25,6 +25,14 @@ class PrinterTest {
   }
 
   @Test
+  void aColumnOfLongNamesStaysUnderItsHeading() {
+    String name = "n".repeat(70);
+    new Printer(terminal, OutputFormat.TABLE).rows(List.of(Row.of("name", name).with("size", 1)));
+    assertThat(out.toString(UTF_8))
+        .isEqualToNormalizingNewlines("NAME" + " ".repeat(68) + "SIZE\n" + name + "  1\n");
+  }
+
+  @Test
   void jsonIsOneObjectALine() {
     new Printer(terminal, OutputFormat.JSON)
         .rows(List.of(Row.of("a", "\"x\"\n").with("b", List.of(1, 2)).with("c", null)));

@@ -5,6 +5,8 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.rpc.AddressBook;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -59,11 +61,23 @@ public final class ClusterView {
   /// Returns where to reach a node for messages between peers; null while that is unknown, and when
   /// another node has come to that address since this one went down: a machine that lost its disk
   /// comes back under a new id.
-  public @Nullable InetSocketAddress dialAddress(NodeId id) {
+  @Nullable InetSocketAddress dialAddress(NodeId id) {
     return node(id)
         .filter(node -> member(node) || !taken(node))
         .map(node -> parse(node.getRaftAddress()))
         .orElse(null);
+  }
+
+  /// Returns the places to try for that: where the node has said that it is, then its name.
+  public List<InetSocketAddress> dialAddresses(NodeId id, AddressBook book) {
+    InetSocketAddress named = dialAddress(id);
+    if (named == null) {
+      return List.of();
+    }
+    InetAddress told = book.told(named.getHostString());
+    return told == null
+        ? List.of(named)
+        : List.of(new InetSocketAddress(told, named.getPort()), named);
   }
 
   private boolean taken(NodeRecord gone) {

@@ -209,6 +209,7 @@ public final class SystemLeader {
             .setRpcAddress(request.getRpcAddress())
             .setRaftAddress(request.getRaftAddress())
             .setHttpAddress(request.getHttpAddress())
+            .setIp(request.getIp())
             .setRelease(request.getRelease())
             .setOldestLevel(levels.oldest())
             .setNewestLevel(levels.newest())

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -47,7 +48,7 @@ class ClockRelayTest {
             PeerTransportConfig.DEFAULT,
             new PeerIdentity("test", self),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            addresses::get,
+            peer -> Stream.ofNullable(addresses.get(peer)).toList(),
             clock::tick,
             (from, hlc) -> floor.heard(from.node(), hlc),
             SystemClock.INSTANCE);

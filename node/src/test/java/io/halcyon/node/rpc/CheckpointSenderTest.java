@@ -53,7 +53,7 @@ class CheckpointSenderTest {
 
   @BeforeEach
   void start() throws IOException {
-    loops = EventLoops.start();
+    loops = EventLoops.start(1);
     server =
         RpcServer.builder(
                 RpcServerConfig.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),

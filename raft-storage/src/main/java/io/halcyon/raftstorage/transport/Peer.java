@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// | state | event | next |
 /// |---|---|---|
-/// | waiting | backoff over, or the peer has called in | dialling |
+/// | waiting | backoff over, the peer has called in or moved | dialling |
 /// | dialling | WELCOME | connected |
 /// | dialling | failure, refusal, timeout | waiting |
 /// | connected | connection lost, silence, clock refused | waiting |
@@ -52,6 +52,11 @@ final class Peer {
   private volatile boolean closed;
   private @Nullable Channel channel;
   private @Nullable Future<?> backoff;
+  // While TCP is being set up.
+  private @Nullable Channel dialling;
+  // Where the peer was thought to be at the last attempt, and which of these that went to.
+  private List<InetSocketAddress> places = List.of();
+  private int turn;
   private int attempts;
   private long dialledNanos;
   private long lastReceivedNanos;
@@ -141,28 +146,36 @@ final class Peer {
   }
 
   private void dial() {
-    if (!closed) {
-      // A look-up may block for seconds, so it does not run on the event loop.
-      Thread.ofVirtual().name("halcyon-peer-resolve").start(this::resolve);
+    if (closed) {
+      return;
     }
+    List<InetSocketAddress> now = addresses.addressesOf(node);
+    turn = now.equals(places) ? turn + 1 : 0;
+    places = now;
+    if (now.isEmpty()) {
+      failed("address unknown");
+      return;
+    }
+    InetSocketAddress address = now.get(Math.floorMod(turn, now.size()));
+    // A look-up may block for seconds, so it does not run on the event loop.
+    Thread.ofVirtual().name("halcyon-peer-resolve").start(() -> resolve(address));
   }
 
-  private void resolve() {
-    InetSocketAddress address = addresses.addressOf(node);
-    if (address != null && address.isUnresolved()) {
-      address = new InetSocketAddress(address.getHostString(), address.getPort());
-    }
-    InetSocketAddress target = address;
+  private void resolve(InetSocketAddress address) {
+    InetSocketAddress target =
+        address.isUnresolved()
+            ? new InetSocketAddress(address.getHostString(), address.getPort())
+            : address;
     if (!loop.isShuttingDown()) {
       loop.execute(() -> connect(target));
     }
   }
 
-  private void connect(@Nullable InetSocketAddress address) {
+  private void connect(InetSocketAddress address) {
     if (closed) {
       return;
     }
-    if (address == null || address.isUnresolved()) {
+    if (address.isUnresolved()) {
       failed("address unknown: " + address);
       return;
     }
@@ -177,7 +190,9 @@ final class Peer {
             .disableResolver()
             .handler(new Initializer())
             .connect(address);
+    dialling = opened.channel();
     opened.addListener(result -> {
+      dialling = null;
       if (result.isSuccess()) {
         greet(opened.channel());
       } else {
@@ -224,6 +239,16 @@ final class Peer {
   void calledIn() {
     if (!loop.isShuttingDown()) {
       loop.execute(this::endBackoff);
+    }
+  }
+
+  /// Gives up waiting for an address that the peer has left: nothing may ever answer from there.
+  void followIfMoved() {
+    if (connected == null && !addresses.addressesOf(node).equals(places)) {
+      if (dialling != null) {
+        dialling.close();
+      }
+      endBackoff();
     }
   }
 
@@ -301,6 +326,7 @@ final class Peer {
       return true;
     }
     attempts = 0;
+    places = List.of();
     lastReceivedNanos = context.clock.monotonicNanos();
     context.counters.connects.increment();
     log.atInfo().addKeyValue("node", greeting.from()).log("peer connected");

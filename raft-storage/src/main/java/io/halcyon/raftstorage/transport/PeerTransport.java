@@ -120,6 +120,15 @@ public final class PeerTransport implements AutoCloseable {
     peer(peer);
   }
 
+  /// Has peers that are not connected be dialled at once if they are elsewhere now.
+  public void addressesChanged() {
+    for (Peer peer : peers.values()) {
+      if (!peer.loop().isShuttingDown()) {
+        peer.loop().execute(peer::followIfMoved);
+      }
+    }
+  }
+
   /// Closes the connection to `peer` and fails what waits for it.
   public void forget(NodeId peer) {
     Peer gone = peers.remove(peer);

@@ -115,7 +115,7 @@ final class RatisNodes implements AutoCloseable {
               PeerTransportConfig.DEFAULT,
               new PeerIdentity("test", new Incarnation(node, checkpoints.incrementAndGet())),
               address(node),
-              this::address,
+              peer -> List.of(address(peer)),
               () -> 0,
               (_, _) -> true,
               SystemClock.INSTANCE);

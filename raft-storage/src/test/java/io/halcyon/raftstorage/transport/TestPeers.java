@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Transports on loopback that know each other's current address.
@@ -48,7 +49,7 @@ final class TestPeers implements AutoCloseable {
             config,
             new PeerIdentity(cluster, self),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            addresses::get,
+            peer -> Stream.ofNullable(addresses.get(peer)).toList(),
             member.clock::get,
             member,
             SystemClock.INSTANCE);

@@ -1,15 +1,35 @@
 package io.halcyon.router.admin;
 
+import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.RingRecord;
+import io.halcyon.proto.v1.ShardRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What follows from a cluster's state and its nodes' reports, for all who show it. Stateless.
 public final class ClusterFigures {
   private ClusterFigures() {}
+
+  /// Returns how many shards have fewer replicas on active nodes than they should have.
+  public static long underreplicated(ClusterState state) {
+    int wanted = Integer.parseInt(state.getSettingsOrDefault(ClusterSettings.REPLICATION, "0"));
+    Set<Long> active =
+        state.getNodesList().stream()
+            .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE)
+            .map(NodeRecord::getId)
+            .collect(Collectors.toSet());
+    return state.getShardsList().stream()
+        .map(ShardRecord::getReplicasList)
+        .filter(all -> all.stream().filter(one -> active.contains(one.getNode())).count() < wanted)
+        .count();
+  }
 
   /// Returns the replica that leads a shard; of several that say so, the one with the latest term.
   public static @Nullable ReplicaStatus leader(List<ReplicaStatus> replicas, int shard) {

@@ -41,6 +41,13 @@ class CheckupTest {
     }
   }
 
+  @Test
+  void shardsOfANodeThatIsDownAreUnderreplicated() {
+    assertThat(ClusterFigures.underreplicated(state.build())).isZero();
+    state.getNodesBuilder(2).setLiveness(NodeRecord.Liveness.DOWN);
+    assertThat(ClusterFigures.underreplicated(state.build())).isEqualTo(2);
+  }
+
   private List<Finding> findings() {
     return Checkup.of(cluster.setState(state).build());
   }

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
@@ -170,7 +171,7 @@ final class RaftRpcCluster implements AutoCloseable {
             TRANSPORT,
             identity,
             bind,
-            addresses::get,
+            peer -> Stream.ofNullable(addresses.get(peer)).toList(),
             clock::incrementAndGet,
             listener,
             SystemClock.INSTANCE);

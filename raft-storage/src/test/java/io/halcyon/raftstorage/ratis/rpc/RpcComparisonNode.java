@@ -129,7 +129,7 @@ public final class RpcComparisonNode implements PeerListener {
               PeerTransportConfig.DEFAULT,
               new PeerIdentity("bench", new Incarnation(self, 1)),
               addresses.get((int) self.value() - 1),
-              node -> addresses.get((int) node.value() - 1),
+              node -> List.of(addresses.get((int) node.value() - 1)),
               clock::get,
               this,
               SystemClock.INSTANCE);

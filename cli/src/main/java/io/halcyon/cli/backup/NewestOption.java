@@ -1,0 +1,19 @@
+package io.halcyon.cli.backup;
+
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.series.Series;
+import java.io.IOException;
+import picocli.CommandLine.Option;
+
+/// The option that chooses from a series of backups: a picocli mixin.
+final class NewestOption {
+  @Option(
+      names = "--newest",
+      description = "PLACE has several backups, as `backup rotate` makes them: take the newest.")
+  private boolean newest;
+
+  /// Returns the backup that is meant by a place.
+  BackupDirectory of(BackupDirectory place) throws IOException {
+    return newest ? new Series(place).newest() : place;
+  }
+}

@@ -1,0 +1,172 @@
+#!/usr/bin/env bash
+# day-two.sh [STEP...] - does what docs/kubernetes.md says, on the Kubernetes of kubernetes.sh, while a client reads and writes.
+# Prints a line for each step; ends with an error if a step does, a call of the client fails, or a row is lost. About a quarter of an hour:
+#
+#   deploy/docker/prepare-debian.sh && deploy/k8s/trial/kubernetes.sh up && deploy/k8s/trial/day-two.sh; deploy/k8s/trial/kubernetes.sh down
+#
+# Needs helm, psql, curl and SeaweedFS's weed (as the object store), too. Steps: see the last lines.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+kubernetes=deploy/k8s/trial/kubernetes.sh
+work=${TRIAL_WORK:-${TMPDIR:-/tmp}/halcyon-kubernetes}
+service=shop-halcyon.data.svc.cluster.local
+started=()
+
+k() { $kubernetes run kubectl -n data "$@"; }
+upgrade() { $kubernetes run helm -n data upgrade shop deploy/k8s/halcyon --reuse-values --timeout 10m "$@"; }
+halcyon() { k exec deploy/shop-halcyon-router -- halcyon "$@"; }
+sql() { PGPASSWORD=secret $kubernetes run psql -XqAt "host=$service port=7432 user=halcyon sslmode=verify-full sslrootcert=$work/ca.crt" -c "$1"; }
+machine_of() { k get pod "shop-halcyon-node-$1" -o jsonpath='{.spec.nodeName}'; }
+rolled_out() { k rollout status --timeout 10m statefulset/shop-halcyon-node deploy/shop-halcyon-router; }
+metric() { $kubernetes run curl -sf "http://$service:7480/metrics" | sed -n "s/^$1 //p"; }
+whole() { [ "$(metric halcyon_router_shards_underreplicated)" = 0.0 ]; }
+lacking() { [ "$(metric halcyon_router_shards_underreplicated)" != 0.0 ]; }
+settled() { whole && halcyon admin cluster -o json | grep -qE '"node":"'"$1"'"[^}]*"replicas":[4-9]'; }
+
+await() {
+  local end=$((SECONDS + 300))
+  until "$@"; do
+    [ $SECONDS -lt $end ] || { echo "gave up waiting for: $*" && return 1; }
+    sleep 1
+  done
+}
+
+# With the process id of the command itself, which is ended with this script.
+background() { # log command...
+  $kubernetes run "${@:2}" >"$work/$1" 2>&1 &
+  started+=($!)
+}
+
+job() {
+  k create job "$1-$SECONDS" --from="cronjob/shop-halcyon-$1" -o name >"$work/job"
+  k wait --for=condition=complete --timeout 5m "$(cat "$work/job")" || { k logs "$(cat "$work/job")" && return 1; }
+  k logs "$(cat "$work/job")"
+}
+
+helm_install() {
+  $kubernetes run helm -n data install shop deploy/k8s/halcyon --set image.tag=latest "$@"
+  rolled_out
+  local file
+  for file in ca.crt tls.crt tls.key; do
+    k get secret shop-halcyon-router-tls -o jsonpath="{.data.${file/./\\.}}" | base64 -d >"$work/$file"
+  done
+}
+
+install() {
+  $kubernetes load halcyon
+  k create namespace data
+  k label namespace data pod-security.kubernetes.io/enforce=restricted
+  k create secret generic shop-users --from-literal=halcyon=secret
+  helm_install --set users.secret=shop-users
+  $kubernetes run helm -n data test shop
+  sql "CREATE TABLE orders AS SELECT i AS id, md5(i::text) AS item FROM generate_series(1, 20000) i"
+}
+
+backup() {
+  mkdir -p "$work/objects"
+  AWS_ACCESS_KEY_ID=trial AWS_SECRET_ACCESS_KEY=secret background objects.log \
+    weed server -s3 -ip=10.77.0.1 -dir="$work/objects" -volume.max=100 -master.volumeSizeLimitMB=64 -master.telemetry=false
+  await $kubernetes run curl -sf -X PUT --aws-sigv4 aws:amz:here:s3 -u trial:secret -H x-amz-content-sha256:UNSIGNED-PAYLOAD http://10.77.0.1:8333/backups
+  k create secret generic backup-store --from-literal=AWS_ACCESS_KEY_ID=trial --from-literal=AWS_SECRET_ACCESS_KEY=secret \
+    --from-literal=AWS_REGION=here --from-literal=AWS_ENDPOINT_URL=http://10.77.0.1:8333
+  k create secret generic backup-key --from-literal=key="$(openssl rand -hex 32)"
+  upgrade --set backup.enabled=true,backup.place=s3://backups/shop,backup.secret=backup-store,backup.keySecret=backup-key
+  job backup
+  job backup-verify
+}
+
+restart_nodes() { k rollout restart statefulset/shop-halcyon-node && rolled_out; }
+
+restart_routers() { k rollout restart deploy/shop-halcyon-router && rolled_out; }
+
+scale_out() {
+  local before
+  before=$(k get pod shop-halcyon-node-0 -o jsonpath='{.metadata.uid}')
+  upgrade --set node.count=4
+  rolled_out
+  await settled n4
+  [ "$before" = "$(k get pod shop-halcyon-node-0 -o jsonpath='{.metadata.uid}')" ]
+}
+
+drain_machine() {
+  local machine
+  machine=$(machine_of 0)
+  k drain "$machine" --delete-emptydir-data --timeout 2m
+  # The budget keeps a second node from going.
+  if k drain "$(machine_of 1)" --delete-emptydir-data --dry-run=server --pod-selector app.kubernetes.io/component=node --timeout 3s; then return 1; fi
+  k uncordon "$machine"
+  rolled_out
+}
+
+lose_machine() {
+  local machine
+  machine=$(machine_of 1)
+  # Services are reached by way of m1.
+  [ "$machine" != m1 ] || machine=$(machine_of 2)
+  $kubernetes kill "${machine#m}"
+  await lacking
+  k wait --for=condition=Ready=unknown "node/$machine" --timeout 2m
+  $kubernetes boot "${machine#m}"
+  await whole
+  rolled_out
+}
+
+lose_volume() {
+  k delete pvc data-shop-halcyon-node-2 --wait=false
+  k delete pod shop-halcyon-node-2
+  rolled_out
+  halcyon admin node decommission n3
+  await settled n5
+}
+
+scale_in() {
+  upgrade --set node.count=3
+  k wait --for=delete pod/shop-halcyon-node-3 --timeout 2m
+  k delete pvc data-shop-halcyon-node-3
+  whole
+}
+
+# No pod knows where any other is. Clients wait, or give up.
+restart_all() {
+  k delete pod -l 'app.kubernetes.io/component in (node, router)'
+  rolled_out
+}
+
+restore() {
+  $kubernetes run helm -n data get values shop -o yaml >"$work/values.yaml"
+  $kubernetes run helm -n data uninstall shop --wait
+  k delete pvc --all
+  helm_install -f "$work/values.yaml"
+  job restore
+}
+
+client() {
+  HALCYON_JAVA_OPTS=-XX:TieredStopAtLevel=1 background client.log ./halcyon bench kv --router $service:7400 \
+    --tls-ca "$work/ca.crt" --tls-cert "$work/tls.crt" --tls-key "$work/tls.key" --keys 2000 --rate 50 --clients 3000 --duration 7200
+  await grep -q ' ops p50' "$work/client.log"
+}
+
+step() {
+  local begun=$SECONDS seen=0
+  case $1 in
+    install | backup | restart_all | restore) [ -z "${load:-}" ] || kill "$load" && load= ;;
+    *)
+      [ -n "${load:-}" ] || { client && load=${started[-1]}; }
+      seen=$(wc -l <"$work/client.log")
+      ;;
+  esac
+  printf '%-16s' "$1"
+  echo "## $1" >&3
+  "$1" >&3 2>&3
+  [ "$(sql "SELECT count(*) FROM orders WHERE item = md5(id::text)")" = 20000 ]
+  printf '%4d s' $((SECONDS - begun))
+  [ -z "${load:-}" ] || tail -n "+$((seen + 1))" "$work/client.log" | tr -d , | awk '
+    { for (i = 1; i <= NF; i++) { if ($i == "ops") calls += $(i - 1); if ($i == "failed") failed += $(i + 1); if ($i == "max" && $(i + 1) > most) most = $(i + 1) } }
+    END { printf "  %6d calls, %d failed, slowest %.1f s", calls, failed, most / 1000; exit failed > 0 || calls == 0 }'
+  echo
+}
+
+exec 3>>"$work/day-two.log"
+trap '[ $? = 0 ] || echo "  FAILED: see $work/day-two.log"; kill "${started[@]}" 2>/dev/null || true' EXIT
+[ $# -gt 0 ] || set -- install backup restart_nodes restart_routers scale_out drain_machine lose_machine lose_volume scale_in restart_all restore
+for each in "$@"; do step "$each"; done

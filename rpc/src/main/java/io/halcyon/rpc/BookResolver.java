@@ -1,0 +1,146 @@
+package io.halcyon.rpc;
+
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
+import io.grpc.NameResolverRegistry;
+import io.grpc.Status;
+import io.grpc.StatusOr;
+import io.grpc.SynchronizationContext;
+import io.grpc.netty.NettyChannelBuilder;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Tells a channel where its server is, by an {@link AddressBook}. gRPC's own resolver would keep
+/// an answer for 30 s more than the name server has.
+///
+/// Owned by the channel's synchronization context.
+final class BookResolver extends NameResolver {
+  private static final String SCHEME = "halcyon";
+  private static final Args.Key<Target> TARGET = Args.Key.create("halcyon-target");
+
+  static {
+    NameResolverRegistry.getDefaultRegistry().register(new Provider());
+  }
+
+  private record Target(AddressBook book, String host, int port) {}
+
+  private final Target target;
+  private final SynchronizationContext context;
+  private @Nullable Listener2 listener;
+  private Runnable unwatch = () -> {};
+  private boolean lookingUp;
+  // An answer to what was asked before the node moved is dropped.
+  private int moves;
+
+  private BookResolver(Target target, SynchronizationContext context) {
+    this.target = target;
+    this.context = context;
+  }
+
+  /// Returns the builder of a channel to `host:port`.
+  static NettyChannelBuilder channel(String host, int port, AddressBook book) {
+    return NettyChannelBuilder.forTarget(SCHEME + ":///node")
+        .setNameResolverArg(TARGET, new Target(book, host, port));
+  }
+
+  @Override
+  public String getServiceAuthority() {
+    return target.host() + ":" + target.port();
+  }
+
+  @Override
+  public void start(Listener2 told) {
+    listener = told;
+    unwatch = target.book().watch(target.host(), () -> context.execute(this::moved));
+    // Whoever begins anew has often failed before, so the name server is asked, too.
+    refresh();
+  }
+
+  /// With no other address left, the channel gives up what it has, or dials, at the old one.
+  private void moved() {
+    InetAddress now = target.book().told(target.host());
+    if (now != null) {
+      moves++;
+      tell(found(List.of(now)));
+    }
+  }
+
+  @Override
+  public void refresh() {
+    if (lookingUp) {
+      return;
+    }
+    lookingUp = true;
+    int asked = moves;
+    Thread.ofVirtual()
+        .name("halcyon-resolve")
+        .start(() -> {
+          StatusOr<List<EquivalentAddressGroup>> answer = lookUp();
+          context.execute(() -> {
+            lookingUp = false;
+            if (asked == moves) {
+              tell(answer);
+            }
+          });
+        });
+  }
+
+  private StatusOr<List<EquivalentAddressGroup>> lookUp() {
+    try {
+      return found(target.book().lookUp(target.host()));
+    } catch (UnknownHostException e) {
+      return StatusOr.fromStatus(
+          Status.UNAVAILABLE.withDescription("unknown host " + target.host()).withCause(e));
+    }
+  }
+
+  private StatusOr<List<EquivalentAddressGroup>> found(List<InetAddress> places) {
+    return StatusOr.fromValue(
+        places.stream()
+            .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, target.port())))
+            .toList());
+  }
+
+  private void tell(StatusOr<List<EquivalentAddressGroup>> addresses) {
+    if (listener != null) {
+      var _ =
+          listener.onResult2(ResolutionResult.newBuilder().setAddressesOrError(addresses).build());
+    }
+  }
+
+  @Override
+  public void shutdown() {
+    listener = null;
+    unwatch.run();
+  }
+
+  private static final class Provider extends NameResolverProvider {
+    @Override
+    public NameResolver newNameResolver(URI ignored, Args args) {
+      return new BookResolver(
+          Objects.requireNonNull(args.getArg(TARGET)), args.getSynchronizationContext());
+    }
+
+    @Override
+    public String getDefaultScheme() {
+      return SCHEME;
+    }
+
+    @Override
+    protected boolean isAvailable() {
+      return true;
+    }
+
+    /// The lowest: it must not become the default of other channels in the process.
+    @Override
+    protected int priority() {
+      return 0;
+    }
+  }
+}
