@@ -57,7 +57,8 @@ install() {
   k create namespace data
   k label namespace data pod-security.kubernetes.io/enforce=restricted
   k create secret generic shop-users --from-literal=halcyon=secret
-  helm_install --set users.secret=shop-users
+  # All machines share this host's cores, and the second compiler of each new pod would take them.
+  helm_install --set users.secret=shop-users --set javaOptions=-XX:TieredStopAtLevel=1
   $kubernetes run helm -n data test shop
   sql "CREATE TABLE orders AS SELECT i AS id, md5(i::text) AS item FROM generate_series(1, 20000) i"
 }

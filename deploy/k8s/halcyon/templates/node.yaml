@@ -99,7 +99,7 @@ spec:
         - name: REGION
           valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
         - name: HALCYON_JAVA_OPTS
-          value: {{ include "halcyon.java" .Values.node.memoryMiB | quote }}
+          value: {{ list (include "halcyon.java" .Values.node.memoryMiB) .Values.javaOptions | compact | join " " | quote }}
         - name: HALCYON_NODE_DATA
           value: /data
         - name: HALCYON_NODE_RPC_LISTEN

@@ -50,7 +50,7 @@ spec:
       args: [router, --log={{ .Values.logFormat }}]
       env:
         - name: HALCYON_JAVA_OPTS
-          value: {{ include "halcyon.java" .Values.router.memoryMiB | quote }}
+          value: {{ list (include "halcyon.java" .Values.router.memoryMiB) .Values.javaOptions | compact | join " " | quote }}
         - name: HALCYON_ROUTER_LISTEN_HOST
           value: 0.0.0.0
         - name: HALCYON_ROUTER_CONTACTS

@@ -327,7 +327,9 @@ final class Duties implements AutoCloseable {
     if (leaves || resources.view().shard(replica.shard()).filter(s -> loses(s, self)).isPresent()) {
       return true;
     }
-    if (TokenMover.needsLeader(resources.view().current(), replica.shard())) {
+    // The system shard is no load, and all leases hang on it: not for a node that has just started.
+    if (replica.shard().equals(ShardId.SYSTEM)
+        || TokenMover.needsLeader(resources.view().current(), replica.shard())) {
       return false;
     }
     long now = resources.clock().physical().monotonicNanos();

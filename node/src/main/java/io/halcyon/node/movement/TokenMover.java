@@ -63,10 +63,10 @@ public final class TokenMover {
     this.clock = clock;
   }
 
-  /// Returns whether the movement under way would have to begin again if a shard's leader changed.
+  /// Returns whether the movement under way would have to begin again if a data shard's leader
+  /// changed.
   public static boolean needsLeader(ClusterState state, ShardId shard) {
-    return state.hasTokenMove()
-        && (shard.equals(ShardId.SYSTEM) || shard.value() == state.getTokenMove().getTo());
+    return state.hasTokenMove() && shard.value() == state.getTokenMove().getTo();
   }
 
   /// Carries on with what is under way, and with what remains to be moved.
