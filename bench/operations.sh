@@ -57,14 +57,18 @@ overload() {
 }
 
 take_share() {
-  cluster add-node
+  nice -n 19 "$halcyon" admin rebalance resume
   # The console's events cost less to ask for than a command's JVM.
   until [ "$(curl -sf http://127.0.0.1:7480/cluster.json | grep -oE 'is on n[1-3], n[1-3], n4' | wc -l)" -ge 3 ]; do sleep 1; done
 }
 
+# The new JVM's start is measured apart: here it takes the others' cores, which it would not on a machine of its own.
 grow() {
+  "$halcyon" admin rebalance pause
+  steady warm-up $((2 * duration)) >/dev/null
+  under_load join "$duration" cluster add-node
   steady quiet "$duration"
-  under_load grow $((3 * duration / 2)) take_share
+  under_load grow "$duration" take_share
   "$halcyon" admin cluster
 }
 

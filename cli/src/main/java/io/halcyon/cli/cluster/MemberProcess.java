@@ -42,6 +42,8 @@ final class MemberProcess {
     "-Xlog:cds+dynamic=off",
     "-Xms32m",
     "-XX:MaxDirectMemorySize=128m",
+    // Else loading classes costs several full collections.
+    "-XX:MetaspaceSize=256m",
     // With a thread that died for lack of memory a server would go on and not serve.
     "-XX:+ExitOnOutOfMemoryError"
   };
