@@ -74,3 +74,5 @@ grant usage on schema app to "dump reader";
 grant select, update on users to "dump reader";
 grant select on starred to public;
 grant usage on sequence zz_numbers to "dump reader";
+alter default privileges for role dump_owner grant select on tables to "dump reader";
+alter default privileges in schema app grant usage on sequences to "dump reader";

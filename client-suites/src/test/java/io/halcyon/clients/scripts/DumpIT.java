@@ -48,6 +48,9 @@ class DumpIT {
               "GRANT SELECT,UPDATE ON TABLE public.users TO \"dump reader\";",
               "SELECT pg_catalog.setval('app.\"un''used\"', 42, false);",
               "10\t1\t3.50\ta\\tb\\\\")
+          .anyMatch(
+              line -> line.startsWith("ALTER DEFAULT PRIVILEGES FOR ROLE dump_owner GRANT SELECT"))
+          .anyMatch(line -> line.contains("IN SCHEMA app GRANT USAGE ON SEQUENCES"))
           .anyMatch(line -> line.endsWith("MATCH FULL ON DELETE CASCADE DEFERRABLE;"))
           .anyMatch(line -> line.endsWith("ON DELETE SET NULL (a);"))
           .anyMatch(line -> line.endsWith("UNIQUE NULLS NOT DISTINCT (note) INCLUDE (total);"));
@@ -66,7 +69,7 @@ class DumpIT {
         .lines()
         // Newer releases guard a dump by a random key.
         .filter(line -> !line.matches("\\\\(un)?restrict .*"))
-        .map(line -> line.replaceAll(" DEFAULT .*", ""))
+        .map(line -> line.replaceAll(" DEFAULT (?!PRIVILEGES).*", ""))
         .toList();
   }
 

@@ -31,6 +31,7 @@ public final class Roles {
           Map.of(),
           Set.of(),
           Map.of(),
+          Set.of(),
           null);
   private volatile CatalogSnapshot catalog = new CatalogSnapshot(0, List.of(alice));
   private volatile @Nullable HalcyonException broken;

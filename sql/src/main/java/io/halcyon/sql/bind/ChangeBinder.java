@@ -167,21 +167,48 @@ public final class ChangeBinder {
       if (!assignment.row()) {
         assign(columns.getFirst(), assignment.value(), target, scope, first, bound);
       } else if (assignment.value() instanceof Expression.Row row) {
-        if (row.fields().size() != columns.size()) {
-          throw new SqlError(
-              SqlState.SYNTAX_ERROR,
-              "number of columns does not match number of values",
-              assignment.at());
-        }
+        requireWidth(assignment, row.fields().size());
         for (int i = 0; i < columns.size(); i++) {
           assign(columns.get(i), row.fields().get(i), target, scope, first, bound);
         }
+      } else if (assignment.value() instanceof Expression.ScalarQuery(Position at, var query)) {
+        List<BoundExpression> fields =
+            RowFields.ofOnlyRow(expressions(scope, Clause.UPDATE).rows(query), at);
+        requireWidth(assignment, fields.size());
+        for (int i = 0; i < columns.size(); i++) {
+          assignWhole(columns.get(i), fields.get(i), target, bound);
+        }
       } else {
-        throw SqlError.unsupported("a subquery as the source of several columns", assignment.at());
+        throw new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression",
+            assignment.value().at());
       }
     }
     requireOnce(assignments);
     return bound;
+  }
+
+  private static void requireWidth(DataStatement.Assignment assignment, int values) {
+    if (values != assignment.targets().size()) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR,
+          "number of columns does not match number of values",
+          assignment.value().at());
+    }
+  }
+
+  private void assignWhole(
+      DataStatement.Target column,
+      BoundExpression value,
+      Target target,
+      SortedMap<Integer, BoundExpression> bound) {
+    if (!column.path().isEmpty()) {
+      throw SqlError.unsupported("assigning a subquery's column to a part of one", column.at());
+    }
+    int ordinal = ordinal(column, target);
+    requirePlain(target, ordinal);
+    bound.put(ordinal, assigned(value, target.relation(), ordinal));
   }
 
   private void assign(
@@ -197,7 +224,7 @@ public final class ChangeBinder {
     if (whole && value instanceof Expression.Default) {
       assigned = orNull(target.defaults().get(ordinal), target, ordinal, column.at());
     } else {
-      requirePlain(target, ordinal, column.at());
+      requirePlain(target, ordinal);
       ExpressionBinder expressions = expressions(scope, Clause.UPDATE);
       // Several parts of one column may be assigned to, one after the other.
       BoundExpression given =
@@ -226,8 +253,7 @@ public final class ChangeBinder {
         if (before != null && (before.path().isEmpty() || column.path().isEmpty())) {
           throw new SqlError(
               SqlState.SYNTAX_ERROR,
-              "multiple assignments to same column \"%s\"".formatted(column.column()),
-              column.at());
+              "multiple assignments to same column \"%s\"".formatted(column.column()));
         }
       }
     }
@@ -240,13 +266,12 @@ public final class ChangeBinder {
         at, column.type(), column.modifier(), 0, first + ordinal, relation.name(), column.name());
   }
 
-  private static void requirePlain(Target target, int ordinal, Position at) {
+  private static void requirePlain(Target target, int ordinal) {
     String name = target.relation().columns().get(ordinal).name();
     SqlError error =
         new SqlError(
             SqlState.GENERATED_ALWAYS,
-            "column \"%s\" can only be updated to DEFAULT".formatted(name),
-            at);
+            "column \"%s\" can only be updated to DEFAULT".formatted(name));
     switch (target.kinds().get(ordinal)) {
       case PLAIN -> {
         // Anything may be assigned.

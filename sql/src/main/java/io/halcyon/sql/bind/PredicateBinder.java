@@ -32,7 +32,15 @@ final class PredicateBinder {
 
   /// Binds an infix operator, which compares rows field by field.
   BoundExpression binary(Expression.Binary binary) {
-    return compare(binary.operator(), binary.left(), binary.right(), binary.at());
+    Position at = binary.at();
+    if (binary.left() instanceof Expression.Row row
+        && binary.right() instanceof Expression.ScalarQuery subquery) {
+      BoundQuery query = expressions.rows(subquery.query());
+      RowFields.requireWidth(query, row.fields().size(), at);
+      List<BoundExpression> fields = expressions.bindAll(row.fields());
+      return rows(binary.operator(), fields, RowFields.ofOnlyRow(query, at), at);
+    }
+    return compare(binary.operator(), binary.left(), binary.right(), at);
   }
 
   private BoundExpression compare(

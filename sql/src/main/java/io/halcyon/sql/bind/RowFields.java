@@ -1,10 +1,16 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.TypeDetails.Field;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Row;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Rows as values, and their fields. Stateless.
@@ -49,6 +55,59 @@ final class RowFields {
           made;
       default -> null;
     };
+  }
+
+  /// Returns the columns of a subquery's only row, as of `(a, b) = (SELECT …)`: NULL if it has
+  /// none.
+  ///
+  /// @throws SqlError 0A000 unless it gives the same each time: it may be run for each of them
+  static List<BoundExpression> ofOnlyRow(BoundQuery query, Position at) {
+    List<OutputColumn> columns = query.columns();
+    if (columns.size() > 1 && !Repeatable.is(query)) {
+      throw SqlError.unsupported("a row from a subquery that is volatile or locks", at);
+    }
+    BoundExpression row =
+        new BoundExpression.Subquery(
+            at,
+            Types.RECORD,
+            -1,
+            BoundExpression.Subquery.SubqueryKind.SCALAR,
+            asRows(query, columnsOf(query, at), at));
+    return IntStream.range(0, columns.size())
+        .mapToObj(i -> select(row, new Field("", columns.get(i).type()), i))
+        .toList();
+  }
+
+  /// Returns what stands for each column of a query.
+  static List<BoundExpression> columnsOf(BoundQuery query, Position at) {
+    List<BoundExpression> all = new ArrayList<>();
+    for (OutputColumn column : query.columns()) {
+      all.add(
+          new BoundExpression.Column(at, column.type(), column.modifier(), 0, all.size(), "", ""));
+    }
+    return all;
+  }
+
+  /// Returns a query of one column, a row of values that are computed from another's.
+  static BoundQuery asRows(BoundQuery query, List<BoundExpression> fields, Position at) {
+    return new BoundQuery.Project(
+        query, List.of(new OutputColumn("", Types.RECORD, -1)), List.of(row(fields, at)));
+  }
+
+  static BoundExpression row(List<BoundExpression> fields, Position at) {
+    return new BoundExpression.RowConstructor(
+        at, Types.RECORD, -1, List.copyOf(fields), Row.defaultNames(fields.size()));
+  }
+
+  /// @throws SqlError 42601 unless a subquery has so many columns
+  static void requireWidth(BoundQuery query, int width, Position at) {
+    int size = query.columns().size();
+    if (size != width) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR,
+          "subquery has too %s columns".formatted(size > width ? "many" : "few"),
+          at);
+    }
   }
 
   /// Takes a field out of a row: a call of a function that SQL cannot name.

@@ -128,6 +128,12 @@ public record ColumnDescriptor(
         comment);
   }
 
+  /// Returns it as one that nothing can name.
+  public ColumnDescriptor hiding() {
+    return new ColumnDescriptor(
+        id, name, sqlType(), modifier, notNull, defaultText, generated, true, missing, comment);
+  }
+
   public ColumnDescriptor withNotNull(boolean value) {
     return new ColumnDescriptor(
         id, name, sqlType(), modifier, value, defaultText, generated, hidden, missing, comment);

@@ -33,36 +33,32 @@ public record ForeignKeyDescriptor(
   }
 
   public ForeignKeyDescriptor named(String newName) {
+    return with(newName, index, validated);
+  }
+
+  public ForeignKeyDescriptor valid() {
+    return with(name, index, true);
+  }
+
+  /// Returns it as it finds the same columns by another index.
+  public ForeignKeyDescriptor onIndex(int number) {
+    return with(name, number, validated);
+  }
+
+  private ForeignKeyDescriptor with(String newName, int newIndex, boolean isValidated) {
     return new ForeignKeyDescriptor(
         id,
         newName,
         columns,
         table,
         referenced,
-        index,
+        newIndex,
         matchFull,
         onUpdate,
         onDelete,
         setColumns,
         deferrable,
         initiallyDeferred,
-        validated);
-  }
-
-  public ForeignKeyDescriptor valid() {
-    return new ForeignKeyDescriptor(
-        id,
-        name,
-        columns,
-        table,
-        referenced,
-        index,
-        matchFull,
-        onUpdate,
-        onDelete,
-        setColumns,
-        deferrable,
-        initiallyDeferred,
-        true);
+        isValidated);
   }
 }

@@ -18,6 +18,10 @@ public record Materialized(
     names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
   }
 
+  Materialized naming(Map<String, Relation.Found> others) {
+    return new Materialized(query, uses, others, populated);
+  }
+
   /// Returns it with or without rows.
   public Materialized holding(boolean now) {
     return new Materialized(query, uses, names, now);

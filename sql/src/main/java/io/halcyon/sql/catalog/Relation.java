@@ -1,9 +1,11 @@
 package io.halcyon.sql.catalog;
 
 import io.halcyon.sql.ast.ObjectKind;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,18 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
   /// Returns {@link #uses} by their names in its query, as {@link #written}.
   default Map<String, Found> names() {
     return Map.of();
+  }
+
+  /// Returns it as it has found other relations, or more or fewer of their columns.
+  default Relation finding(UnaryOperator<Found> change) {
+    Map<String, Found> others = new HashMap<>(names());
+    others.replaceAll((_, found) -> change.apply(found));
+    return switch (this) {
+      case ViewDescriptor view -> view.naming(others);
+      case TableDescriptor table when table.materialized() instanceof Materialized view ->
+          table.materializing(view.naming(others));
+      case TableDescriptor _, SequenceDescriptor _ -> this;
+    };
   }
 
   /// Returns a name with its schema, if it has one.

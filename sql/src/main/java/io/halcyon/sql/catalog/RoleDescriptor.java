@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param owns objects; those that nobody owns are the first role's
 /// @param keys rights on the keys of the key-value interface, by what the keys begin with, in
 ///   hexadecimal digits
+/// @param defaults privileges that it gets on objects that others make from now on
 public record RoleDescriptor(
     int id,
     String name,
@@ -29,6 +30,7 @@ public record RoleDescriptor(
     Map<Integer, Set<Privilege>> privileges,
     Set<Integer> owns,
     Map<String, Set<KeyRight>> keys,
+    Set<DefaultPrivilege> defaults,
     @Nullable String comment)
     implements Descriptor {
   public static final int UNLIMITED = -1;
@@ -49,6 +51,7 @@ public record RoleDescriptor(
           Map.of(SchemaDescriptor.PUBLIC_ID, Set.of(Privilege.USAGE)),
           Set.of(),
           Map.of(),
+          Set.of(),
           null);
 
   /// Who may do everything in a new cluster, with the OID of PostgreSQL's first role.
@@ -64,6 +67,7 @@ public record RoleDescriptor(
           Map.of(),
           Set.of(),
           Map.of(),
+          Set.of(),
           null);
 
   /// Whose members may read and write all keys of the key-value interface.
@@ -79,6 +83,7 @@ public record RoleDescriptor(
           Map.of(),
           Set.of(),
           ALL_KEYS,
+          Set.of(),
           null);
 
   /// What a role may do by itself; not passed on to members.
@@ -121,6 +126,7 @@ public record RoleDescriptor(
     owns = Set.copyOf(owns);
     // Roles that were stored before there were such rights have none.
     keys = keys == null ? (id == KEY_VALUE_ID ? ALL_KEYS : Map.of()) : Map.copyOf(keys);
+    defaults = defaults == null ? Set.of() : Set.copyOf(defaults);
   }
 
   /// Returns whether it is there without being made, and stays.
@@ -202,6 +208,21 @@ public record RoleDescriptor(
     return draft.done();
   }
 
+  public RoleDescriptor withDefaults(Set<DefaultPrivilege> others) {
+    Draft draft = new Draft(this);
+    draft.defaults = others;
+    return draft.done();
+  }
+
+  /// Returns it without any privilege that it has been granted, on objects or keys.
+  public RoleDescriptor unprivileged() {
+    Draft draft = new Draft(this);
+    draft.privileges = Map.of();
+    draft.keys = Map.of();
+    draft.defaults = Set.of();
+    return draft.done();
+  }
+
   /// Hides how the password is checked.
   @Override
   public String toString() {
@@ -220,6 +241,7 @@ public record RoleDescriptor(
     private Map<Integer, Set<Privilege>> privileges;
     private Set<Integer> owns;
     private Map<String, Set<KeyRight>> keys;
+    private Set<DefaultPrivilege> defaults;
     private @Nullable String comment;
 
     Draft(RoleDescriptor from) {
@@ -233,6 +255,7 @@ public record RoleDescriptor(
       privileges = from.privileges;
       owns = from.owns;
       keys = from.keys;
+      defaults = from.defaults;
       comment = from.comment;
     }
 
@@ -248,6 +271,7 @@ public record RoleDescriptor(
           privileges,
           owns,
           keys,
+          defaults,
           comment);
     }
   }

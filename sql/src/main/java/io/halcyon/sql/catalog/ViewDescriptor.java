@@ -29,4 +29,9 @@ public record ViewDescriptor(
     // Absent in what earlier versions have stored.
     names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
   }
+
+  ViewDescriptor naming(Map<String, Relation.Found> others) {
+    return new ViewDescriptor(
+        id, schema, name, columns, types, modifiers, query, uses, others, comment);
+  }
 }

@@ -32,25 +32,34 @@ public final class ChangeGuard {
   public static void settle(
       Authority authority, Statement statement, CatalogSnapshot before, CatalogEdit edit) {
     if (!authority.isSuperuser()) {
-      judge(authority, statement, before, edit);
+      judge(authority, statement, before, edit.snapshot());
     }
-    // Whoever has added a column, its sequence is the table's owner's.
+    RoleDescriptor maker = authority.role();
     for (Descriptor now : List.copyOf(edit.snapshot().all())) {
-      if (now instanceof SequenceDescriptor sequence
-          && before.find(sequence.id()) == null
-          && before.find(sequence.ownerTable()) instanceof TableDescriptor table) {
-        Owners.transfer(edit, Set.of(sequence.id()), before.owner(table.id()));
+      if (before.find(now.id()) != null || !isOwned(now)) {
+        continue;
       }
+      if (now instanceof SequenceDescriptor sequence
+          && before.find(sequence.ownerTable()) instanceof TableDescriptor table) {
+        // Whoever has added a column, its sequence is the table's owner's.
+        Owners.transfer(edit, Set.of(sequence.id()), before.owner(table.id()));
+      } else if (maker != null) {
+        Owners.transfer(edit, Set.of(now.id()), maker);
+      }
+      DefaultPrivileges.grant(edit, now);
     }
   }
 
+  private static boolean isOwned(Descriptor object) {
+    return !(object instanceof RoleDescriptor) && !SchemaDescriptor.isTemporary(object);
+  }
+
   private static void judge(
-      Authority authority, Statement statement, CatalogSnapshot before, CatalogEdit edit) {
-    CatalogSnapshot after = edit.snapshot();
+      Authority authority, Statement statement, CatalogSnapshot before, CatalogSnapshot after) {
     Set<Integer> made = new HashSet<>();
     for (Descriptor now : List.copyOf(after.all())) {
       Descriptor old = before.find(now.id());
-      if (now instanceof RoleDescriptor || now.equals(old) || SchemaDescriptor.isTemporary(now)) {
+      if (!isOwned(now) || now.equals(old)) {
         continue;
       }
       if (old == null) {
@@ -73,14 +82,9 @@ public final class ChangeGuard {
       }
     }
     for (Descriptor old : before.all()) {
-      boolean judged = !(old instanceof RoleDescriptor) && !SchemaDescriptor.isTemporary(old);
-      if (judged && after.find(old.id()) == null) {
+      if (isOwned(old) && after.find(old.id()) == null) {
         authority.requireOwner(old.id());
       }
-    }
-    RoleDescriptor role = authority.role();
-    if (role != null && !made.isEmpty()) {
-      edit.put(role.owning(made));
     }
   }
 

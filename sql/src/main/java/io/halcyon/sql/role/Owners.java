@@ -1,6 +1,7 @@
 package io.halcyon.sql.role;
 
 import io.halcyon.sql.ast.RoleSpec;
+import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -15,6 +16,7 @@ import io.halcyon.sql.session.SessionContext;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Gives objects other owners. Stateless.
 public final class Owners {
@@ -29,13 +31,7 @@ public final class Owners {
     CatalogSnapshot catalog = transaction.snapshot();
     Authority authority = Authority.of(catalog, session);
     authority.requireOwner(object.id());
-    RoleDescriptor owner = role(catalog, session, authority, to);
-    if (!authority.includes(owner)) {
-      throw new SqlError(
-          SqlState.INSUFFICIENT_PRIVILEGE,
-          "must be member of role \"%s\"".formatted(owner.name()),
-          to.at());
-    }
+    RoleDescriptor owner = own(catalog, session, to);
     if (object instanceof Relation relation && !authority.isSuperuser()) {
       Authority.of(catalog, owner.name()).require(Privilege.CREATE, relation.schema());
     }
@@ -62,12 +58,79 @@ public final class Owners {
     }
   }
 
-  /// Where nobody is asked who he is, a user without a role is as good as the first one.
-  private static RoleDescriptor role(
-      CatalogSnapshot catalog, SessionContext session, Authority authority, RoleSpec to) {
-    boolean self = to.kind() != RoleSpec.Kind.NAMED || session.user().equals(to.name());
-    return self && authority.role() == null && authority.isSuperuser()
-        ? RoleDescriptor.FIRST
-        : RoleChanges.role(catalog, session, to);
+  /// Returns a role whose rights the session's user has. Where nobody is asked who he is, a user
+  /// without a role is as good as the first one.
+  ///
+  /// @throws SqlError 42501 if he has not; 42704 if there is no such role
+  static RoleDescriptor own(CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
+    Authority authority = Authority.of(catalog, session);
+    boolean self =
+        spec.kind() == RoleSpec.Kind.NAMED
+            ? session.user().equals(spec.name())
+            : spec.kind() != RoleSpec.Kind.PUBLIC;
+    if (self && authority.role() == null && authority.isSuperuser()) {
+      return RoleDescriptor.FIRST;
+    }
+    RoleDescriptor role = RoleChanges.role(catalog, session, spec);
+    if (role.id() == RoleDescriptor.PUBLIC.id()) {
+      throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"public\" does not exist", spec.at());
+    }
+    if (!authority.includes(role)) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "must be member of role \"%s\"".formatted(role.name()),
+          spec.at());
+    }
+    return role;
+  }
+
+  /// `REASSIGN OWNED`; privileges stay with those who have them.
+  static String reassign(
+      EngineTransaction transaction, SessionContext session, RoleStatement.ReassignOwned reassign) {
+    RoleDescriptor heir = own(transaction.snapshot(), session, reassign.to());
+    for (RoleSpec spec : reassign.from()) {
+      RoleDescriptor role = leaving(transaction, session, spec, "reassign ownership of");
+      transfer(transaction.edit(), role.owns(), heir);
+    }
+    return "REASSIGN OWNED";
+  }
+
+  /// What `DROP OWNED` does to roles: takes away all that they have been granted.
+  ///
+  /// @return the objects that they own
+  public static List<Descriptor> dispossess(
+      EngineTransaction transaction, SessionContext session, List<RoleSpec> roles) {
+    Set<Integer> owned = new TreeSet<>();
+    for (RoleSpec spec : roles) {
+      RoleDescriptor role = leaving(transaction, session, spec, "drop");
+      Authority authority = Authority.of(transaction.snapshot(), session);
+      // As for REVOKE: it is not for members to take away what others have given their group.
+      for (int object : role.privileges().keySet()) {
+        if (transaction.snapshot().find(object) != null) {
+          authority.requireOwner(object);
+        }
+      }
+      if (!authority.isSuperuser() && !(role.keys().isEmpty() && role.defaults().isEmpty())) {
+        throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to drop objects");
+      }
+      owned.addAll(role.owns());
+      transaction.edit().put(role.unprivileged());
+      DefaultPrivileges.endOf(role, transaction.edit());
+    }
+    return owned.stream()
+        .flatMap(id -> Stream.ofNullable(transaction.snapshot().find(id)))
+        .toList();
+  }
+
+  private static RoleDescriptor leaving(
+      EngineTransaction transaction, SessionContext session, RoleSpec spec, String doing) {
+    RoleDescriptor role = own(transaction.snapshot(), session, spec);
+    if (role.isBuiltIn()) {
+      throw new SqlError(
+          SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+          "cannot %s objects owned by role %s because they are required by the database system"
+              .formatted(doing, role.name()));
+    }
+    return role;
   }
 }

@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement.GrantPrivileges;
 import io.halcyon.sql.ast.RoleStatement.GrantTarget;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DefaultPrivilege.Kind;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 
 /// Runs `GRANT` and `REVOKE` of privileges on tables, views, sequences and schemas.
@@ -40,14 +42,11 @@ final class PrivilegeChanges {
 
   /// @return the command tag
   String run(GrantPrivileges grant) {
-    if (grant.grantOption() || grant.grantedBy() != null) {
-      throw SqlError.unsupported("GRANT OPTION and GRANTED BY", grant.at());
-    }
     Authority authority = Authority.of(transaction.snapshot(), session);
     for (Descriptor object : objects(grant.target())) {
       // Who owns the schema's objects may grant them; the schema's owner may not.
       authority.requireOwner(object.id());
-      Set<Privilege> privileges = privileges(grant, object);
+      Set<Privilege> privileges = privileges(grant, Objects.requireNonNull(Kind.of(object)));
       for (RoleSpec grantee : grant.grantees()) {
         RoleDescriptor role = RoleChanges.role(transaction.snapshot(), session, grantee);
         EnumSet<Privilege> allowed = EnumSet.noneOf(Privilege.class);
@@ -70,16 +69,18 @@ final class PrivilegeChanges {
       }
       switch (target.kind()) {
         case "TABLE", "SEQUENCE" -> found.add(relation(name, target.kind().equals("SEQUENCE")));
-        case "SCHEMA" -> found.add(schema(name));
-        case "ALL TABLES IN SCHEMA" -> found.addAll(relations(schema(name), false));
-        case "ALL SEQUENCES IN SCHEMA" -> found.addAll(relations(schema(name), true));
+        case "SCHEMA" -> found.add(schema(transaction.snapshot(), name.last()));
+        case "ALL TABLES IN SCHEMA" ->
+            found.addAll(relations(schema(transaction.snapshot(), name.last()), false));
+        case "ALL SEQUENCES IN SCHEMA" ->
+            found.addAll(relations(schema(transaction.snapshot(), name.last()), true));
         default -> throw unsupported(target);
       }
     }
     return found;
   }
 
-  private static SqlError unsupported(GrantTarget target) {
+  static SqlError unsupported(GrantTarget target) {
     return SqlError.unsupported("privileges on " + target.kind(), target.at());
   }
 
@@ -98,13 +99,11 @@ final class PrivilegeChanges {
     return (Descriptor) found;
   }
 
-  private SchemaDescriptor schema(QualifiedName name) {
-    SchemaDescriptor found = transaction.snapshot().schema(name.last());
+  static SchemaDescriptor schema(CatalogSnapshot catalog, String name) {
+    SchemaDescriptor found = catalog.schema(name);
     if (found == null) {
       throw new SqlError(
-          SqlState.INVALID_SCHEMA_NAME,
-          "schema \"%s\" does not exist".formatted(name.last()),
-          name.at());
+          SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name));
     }
     return found;
   }
@@ -119,12 +118,16 @@ final class PrivilegeChanges {
         .toList();
   }
 
-  private static Set<Privilege> privileges(GrantPrivileges grant, Descriptor object) {
+  /// Returns the privileges that a statement names.
+  static Set<Privilege> privileges(GrantPrivileges grant, Kind kind) {
+    if (grant.grantOption() || grant.grantedBy() != null) {
+      throw SqlError.unsupported("GRANT OPTION and GRANTED BY", grant.at());
+    }
     Set<Privilege> possible =
-        switch (object) {
-          case SequenceDescriptor _ -> OF_SEQUENCES;
-          case SchemaDescriptor _ -> OF_SCHEMAS;
-          default -> OF_TABLES;
+        switch (kind) {
+          case SEQUENCES -> OF_SEQUENCES;
+          case SCHEMAS -> OF_SCHEMAS;
+          case TABLES -> OF_TABLES;
         };
     if (grant.privileges().isEmpty()) {
       return possible;
@@ -142,19 +145,18 @@ final class PrivilegeChanges {
               .orElseThrow(() ->
                   new SqlError(
                       INVALID_GRANT_OPERATION,
-                      "invalid privilege type %s for %s".formatted(name, kind(object)),
-                      each.at())));
+                      "invalid privilege type %s for %s".formatted(name, word(kind)))));
     }
     return named;
   }
 
   static final String INVALID_GRANT_OPERATION = "0LP01";
 
-  private static String kind(Descriptor object) {
-    return switch (object) {
-      case SequenceDescriptor _ -> "sequence";
-      case SchemaDescriptor _ -> "schema";
-      default -> "relation";
+  private static String word(Kind kind) {
+    return switch (kind) {
+      case SEQUENCES -> "sequence";
+      case SCHEMAS -> "schema";
+      case TABLES -> "relation";
     };
   }
 }

@@ -72,10 +72,10 @@ public final class RoleChanges {
       case RoleStatement.AlterSettings settings ->
           throw SqlError.unsupported("ALTER ROLE with settings", settings.at());
       case RoleStatement.AlterDefaultPrivileges defaults ->
-          throw SqlError.unsupported("ALTER DEFAULT PRIVILEGES", defaults.at());
-      case RoleStatement.ReassignOwned reassign ->
-          throw SqlError.unsupported("REASSIGN OWNED", reassign.at());
-      case RoleStatement.DropOwned owned -> throw SqlError.unsupported("DROP OWNED", owned.at());
+          new DefaultPrivileges(transaction, session).run(defaults);
+      case RoleStatement.ReassignOwned reassign -> Owners.reassign(transaction, session, reassign);
+      case RoleStatement.DropOwned _ ->
+          throw new IllegalArgumentException("objects are dropped by the schema");
     };
   }
 
@@ -89,8 +89,7 @@ public final class RoleChanges {
         };
     RoleDescriptor found = catalog.role(name);
     if (found == null || (found.id() == RoleDescriptor.PUBLIC.id() && !isPublic(spec))) {
-      throw new SqlError(
-          SqlState.UNDEFINED_OBJECT, "role \"%s\" does not exist".formatted(name), spec.at());
+      throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"%s\" does not exist".formatted(name));
     }
     return found;
   }
@@ -130,6 +129,7 @@ public final class RoleChanges {
             Map.of(),
             Set.of(),
             Map.of(),
+            Set.of(),
             null);
     RoleDescriptor whole = changed(made, create.options());
     put(whole);
@@ -299,7 +299,7 @@ public final class RoleChanges {
         role.owns().stream().anyMatch(object -> catalog().find(object) != null)
             || role.privileges().keySet().stream()
                 .anyMatch(object -> catalog().find(object) != null);
-    if (holds || role.isBuiltIn()) {
+    if (holds || role.isBuiltIn() || DefaultPrivileges.name(role, catalog())) {
       throw new SqlError(
           SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
           "role \"%s\" cannot be dropped because some objects depend on it".formatted(role.name()));

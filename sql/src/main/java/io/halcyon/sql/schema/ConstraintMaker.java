@@ -181,8 +181,15 @@ final class ConstraintMaker {
 
   private static void refuse(Constraint constraint, Constraint.Key key) {
     if (key.index() != null) {
-      throw SqlError.unsupported("USING INDEX", constraint.at());
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "cannot use an existing index in CREATE TABLE",
+          constraint.at());
     }
+    requireImmediate(constraint);
+  }
+
+  static void requireImmediate(Constraint constraint) {
     if (Boolean.TRUE.equals(constraint.attributes().deferrable())) {
       throw SqlError.unsupported("a deferrable unique constraint", constraint.at());
     }

@@ -3,7 +3,9 @@ package io.halcyon.sql.schema;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -17,7 +19,9 @@ import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.role.Owners;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +52,37 @@ final class Dropper {
       }
     }
     return "DROP " + drop.kind().words();
+  }
+
+  /// `DROP OWNED`: relations first, then the types of their columns, then the schemas of both.
+  String dropOwned(RoleStatement.DropOwned drop) {
+    List<Descriptor> owned =
+        Owners.dispossess(schema.transaction(), schema.session(), drop.roles());
+    removeAll(owned, drop.cascade(), drop.at());
+    for (Descriptor object : owned) {
+      if (object instanceof SchemaDescriptor place) {
+        remove(place, drop.cascade(), drop.at());
+      }
+    }
+    return "DROP OWNED";
+  }
+
+  /// Removes the relations and types among some objects, which may depend on each other.
+  private void removeAll(List<Descriptor> objects, boolean cascade, Position at) {
+    Set<Integer> together = new HashSet<>();
+    objects.forEach(object -> together.add(object.id()));
+    for (Descriptor object : objects) {
+      if (schema.snapshot().find(object.id()) instanceof Relation relation) {
+        remove(relation, cascade, together);
+      }
+    }
+    // A domain is younger than what it is over.
+    for (Descriptor object :
+        objects.stream().sorted(Comparator.comparing(each -> -each.id())).toList()) {
+      if (schema.snapshot().find(object.id()) instanceof OwnType type) {
+        new TypeEditor(schema).remove(type, cascade, at);
+      }
+    }
   }
 
   private void relation(QualifiedName name, ObjectStatement.Drop drop) {
@@ -168,21 +203,49 @@ final class Dropper {
     }
   }
 
-  /// Removes some of the foreign keys that refer to a table, because a part of it goes.
+  /// Removes the foreign keys that need an index, because it goes.
   ///
-  /// @param part that goes, in words
+  /// @param part the index or its constraint, in words
   /// @throws SqlError 2BP01 if there are any, unless `cascade`
-  void removeKeysTo(
+  void removeKeysTo(TableDescriptor table, IndexDescriptor index, String part, boolean cascade) {
+    String needed = "index " + index.name();
+    requireNone(keysTo(table, key -> key.index() == index.number(), needed, cascade), part);
+  }
+
+  /// Removes the foreign keys that refer to a column, and the views that read it, because it goes.
+  ///
+  /// @throws SqlError 2BP01 if there are any, unless `cascade`
+  void removeUsesOf(TableDescriptor table, ColumnDescriptor column, boolean cascade) {
+    String part = "column %s of table %s".formatted(column.name(), table.name());
+    List<String> dependents =
+        keysTo(table, key -> key.referenced().contains(column.id()), part, cascade);
+    for (Relation view : new ViewsOf(schema, table).reading(column)) {
+      if (!cascade) {
+        dependents.add(view.described() + " depends on " + part);
+        dependents.addAll(viewsOf(view, Set.of()));
+      } else if (schema.snapshot().find(view.id()) != null) {
+        remove(view, true, Set.of());
+      }
+    }
+    requireNone(dependents, part);
+  }
+
+  /// Removes some of the foreign keys that refer to a table if `cascade`, else names them.
+  private List<String> keysTo(
       TableDescriptor table,
       Predicate<ForeignKeyDescriptor> needing,
-      String part,
+      String needed,
       boolean cascade) {
     List<String> dependents = new ArrayList<>();
     for (TableDescriptor child : schema.snapshot().referring(table.id())) {
       referring(
-          child, key -> key.table() == table.id() && needing.test(key), part, cascade, dependents);
+          child,
+          key -> key.table() == table.id() && needing.test(key),
+          needed,
+          cascade,
+          dependents);
     }
-    requireNone(dependents, part);
+    return dependents;
   }
 
   /// Returns what reads a view, and what reads that.
@@ -228,38 +291,25 @@ final class Dropper {
       throw new SqlError(
           SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name.last()));
     }
-    List<Relation> inside = new ArrayList<>();
-    for (Descriptor other : schema.snapshot().all()) {
-      if (other instanceof Relation relation && relation.schema() == found.id()) {
-        inside.add(relation);
-      }
-    }
-    List<OwnType> types = new ArrayList<>();
-    for (Descriptor other : schema.snapshot().all()) {
-      if (other instanceof OwnType type && type.schema() == found.id()) {
-        types.add(type);
-      }
-    }
-    if (!(inside.isEmpty() && types.isEmpty()) && !drop.cascade()) {
+    remove(found, drop.cascade(), drop.at());
+  }
+
+  private void remove(SchemaDescriptor found, boolean cascade, Position at) {
+    List<Descriptor> inside =
+        schema.snapshot().all().stream()
+            .filter(other ->
+                (other instanceof Relation relation && relation.schema() == found.id())
+                    || (other instanceof OwnType type && type.schema() == found.id()))
+            .toList();
+    if (!inside.isEmpty() && !cascade) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-              "cannot drop schema %s because other objects depend on it".formatted(name.last()))
+              "cannot drop schema %s because other objects depend on it".formatted(found.name()))
           .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
-    Set<Integer> together = new HashSet<>();
-    inside.forEach(relation -> together.add(relation.id()));
-    for (Relation relation : inside) {
-      if (schema.snapshot().find(relation.id()) != null) {
-        remove(relation, true, together);
-      }
-    }
-    for (OwnType type : types) {
-      if (schema.snapshot().find(type.id()) != null) {
-        new TypeEditor(schema).remove(type, true, drop.at());
-      }
-    }
+    removeAll(inside, true, at);
     if (found.id() == SchemaDescriptor.PUBLIC_ID) {
-      throw SqlError.unsupported("dropping schema public", drop.at());
+      throw SqlError.unsupported("dropping schema public", at);
     }
     schema.transaction().edit().remove(found.id());
   }
@@ -283,8 +333,7 @@ final class Dropper {
               "You can drop constraint %s on table %s instead."
                   .formatted(index.name(), table.name()));
     }
-    removeKeysTo(
-        table, key -> key.index() == index.number(), "index " + index.name(), drop.cascade());
+    removeKeysTo(table, index, "index " + index.name(), drop.cascade());
     remove(schema.snapshot().table(table.id()), index);
   }
 

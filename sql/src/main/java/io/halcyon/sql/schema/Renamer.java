@@ -158,8 +158,13 @@ final class Renamer {
               "column \"%s\" of relation \"%s\" already exists"
                   .formatted(rename.newName(), table.name()));
         }
-        new TableAlterer(schema).requireUnread(table, "rename");
-        put(renamedColumn(table, column, rename.newName()).next());
+        TableDescriptor renamed = renamedColumn(table, column, rename.newName());
+        ViewsOf views = new ViewsOf(schema, table);
+        if (!views.reading(column).isEmpty() || !views.misledBy(renamed).isEmpty()) {
+          throw SqlError.unsupported(
+              "to rename a column that a view reads, or would take for another,");
+        }
+        put(renamed.next());
       }
       case CONSTRAINT -> put(renamedConstraint(table, part.name(), rename.newName()));
       default -> throw SqlError.unsupported("RENAME of a " + part.kind().words(), rename.at());

@@ -99,6 +99,7 @@ public final class Schema {
     CatalogSnapshot before = snapshot();
     String tag =
         switch (statement) {
+          case RoleStatement.DropOwned owned -> new Dropper(this).dropOwned(owned);
           case RoleStatement role -> new RoleChanges(transaction, session).run(role);
           case TableStatement.CreateTable create -> new TableMaker(this).create(create);
           case TableStatement.CreateIndex create -> new IndexMaker(this).create(create, implicit);

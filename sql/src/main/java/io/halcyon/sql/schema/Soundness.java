@@ -1,6 +1,7 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.RelationDescriptor;
@@ -30,10 +31,7 @@ record Soundness(Schema schema) {
   /// @throws SqlError 2BP01
   void requireSince(CatalogSnapshot before) {
     CatalogSnapshot after = schema.snapshot();
-    // Any text may name a type.
-    boolean all =
-        before.all().stream()
-            .anyMatch(old -> old instanceof OwnType && !old.equals(after.find(old.id())));
+    boolean all = before.all().stream().anyMatch(old -> concernsAll(old, after.find(old.id())));
     for (Descriptor now : after.all()) {
       Descriptor old = before.find(now.id());
       SqlError broken = all || !now.equals(old) ? problem(now, after) : null;
@@ -48,6 +46,16 @@ record Soundness(Schema schema) {
     }
   }
 
+  /// Any text may name a type, and any view that groups may rest on a primary key.
+  private static boolean concernsAll(Descriptor old, @Nullable Descriptor now) {
+    return switch (old) {
+      case OwnType _ -> !old.equals(now);
+      case TableDescriptor was when now instanceof TableDescriptor is ->
+          was.hasPrimaryKey() && was.primary().id() != is.primary().id();
+      default -> false;
+    };
+  }
+
   private @Nullable SqlError problem(Descriptor object, CatalogSnapshot catalog) {
     SessionContext session = SessionContext.FOR_TEXTS;
     CatalogView names = new CatalogView(catalog, session.searchPath(), SystemTables.byName());
@@ -57,16 +65,21 @@ record Soundness(Schema schema) {
         var _ = TableLayout.of(table, RowExpressions.over(names, session, relation), session);
       }
       if (object instanceof Relation view && view.query() != null) {
-        // What else it names, such as a sequence, is looked for as its reader would.
-        CatalogView along =
-            new CatalogView(catalog, schema.session().searchPath(), SystemTables.byName());
-        Query query = (Query) Parser.parse(view.query()).getFirst();
-        var _ = QueryBinder.bind(query, along.inside(view), schema.session());
+        var _ = bind(view, catalog);
       }
       return null;
     } catch (SqlError e) {
       return e;
     }
+  }
+
+  /// Binds a view's query. What else it names, such as a sequence, is looked for as its reader
+  /// would.
+  BoundQuery bind(Relation view, CatalogSnapshot catalog) {
+    CatalogView along =
+        new CatalogView(catalog, schema.session().searchPath(), SystemTables.byName());
+    Query query = (Query) Parser.parse(String.valueOf(view.query())).getFirst();
+    return QueryBinder.bind(query, along.inside(view), schema.session());
   }
 
   /// Requires that those who read a view can go on with its new query.

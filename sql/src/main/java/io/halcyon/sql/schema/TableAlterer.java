@@ -1,6 +1,5 @@
 package io.halcyon.sql.schema;
 
-import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
@@ -12,17 +11,10 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.Relation;
-import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.engine.RowLoad;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -107,10 +99,6 @@ final class TableAlterer {
     schema.transaction().catalogChanged();
   }
 
-  private EvaluationContext context() {
-    return Executor.contextWithoutTables(schema.session());
-  }
-
   /// Types change one after the other, where PostgreSQL computes all from the row as it was.
   ///
   /// @param retyped columns that the statement has changed so far
@@ -140,14 +128,6 @@ final class TableAlterer {
     return new QualifiedName(
         new io.halcyon.sql.ast.Position(0),
         List.of(schema.snapshot().schemaName(table.schema()), table.name()));
-  }
-
-  /// Views know columns by their names and places.
-  void requireUnread(TableDescriptor table, String doing) {
-    if (schema.snapshot().all().stream()
-        .anyMatch(other -> other instanceof Relation view && view.uses().contains(table.id()))) {
-      throw SqlError.unsupported("to %s a column of a table that a view reads".formatted(doing));
-    }
   }
 
   private void requireNoneGenerated(TableDescriptor table, ColumnDescriptor from) {
@@ -180,17 +160,12 @@ final class TableAlterer {
       }
       throw noColumn(table, drop.name());
     }
+    new Dropper(schema).removeUsesOf(table, column, drop.cascade());
     if (table.primary().columns().contains(column.id())) {
-      throw SqlError.unsupported("dropping a column of the primary key", drop.at());
+      new KeyChanger(schema).drop(schema.snapshot().table(table.id()));
     }
-    new Dropper(schema)
-        .removeKeysTo(
-            table,
-            key -> key.referenced().contains(column.id()),
-            "column %s of table %s".formatted(column.name(), table.name()),
-            drop.cascade());
     TableDescriptor changed = schema.snapshot().table(table.id());
-    for (IndexDescriptor index : table.indexes()) {
+    for (IndexDescriptor index : changed.indexes()) {
       if (index.columns().contains(column.id())
           || index.include().contains(column.id())
           || uses(table, index, column)) {
@@ -206,12 +181,12 @@ final class TableAlterer {
     }
     changed = changed.withChecks(checks);
     requireNoneGenerated(changed, column);
-    requireUnread(changed, "drop");
+    new ViewsOf(schema, changed).dropping(changed.columnById(column.id()));
     List<ForeignKeyDescriptor> keys =
         changed.foreignKeys().stream().filter(key -> !key.columns().contains(column.id())).toList();
     List<ColumnDescriptor> columns = new ArrayList<>(changed.columns());
     columns.removeIf(known -> known.id() == column.id());
-    put(changed.withForeignKeys(keys).withColumns(columns, table.nextColumn()));
+    put(changed.withForeignKeys(keys).withColumns(columns, changed.nextColumn()));
     new Dropper(schema).removeSequences(table.id(), column.id(), drop.cascade());
   }
 
@@ -235,7 +210,7 @@ final class TableAlterer {
     }
   }
 
-  private static ColumnDescriptor required(TableDescriptor table, @Nullable String name) {
+  static ColumnDescriptor required(TableDescriptor table, @Nullable String name) {
     ColumnDescriptor column = name == null ? null : table.column(name);
     if (column == null) {
       throw noColumn(table, String.valueOf(name));
@@ -251,7 +226,7 @@ final class TableAlterer {
         put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
       }
       case "SET NOT NULL" -> {
-        requireNoNulls(table, column);
+        new Validation(schema).requireNoNulls(table, column);
         put(table.changing(column.id(), known -> known.withNotNull(true)));
       }
       case "DROP NOT NULL" -> {
@@ -284,24 +259,6 @@ final class TableAlterer {
     }
   }
 
-  private void requireNoNulls(TableDescriptor table, ColumnDescriptor column) {
-    int ordinal = table.ordinal(column.id());
-    new IndexMaker(schema)
-        .forEach(
-            table,
-            context(),
-            rows -> {
-              for (int row = 0; row < rows.size(); row++) {
-                if (rows.columns().get(ordinal).isNull(row)) {
-                  throw new SqlError(
-                      SqlState.NOT_NULL_VIOLATION,
-                      "column \"%s\" of relation \"%s\" contains null values"
-                          .formatted(column.name(), table.name()));
-                }
-              }
-            });
-  }
-
   private void addConstraint(TableDescriptor table, Constraint constraint) {
     ConstraintMaker maker = new ConstraintMaker(schema, table);
     boolean validated = !constraint.attributes().notValid();
@@ -313,7 +270,10 @@ final class TableAlterer {
         }
         put(maker.table());
       }
-      case Constraint.Key key when key.primary() -> addPrimaryKey(table, constraint, key);
+      case Constraint.Key key when key.index() != null ->
+          new KeyChanger(schema).adopt(table, constraint, key);
+      case Constraint.Key key when key.primary() ->
+          new KeyChanger(schema).add(table, constraint, key);
       case Constraint.Key _ -> {
         maker.addKey(constraint);
         put(maker.table());
@@ -328,54 +288,6 @@ final class TableAlterer {
         }
       }
       default -> throw SqlError.unsupported("this kind of constraint", constraint.at());
-    }
-  }
-
-  /// A table without a key gets one: its rows are written anew under their new keys.
-  private void addPrimaryKey(TableDescriptor table, Constraint constraint, Constraint.Key key) {
-    if (table.hasPrimaryKey()) {
-      throw new SqlError(
-          SqlState.INVALID_TABLE_DEFINITION,
-          "multiple primary keys for table \"%s\" are not allowed".formatted(table.name()),
-          constraint.at());
-    }
-    for (String name : key.columns()) {
-      requireNoNulls(table, required(table, name));
-    }
-    ColumnDescriptor hidden = table.columnById(table.primary().columns().getFirst());
-    int dropped = table.ordinal(hidden.id());
-    List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-    columns.remove(dropped);
-    TableDescriptor elsewhere = table.stored(schema.newNumber(table));
-    List<IndexDescriptor> others = elsewhere.indexes().subList(1, elsewhere.indexes().size());
-    TableDescriptor bare =
-        elsewhere.withIndexes(others, table.nextIndex()).withColumns(columns, table.nextColumn());
-    ConstraintMaker maker = new ConstraintMaker(schema, bare);
-    maker.primaryKey(List.of(constraint), List.of());
-    TableDescriptor made = maker.table();
-    List<IndexDescriptor> placed = new ArrayList<>();
-    placed.add(made.primary());
-    others.forEach(index -> placed.add(IndexMaker.placed(made, index)));
-    EvaluationContext context = context();
-    // The rows are read as the table was, whatever it is from here on.
-    try (BatchSource rows = new IndexMaker(schema).open(table, context)) {
-      put(made.withIndexes(placed, made.nextIndex()));
-      schema.transaction().changes().statement(context);
-      rewrite(rows, table.id(), dropped, context);
-      schema.transaction().changes().statementEnded();
-    }
-    StorageNumbers.drop(schema.transaction().storage(), table);
-  }
-
-  /// @param dropped the column that the rows have and the table has no more
-  private void rewrite(BatchSource rows, int table, int dropped, EvaluationContext context) {
-    try (RowLoad load = RowLoad.inserting(schema.transaction(), schema.storage(), table, context)) {
-      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        List<Vector> values = new ArrayList<>(batch.columns());
-        values.remove(dropped);
-        load.add(new Batch(batch.size(), values));
-      }
-      load.finish();
     }
   }
 
@@ -403,12 +315,14 @@ final class TableAlterer {
     new Dropper(schema)
         .removeKeysTo(
             table,
-            key -> key.index() == index.number(),
+            index,
             "constraint %s on table %s".formatted(index.name(), table.name()),
             drop.cascade());
+    TableDescriptor free = schema.snapshot().table(table.id());
     if (index.primary()) {
-      throw SqlError.unsupported("dropping a primary key", drop.at());
+      new KeyChanger(schema).drop(free);
+    } else {
+      new Dropper(schema).remove(free, index);
     }
-    new Dropper(schema).remove(schema.snapshot().table(table.id()), index);
   }
 }

@@ -36,7 +36,6 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -161,17 +160,14 @@ final class TypeChanger {
                     .formatted(column.name(), other.name()));
       }
     }
-    for (var other : schema.snapshot().all()) {
-      if (other instanceof Relation view
-          && view.uses().contains(table.id())
-          && mayRead(String.valueOf(view.query()))) {
-        throw new SqlError(
-                SqlState.FEATURE_NOT_SUPPORTED,
-                "cannot alter type of a column used by a view or rule")
-            .withDetail(
-                "rule _RETURN on %s depends on column \"%s\""
-                    .formatted(view.described(), column.name()));
-      }
+    List<Relation> views = new ViewsOf(schema, table).reading(column);
+    if (!views.isEmpty()) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cannot alter type of a column used by a view or rule")
+          .withDetail(
+              "rule _RETURN on %s depends on column \"%s\""
+                  .formatted(views.getFirst().described(), column.name()));
     }
   }
 
@@ -185,16 +181,6 @@ final class TypeChanger {
   private boolean uses(BoundExpression expression) {
     return (expression instanceof BoundExpression.Column of && of.name().equals(column.name()))
         || BoundTrees.children(expression).stream().anyMatch(this::uses);
-  }
-
-  /// Returns whether a view's text names the column, or all columns of something: views are not
-  /// known to read one column of a table, so one of that name in another table counts.
-  private boolean mayRead(String query) {
-    String name = Pattern.quote(column.name());
-    return Pattern.compile(
-            "(?<![\\w$])%s(?![\\w$])|(SELECT|DISTINCT|,|\\.)\\s*\\*|\\bNATURAL\\b".formatted(name))
-        .matcher(query)
-        .find();
   }
 
   private boolean isUnchanged(BoundExpression value) {

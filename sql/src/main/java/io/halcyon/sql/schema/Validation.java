@@ -2,6 +2,7 @@ package io.halcyon.sql.schema;
 
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -102,5 +103,24 @@ final class Validation {
                 null,
                 null,
                 check.name()));
+  }
+
+  /// @throws SqlError 23502
+  void requireNoNulls(TableDescriptor table, ColumnDescriptor column) {
+    int ordinal = table.ordinal(column.id());
+    new IndexMaker(schema)
+        .forEach(
+            table,
+            Executor.contextWithoutTables(schema.session()),
+            rows -> {
+              for (int row = 0; row < rows.size(); row++) {
+                if (rows.columns().get(ordinal).isNull(row)) {
+                  throw new SqlError(
+                      SqlState.NOT_NULL_VIOLATION,
+                      "column \"%s\" of relation \"%s\" contains null values"
+                          .formatted(column.name(), table.name()));
+                }
+              }
+            });
   }
 }

@@ -11,7 +11,6 @@ final class PgEmpty {
           "pg_catalog.pg_available_extensions",
           "pg_catalog.pg_conversion",
           "pg_catalog.pg_db_role_setting",
-          "pg_catalog.pg_default_acl",
           "pg_catalog.pg_event_trigger",
           "pg_catalog.pg_extension",
           "pg_catalog.pg_foreign_data_wrapper",

@@ -8,6 +8,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.AclText;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,18 +48,28 @@ public final class Rights {
     for (RoleDescriptor role : catalog.roles()) {
       Set<Privilege> allowed = role.privileges().getOrDefault(object, Set.of());
       if (!allowed.isEmpty() && role.id() != owner.id()) {
-        String letters =
-            allowed.stream()
-                .sorted()
-                .map(each -> String.valueOf(each.letter))
-                .collect(Collectors.joining());
-        items.add(
-            AclText.item(isEverybody(role) ? "" : name(role, catalog, session), letters, grantor));
+        items.add(item(role, allowed, grantor, catalog, session));
       }
     }
     // Of the schema public, NULL would be taken to say that it is as it was made: open to all.
     boolean untouched = items.size() == own && object != SchemaDescriptor.PUBLIC_ID;
     return untouched ? null : SqlArray.of(Types.TEXT, items);
+  }
+
+  /// Returns an `aclitem`.
+  static String item(
+      RoleDescriptor grantee,
+      Collection<Privilege> allowed,
+      String grantor,
+      CatalogSnapshot catalog,
+      SessionContext session) {
+    String letters =
+        allowed.stream()
+            .sorted()
+            .map(each -> String.valueOf(each.letter))
+            .collect(Collectors.joining());
+    return AclText.item(
+        isEverybody(grantee) ? "" : name(grantee, catalog, session), letters, grantor);
   }
 
   static boolean isEverybody(RoleDescriptor role) {

@@ -36,6 +36,7 @@ public final class SystemTables implements Tables {
               PgFunctions.tables(),
               PgServer.tables(),
               PgViews.tables(),
+              PgDefaultAcl.tables(),
               PgEmpty.tables(),
               InformationSchema.tables(),
               InformationColumns.tables(),

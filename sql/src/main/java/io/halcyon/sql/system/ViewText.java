@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.ColumnsRead;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -15,33 +16,39 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.session.SessionContext;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The query of a view as it is shown: a text that makes the same view now, along the reader's
 /// search path. What is stored is as it was written; since then tables may have got other names and
 /// more columns. Serves one call.
 public final class ViewText implements Spelling {
-  private final String written;
+  private final Relation view;
+  private final Query query;
+  private final SessionContext session;
   private final CatalogView reader;
   private final CatalogView inside;
+  // What was put in here is printed by the same printer, and must not be replaced again.
+  private final Set<TableRef> settled = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  private ViewText(Relation view, CatalogView reader) {
-    this.written = Objects.requireNonNull(view.query());
-    this.reader = reader;
+  private ViewText(Relation view, CatalogSnapshot catalog, SessionContext session) {
+    this.view = view;
+    this.query = parse(Objects.requireNonNull(view.query()));
+    this.session = session;
+    this.reader = new CatalogView(catalog, session.searchPath(), SystemTables.byName());
     this.inside = reader.inside(view);
   }
 
   /// Returns it as `pg_get_viewdef` does.
   public static String of(Relation view, CatalogSnapshot catalog, SessionContext session) {
-    ViewText spelling =
-        new ViewText(view, new CatalogView(catalog, session.searchPath(), SystemTables.byName()));
-    Query query = parse(spelling.written);
-    String text = Printer.print(query, spelling);
+    ViewText spelling = new ViewText(view, catalog, session);
+    String text = Printer.print(spelling.query, spelling);
     List<String> names = shown(catalog.described(view).outputs());
-    if (!spelling.gives(query, names, session)) {
+    if (!spelling.gives(names)) {
       text =
           "SELECT %1$s FROM (%2$s) AS %3$s (%1$s)"
               .formatted(list(names), text, QuotedName.of(view.name()));
@@ -50,7 +57,7 @@ public final class ViewText implements Spelling {
   }
 
   /// Returns whether the query by itself has the view's names for its columns.
-  private boolean gives(Query query, List<String> names, SessionContext session) {
+  private boolean gives(List<String> names) {
     try {
       return names.equals(shown(QueryBinder.bind(query, inside, session).columns()));
     } catch (SqlError meansNothingToThisReader) {
@@ -62,7 +69,9 @@ public final class ViewText implements Spelling {
   @Override
   public TableRef table(TableRef.Relation relation) {
     RelationDescriptor meant = inside.relation(relation.name().parts());
-    if (meant == null || !(reader.snapshot().find((int) meant.id()) instanceof Relation stored)) {
+    if (settled.contains(relation)
+        || meant == null
+        || !(reader.snapshot().find((int) meant.id()) instanceof Relation stored)) {
       return relation;
     }
     RelationDescriptor found = reader.relation(List.of(meant.name()));
@@ -78,10 +87,10 @@ public final class ViewText implements Spelling {
             : relation.alias();
     List<String> seen = shown(meant.outputs());
     List<String> all = shown(reader.snapshot().described(stored).outputs());
-    if (all.subList(seen.size(), all.size()).stream().anyMatch(this::wouldShow)) {
-      String from = QuotedName.joined(name);
-      return new TableRef.Subquery(
-          relation.at(), false, parse("SELECT " + list(seen) + " FROM " + from), known);
+    if (all.size() > seen.size() && laterColumnsMatter()) {
+      Query narrowed = parse("SELECT " + list(seen) + " FROM " + QuotedName.joined(name));
+      settled.addAll(((Query.Select) narrowed.body()).from());
+      return new TableRef.Subquery(relation.at(), false, narrowed, known);
     }
     return new TableRef.Relation(
         relation.at(),
@@ -91,14 +100,12 @@ public final class ViewText implements Spelling {
         relation.sample());
   }
 
-  /// Returns whether a column that has come since might make a difference to the query.
-  private boolean wouldShow(String column) {
-    return Pattern.compile(
-            "(SELECT|DISTINCT|[,.)]) ?\\*(,| FROM|\\))|NATURAL |TABLE |_?json\\w*\\(|\\b"
-                + Pattern.quote(column)
-                + "\\b")
-        .matcher(written)
-        .find();
+  /// Returns whether columns that have come since would make a difference to the query.
+  private boolean laterColumnsMatter() {
+    Relation seeingAll = view.finding(found -> new Relation.Found(found.id(), Integer.MAX_VALUE));
+    return !ColumnsRead.same(
+        () -> QueryBinder.bind(query, inside, session),
+        () -> QueryBinder.bind(query, reader.inside(seeingAll), session));
   }
 
   @Override

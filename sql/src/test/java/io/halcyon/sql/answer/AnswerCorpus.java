@@ -43,7 +43,16 @@ final class AnswerCorpus {
 
   /// Sessions whose statements go on from each other, from an empty database to an empty one.
   static final List<String> SESSIONS =
-      List.of("materialized", "domain", "temporary", "tpch", "migration", "parts");
+      List.of(
+          "materialized",
+          "domain",
+          "temporary",
+          "tpch",
+          "migration",
+          "parts",
+          "keys",
+          "owners",
+          "views");
 
   private AnswerCorpus() {}
 

@@ -61,6 +61,17 @@ class RowLoadTest {
   }
 
   @Test
+  void aPrimaryKeyOfManyRowsIsReplaced() {
+    sql.run("create index big_part on big (part)");
+    sql.run("alter table big add primary key (i)");
+    sql.run("alter table big drop constraint big_pkey, add primary key (part, i)");
+    sql.run("insert into big values (5, 6)");
+    assertThat(sql.run("select count(*), count(distinct i) from big"))
+        .containsExactly("12001,12000");
+    assertThat(sql.run("select count(*) from big where part = 6")).containsExactly("121");
+  }
+
+  @Test
   void aUniqueIndexIsRefusedWhereRowsAreEqual() {
     assertThatThrownBy(() -> sql.run("create unique index on big (part)"))
         .isInstanceOfSatisfying(

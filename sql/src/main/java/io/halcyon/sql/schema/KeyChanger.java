@@ -1,0 +1,183 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.StorageNumbers;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.engine.RowLoad;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Gives a table its primary key, takes it away, or makes a key of an index.
+///
+/// Rows are stored by their primary key, or by a hidden one. So each change of it writes them anew,
+/// with all indexes; the old ones are purged behind.
+final class KeyChanger {
+  private final Schema schema;
+
+  KeyChanger(Schema schema) {
+    this.schema = schema;
+  }
+
+  /// `ADD PRIMARY KEY`.
+  void add(TableDescriptor table, Constraint constraint, Constraint.Key key) {
+    requireNoKey(table, constraint);
+    for (String name : key.columns()) {
+      new Validation(schema).requireNoNulls(table, TableAlterer.required(table, name));
+    }
+    int hidden = table.ordinal(table.primary().columns().getFirst());
+    List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
+    columns.remove(hidden);
+    rewrite(
+        table,
+        keyed(table.withColumns(columns, table.nextColumn()), List.of(constraint)),
+        values -> values.remove(hidden));
+  }
+
+  private static void requireNoKey(TableDescriptor table, Constraint constraint) {
+    if (table.hasPrimaryKey()) {
+      throw new SqlError(
+          SqlState.INVALID_TABLE_DEFINITION,
+          "multiple primary keys for table \"%s\" are not allowed".formatted(table.name()),
+          constraint.at());
+    }
+  }
+
+  /// Drops a primary key to which nothing refers. Its columns stay `NOT NULL`.
+  void drop(TableDescriptor table) {
+    rewrite(
+        table,
+        keyed(table, List.of()),
+        values -> values.add(TableMaker.hiddenKeys(values.getFirst().size(), schema.session())));
+  }
+
+  /// Returns a table without rows that has another primary index.
+  ///
+  /// @param key its constraint; none for a hidden key
+  private TableDescriptor keyed(TableDescriptor table, List<Constraint> key) {
+    TableDescriptor elsewhere = table.stored(schema.newNumber(table));
+    List<IndexDescriptor> others = elsewhere.indexes().subList(1, elsewhere.indexes().size());
+    ConstraintMaker maker =
+        new ConstraintMaker(schema, elsewhere.withIndexes(others, table.nextIndex()));
+    maker.primaryKey(key, List.of());
+    TableDescriptor made = maker.table();
+    List<IndexDescriptor> placed = new ArrayList<>(List.of(made.primary()));
+    others.forEach(index -> placed.add(IndexMaker.placed(made, index)));
+    return made.withIndexes(placed, made.nextIndex());
+  }
+
+  /// @param change makes the columns of the old rows those of the new ones
+  private void rewrite(TableDescriptor table, TableDescriptor made, Consumer<List<Vector>> change) {
+    EvaluationContext context = Executor.contextWithoutTables(schema.session());
+    // The rows are read as the table was, whatever it is from here on.
+    try (BatchSource rows = new IndexMaker(schema).open(table, context)) {
+      put(made);
+      schema.transaction().changes().statement(context);
+      try (RowLoad load =
+          RowLoad.rewriting(schema.transaction(), schema.storage(), table.id(), context)) {
+        for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+          List<Vector> values = new ArrayList<>(batch.columns());
+          change.accept(values);
+          load.add(new Batch(batch.size(), values));
+        }
+        load.finish();
+      }
+      schema.transaction().changes().statementEnded();
+    }
+    StorageNumbers.drop(schema.transaction().storage(), table);
+  }
+
+  private void put(TableDescriptor table) {
+    schema.transaction().edit().put(table.next());
+    schema.transaction().catalogChanged();
+  }
+
+  /// `ADD UNIQUE USING INDEX`, which writes nothing, and `ADD PRIMARY KEY USING INDEX`.
+  void adopt(TableDescriptor table, Constraint constraint, Constraint.Key key) {
+    ConstraintMaker.requireImmediate(constraint);
+    IndexDescriptor index = fitForKey(table, String.valueOf(key.index()), constraint.at());
+    String name = constraint.name() == null ? index.name() : constraint.name();
+    if (!key.primary()) {
+      put(table.changingIndex(index.number(), known -> known.asConstraint(name)));
+      return;
+    }
+    requireNoKey(table, constraint);
+    new Dropper(schema).remove(table, index);
+    for (TableDescriptor child : schema.snapshot().referring(table.id())) {
+      put(
+          child.withForeignKeys(
+              child.foreignKeys().stream()
+                  .map(each ->
+                      each.table() == table.id() && each.index() == index.number()
+                          ? each.onIndex(IndexDescriptor.PRIMARY)
+                          : each)
+                  .toList()));
+    }
+    schema.transaction().catalogChanged();
+    List<String> columns = index.columns().stream().map(id -> table.columnById(id).name()).toList();
+    Constraint.Key spelled = new Constraint.Key(true, false, columns, null, key.parameters());
+    add(
+        schema.snapshot().table(table.id()),
+        new Constraint(constraint.at(), name, spelled, constraint.attributes()),
+        spelled);
+  }
+
+  private IndexDescriptor fitForKey(TableDescriptor table, String name, Position at) {
+    IndexDescriptor index = table.index(name);
+    if (index == null) {
+      String place = schema.snapshot().schemaName(table.schema());
+      throw schema.view().tableOfIndex(List.of(place, name)) == null
+          ? new SqlError(
+              SqlState.UNDEFINED_OBJECT, "index \"%s\" does not exist".formatted(name), at)
+          : new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "index \"%s\" does not belong to table \"%s\"".formatted(name, table.name()),
+              at);
+    }
+    if (index.constraint()) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "index \"%s\" is already associated with a constraint".formatted(name),
+          at);
+    }
+    String flaw = flaw(index);
+    if (flaw != null) {
+      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, flaw, at)
+          .withDetail("Cannot create a primary key or unique constraint using such an index.");
+    }
+    return index;
+  }
+
+  /// Returns why no constraint could have made an index; null if one could.
+  private static @Nullable String flaw(IndexDescriptor index) {
+    String name = "\"" + index.name() + "\"";
+    if (!index.unique()) {
+      return name + " is not a unique index";
+    }
+    if (index.columns().contains(0)) {
+      return "index " + name + " contains expressions";
+    }
+    if (index.predicate() != null) {
+      return name + " is a partial index";
+    }
+    for (int i = 0; i < index.parts().size(); i++) {
+      if (index.parts().get(i).order() != KeyOrder.ASC_NULLS_LAST) {
+        return "index %s column number %d does not have default sorting behavior"
+            .formatted(name, i + 1);
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,67 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.bind.ColumnsRead;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TableDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The views, materialized ones too, whose queries name a table: which of them a change of one of
+/// its columns concerns.
+///
+/// A view is kept as text, so that is found out by trying: it does not read a column if it means
+/// the same with that column hidden, however it would have got at it.
+final class ViewsOf {
+  private final Schema schema;
+  private final TableDescriptor table;
+
+  ViewsOf(Schema schema, TableDescriptor table) {
+    this.schema = schema;
+    this.table = table;
+  }
+
+  private Stream<Relation> all() {
+    return List.copyOf(schema.snapshot().all()).stream()
+        .flatMap(each ->
+            each instanceof Relation view && view.uses().contains(table.id())
+                ? Stream.of(view)
+                : Stream.empty());
+  }
+
+  /// Returns those that read a column.
+  List<Relation> reading(ColumnDescriptor column) {
+    TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
+    return all().filter(view -> !meansTheSame(view, narrowed(view, column), without)).toList();
+  }
+
+  /// Returns those that would mean something else, or nothing, if the table were another one.
+  List<Relation> misledBy(TableDescriptor other) {
+    return all().filter(view -> !meansTheSame(view, view, other)).toList();
+  }
+
+  /// Tells them that a column goes which none reads: each knows how many of the first it sees.
+  void dropping(ColumnDescriptor column) {
+    all().forEach(view -> schema.transaction().edit().put((Descriptor) narrowed(view, column)));
+  }
+
+  private Relation narrowed(Relation view, ColumnDescriptor column) {
+    int place = table.columns().stream().filter(each -> !each.hidden()).toList().indexOf(column);
+    return view.finding(found ->
+        found.id() == table.id() && place < found.columns()
+            ? new Relation.Found(found.id(), found.columns() - 1)
+            : found);
+  }
+
+  private boolean meansTheSame(Relation view, Relation then, TableDescriptor other) {
+    List<Descriptor> changed = new ArrayList<>(schema.snapshot().all());
+    changed.add(other);
+    CatalogSnapshot catalog = new CatalogSnapshot(schema.snapshot().version(), changed);
+    Soundness binder = new Soundness(schema);
+    return ColumnsRead.same(
+        () -> binder.bind(view, schema.snapshot()), () -> binder.bind(then, catalog));
+  }
+}

@@ -1,0 +1,86 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DefaultPrivilege;
+import io.halcyon.sql.catalog.DefaultPrivilege.Kind;
+import io.halcyon.sql.catalog.RoleDescriptor;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.text.AclText;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/// `pg_default_acl`, by which psql shows default privileges and `pg_dump` keeps them. Stateless.
+final class PgDefaultAcl {
+  /// Its rows have OIDs of their own, which nothing else is near to.
+  private static final long OIDS_FROM = 7L << 28;
+
+  /// What one row is about.
+  private record Scope(int owner, int schema, Kind kind) {
+    static Scope of(DefaultPrivilege each) {
+      return new Scope(each.owner(), each.schema(), each.kind());
+    }
+  }
+
+  private PgDefaultAcl() {}
+
+  static List<SystemTable> tables() {
+    return List.of(SystemTable.of("pg_catalog.pg_default_acl", PgDefaultAcl::rows));
+  }
+
+  private static void rows(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    List<Scope> scopes =
+        catalog.roles().stream()
+            .flatMap(role -> role.defaults().stream())
+            .filter(each -> each.holdsIn(catalog))
+            .map(Scope::of)
+            .distinct()
+            .sorted(
+                Comparator.comparing(Scope::owner)
+                    .thenComparing(Scope::schema)
+                    .thenComparing(Scope::kind))
+            .toList();
+    long oid = OIDS_FROM;
+    for (Scope scope : scopes) {
+      var _ =
+          rows.next()
+              .set("oid", oid++)
+              .set("defaclrole", scope.owner())
+              .set("defaclnamespace", scope.schema())
+              .set("defaclobjtype", letter(scope.kind()))
+              .set("defaclacl", SqlArray.of(Types.TEXT, items(scope, catalog, session)));
+    }
+  }
+
+  private static String letter(Kind kind) {
+    return switch (kind) {
+      case TABLES -> "r";
+      case SEQUENCES -> "S";
+      case SCHEMAS -> "n";
+    };
+  }
+
+  /// What holds anywhere takes the place of the owner's own; what holds in a schema adds to that.
+  private static List<String> items(Scope scope, CatalogSnapshot catalog, SessionContext session) {
+    String owner = String.valueOf(Rights.roleName(scope.owner(), catalog, session));
+    boolean anywhere = scope.schema() == DefaultPrivilege.ANYWHERE;
+    List<String> items =
+        anywhere
+            ? AclText.ofNew(letter(scope.kind()).toLowerCase(Locale.ROOT), owner)
+            : new ArrayList<>();
+    for (RoleDescriptor role : catalog.roles()) {
+      var allowed =
+          role.defaults().stream()
+              .filter(each -> Scope.of(each).equals(scope))
+              .map(DefaultPrivilege::privilege)
+              .toList();
+      if (!allowed.isEmpty() && !(anywhere && role.id() == scope.owner())) {
+        items.add(Rights.item(role, allowed, owner, catalog, session));
+      }
+    }
+    return items;
+  }
+}

@@ -1,0 +1,83 @@
+package io.halcyon.sql.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.sql.error.SqlError;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Who may set default privileges, and hand on or drop what a role owns. What these statements do
+/// is in the recorded session `owners`.
+class OwnershipTest {
+  private final EngineRunner first = new EngineRunner();
+  private final EngineRunner alice = first.as("alice");
+  private final EngineRunner bob = first.as("bob");
+
+  @BeforeEach
+  void make() {
+    first.run("create user alice");
+    first.run("create user bob");
+    first.run("grant create on schema public to alice, bob");
+    alice.run("create table hers (id int)");
+  }
+
+  private static void refused(EngineRunner who, String sql, String state) {
+    assertThatThrownBy(() -> who.run(sql))
+        .as(sql)
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo(state));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alter default privileges for role alice grant select on tables to bob",
+        "alter default privileges for role halcyon grant select on tables to bob",
+        "reassign owned by alice to bob",
+        "reassign owned by bob to alice",
+        "drop owned by alice"
+      })
+  void nobodySpeaksForARoleThatHeIsNoMemberOf(String sql) {
+    refused(bob, sql, "42501");
+  }
+
+  @Test
+  void defaultPrivilegesAreOnWhatTheirOwnRoleMakes() {
+    alice.run("alter default privileges grant select on tables to bob");
+    alice.run("create table shared (id int)");
+    first.run("create table secret (id int)");
+    assertThat(bob.run("select * from shared")).isEmpty();
+    refused(bob, "select * from secret", "42501");
+    refused(bob, "select * from hers", "42501");
+  }
+
+  @Test
+  void aRoleThatDefaultPrivilegesNameIsNotDropped() {
+    first.run("create role giver");
+    first.run("create role taker");
+    first.run("alter default privileges for role giver grant select on tables to taker");
+    refused(first, "drop role giver", "2BP01");
+    refused(first, "drop role taker", "2BP01");
+    first.run("drop owned by giver");
+    first.run("drop role giver, taker");
+  }
+
+  @Test
+  void aSuperuserOwnsWhatHeMakes() {
+    first.run("alter role bob superuser");
+    bob.run("create table his (id int)");
+    assertThat(first.run("select tableowner from pg_tables where tablename = 'his'"))
+        .containsExactly("bob");
+  }
+
+  @Test
+  void whatOthersNeedIsDroppedOnlyWithThem() {
+    first.run("create view over_hers as select * from hers");
+    refused(first, "drop owned by alice", "2BP01");
+    first.run("drop owned by alice cascade");
+    refused(first, "select * from over_hers", "42P01");
+    refused(first, "drop owned by halcyon", "2BP01");
+  }
+}
