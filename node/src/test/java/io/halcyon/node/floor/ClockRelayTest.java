@@ -17,11 +17,11 @@ import io.halcyon.txn.floor.Floor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,7 +48,7 @@ class ClockRelayTest {
             PeerTransportConfig.DEFAULT,
             new PeerIdentity("test", self),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            peer -> Stream.ofNullable(addresses.get(peer)).toList(),
+            peer -> addresses.containsKey(peer) ? List.of(addresses.get(peer)) : List.of(),
             clock::tick,
             (from, hlc) -> floor.heard(from.node(), hlc),
             SystemClock.INSTANCE);

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Transports on loopback that know each other's current address.
@@ -49,7 +48,7 @@ final class TestPeers implements AutoCloseable {
             config,
             new PeerIdentity(cluster, self),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            peer -> Stream.ofNullable(addresses.get(peer)).toList(),
+            peer -> addresses.containsKey(peer) ? List.of(addresses.get(peer)) : List.of(),
             member.clock::get,
             member,
             SystemClock.INSTANCE);

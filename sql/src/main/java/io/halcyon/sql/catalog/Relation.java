@@ -39,9 +39,11 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
     others.replaceAll((_, found) -> change.apply(found));
     return switch (this) {
       case ViewDescriptor view -> view.naming(others);
-      case TableDescriptor table when table.materialized() instanceof Materialized view ->
-          table.materializing(view.naming(others));
-      case TableDescriptor _, SequenceDescriptor _ -> this;
+      case TableDescriptor table -> {
+        Materialized view = table.materialized();
+        yield view == null ? this : table.materializing(view.naming(others));
+      }
+      case SequenceDescriptor _ -> this;
     };
   }
 

@@ -78,7 +78,7 @@ final class Dropper {
     }
     // A domain is younger than what it is over.
     for (Descriptor object :
-        objects.stream().sorted(Comparator.comparing(each -> -each.id())).toList()) {
+        objects.stream().sorted(Comparator.comparingInt(each -> -each.id())).toList()) {
       if (schema.snapshot().find(object.id()) instanceof OwnType type) {
         new TypeEditor(schema).remove(type, cascade, at);
       }

@@ -39,8 +39,8 @@ final class PgDefaultAcl {
             .map(Scope::of)
             .distinct()
             .sorted(
-                Comparator.comparing(Scope::owner)
-                    .thenComparing(Scope::schema)
+                Comparator.comparingInt(Scope::owner)
+                    .thenComparingInt(Scope::schema)
                     .thenComparing(Scope::kind))
             .toList();
     long oid = OIDS_FROM;

@@ -29,7 +29,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
@@ -171,7 +170,7 @@ final class RaftRpcCluster implements AutoCloseable {
             TRANSPORT,
             identity,
             bind,
-            peer -> Stream.ofNullable(addresses.get(peer)).toList(),
+            peer -> addresses.containsKey(peer) ? List.of(addresses.get(peer)) : List.of(),
             clock::incrementAndGet,
             listener,
             SystemClock.INSTANCE);
