@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Judges a change of the schema by what it has done to the catalog: whatever the statement was,
 /// its user must own what is changed or gone, and owns what is new. Nothing of it is committed yet,
@@ -59,7 +61,7 @@ public final class ChangeGuard {
     Set<Integer> made = new HashSet<>();
     for (Descriptor now : List.copyOf(after.all())) {
       Descriptor old = before.find(now.id());
-      if (!isOwned(now) || now.equals(old)) {
+      if (!isOwned(now) || now.equals(old) || onlyCountsFewerColumns(old, now)) {
         continue;
       }
       if (old == null) {
@@ -88,6 +90,18 @@ public final class ChangeGuard {
     }
   }
 
+  /// A view that does not read a dropped column takes note of that, whoever owns it.
+  private static boolean onlyCountsFewerColumns(@Nullable Descriptor old, Descriptor now) {
+    UnaryOperator<Relation.Found> uncounted = found -> new Relation.Found(found.id(), 0);
+    return old instanceof Relation was
+        && now instanceof Relation is
+        && was.finding(uncounted).equals(is.finding(uncounted))
+        && was.names().entrySet().stream()
+            .allMatch(each ->
+                is.names().getOrDefault(each.getKey(), each.getValue()).columns()
+                    <= each.getValue().columns());
+  }
+
   /// Returns the schema that an object is in; 0 for none.
   private static int place(Descriptor object) {
     return switch (object) {
@@ -114,10 +128,7 @@ public final class ChangeGuard {
 
   /// What looks at rows of others, then or later, needs their consent.
   private static void requireReferences(
-      Authority authority,
-      @org.jspecify.annotations.Nullable Descriptor old,
-      Descriptor now,
-      Set<Integer> made) {
+      Authority authority, @Nullable Descriptor old, Descriptor now, Set<Integer> made) {
     if (now instanceof TableDescriptor table) {
       List<Integer> referred = new ArrayList<>(referred(table));
       if (old instanceof TableDescriptor before) {

@@ -1,11 +1,14 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.ColumnsRead;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,7 +64,16 @@ final class ViewsOf {
     changed.add(other);
     CatalogSnapshot catalog = new CatalogSnapshot(schema.snapshot().version(), changed);
     Soundness binder = new Soundness(schema);
-    return ColumnsRead.same(
-        () -> binder.bind(view, schema.snapshot()), () -> binder.bind(then, catalog));
+    BoundQuery now;
+    try {
+      now = binder.bind(view, schema.snapshot());
+    } catch (SqlError e) {
+      throw new SqlError(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "cannot tell which columns %s reads".formatted(view.described()))
+          .withDetail("Its query fails with: " + e.message())
+          .withHint("Set search_path as it was when the view was made.");
+    }
+    return ColumnsRead.same(() -> now, () -> binder.bind(then, catalog));
   }
 }

@@ -64,4 +64,16 @@ class DropColumnTest {
     sql.run("alter table t drop twice, drop n");
     assertThat(sql.run("table t")).containsExactly("1,1,Ann,f");
   }
+
+  @Test
+  void aViewThatMeansNothingToThisSessionIsNotDroppedOnSuspicion() {
+    sql.run("create table wide (a int, b int)");
+    sql.run("create schema apart");
+    sql.run("set search_path = apart, public");
+    sql.run("create sequence numbers");
+    sql.run("create view public.numbered as select b, nextval('numbers') from wide");
+    sql.run("set search_path = public");
+    assertThatThrownBy(() -> sql.run("alter table wide drop column a cascade"))
+        .hasMessage("cannot tell which columns view numbered reads");
+  }
 }

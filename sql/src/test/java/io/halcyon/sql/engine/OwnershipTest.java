@@ -65,6 +65,14 @@ class OwnershipTest {
   }
 
   @Test
+  void aViewOfAnothersKeepsNobodyFromDroppingAColumnThatItDoesNotRead() {
+    alice.run("create table wide (a int, b int)");
+    first.run("create view of_wide as select b from wide");
+    alice.run("alter table wide drop column a");
+    assertThat(first.run("select * from of_wide")).isEmpty();
+  }
+
+  @Test
   void aSuperuserOwnsWhatHeMakes() {
     first.run("alter role bob superuser");
     bob.run("create table his (id int)");
