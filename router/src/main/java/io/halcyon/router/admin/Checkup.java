@@ -231,7 +231,7 @@ public final class Checkup {
   }
 
   private void settings() {
-    int wanted = Integer.parseInt(state.getSettingsOrDefault(ClusterSettings.REPLICATION, "0"));
+    int wanted = ClusterFigures.replicasWanted(state);
     List<String> fewer =
         state.getShardsList().stream()
             .filter(shard -> shard.getReplicasCount() < wanted)

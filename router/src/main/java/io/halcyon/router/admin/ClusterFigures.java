@@ -17,9 +17,14 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterFigures {
   private ClusterFigures() {}
 
+  /// Returns how many replicas a shard should have; 0 if the state does not say.
+  static int replicasWanted(ClusterState state) {
+    return Integer.parseInt(state.getSettingsOrDefault(ClusterSettings.REPLICATION, "0"));
+  }
+
   /// Returns how many shards have fewer replicas on active nodes than they should have.
   public static long underreplicated(ClusterState state) {
-    int wanted = Integer.parseInt(state.getSettingsOrDefault(ClusterSettings.REPLICATION, "0"));
+    int wanted = replicasWanted(state);
     Set<Long> active =
         state.getNodesList().stream()
             .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE)

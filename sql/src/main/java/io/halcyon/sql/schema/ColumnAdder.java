@@ -51,22 +51,17 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
     ColumnDescriptor column = changed.columnById(id);
     BoundExpression value = value(changed, column);
     if (isEmpty()) {
-      put(changed);
+      schema.put(changed);
     } else if (value != null && (column.generated() == Generated.STORED || Volatile.is(value))) {
       rewrite(changed, value);
     } else {
-      put(changed.changing(id, known -> known.withMissing(missing(column, value))));
+      schema.put(changed.changing(id, known -> known.withMissing(missing(column, value))));
     }
     return made.constraints();
   }
 
   private EvaluationContext context() {
     return Executor.contextWithoutTables(schema.session());
-  }
-
-  private void put(TableDescriptor changed) {
-    schema.transaction().edit().put(changed.next());
-    schema.transaction().catalogChanged();
   }
 
   private boolean isEmpty() {
@@ -101,7 +96,7 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
     EngineTransaction transaction = schema.transaction();
     // The rows are read as the table was, whatever it is from here on.
     try (BatchSource rows = new IndexMaker(schema).open(table, context())) {
-      put(changed.stored(schema.newNumber(table)));
+      schema.put(changed.stored(schema.newNumber(table)));
       EvaluationContext context = Executor.contextWithoutTables(schema.session());
       CompiledExpression compiled = CompiledExpression.of(value, table.columns().size());
       transaction.changes().statement(context);

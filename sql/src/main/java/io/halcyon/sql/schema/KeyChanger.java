@@ -83,7 +83,7 @@ final class KeyChanger {
     EvaluationContext context = Executor.contextWithoutTables(schema.session());
     // The rows are read as the table was, whatever it is from here on.
     try (BatchSource rows = new IndexMaker(schema).open(table, context)) {
-      put(made);
+      schema.put(made);
       schema.transaction().changes().statement(context);
       try (RowLoad load =
           RowLoad.rewriting(schema.transaction(), schema.storage(), table.id(), context)) {
@@ -99,24 +99,19 @@ final class KeyChanger {
     StorageNumbers.drop(schema.transaction().storage(), table);
   }
 
-  private void put(TableDescriptor table) {
-    schema.transaction().edit().put(table.next());
-    schema.transaction().catalogChanged();
-  }
-
   /// `ADD UNIQUE USING INDEX`, which writes nothing, and `ADD PRIMARY KEY USING INDEX`.
   void adopt(TableDescriptor table, Constraint constraint, Constraint.Key key) {
     ConstraintMaker.requireImmediate(constraint);
     IndexDescriptor index = fitForKey(table, String.valueOf(key.index()), constraint.at());
     String name = constraint.name() == null ? index.name() : constraint.name();
     if (!key.primary()) {
-      put(table.changingIndex(index.number(), known -> known.asConstraint(name)));
+      schema.put(table.changingIndex(index.number(), known -> known.asConstraint(name)));
       return;
     }
     requireNoKey(table, constraint);
     new Dropper(schema).remove(table, index);
     for (TableDescriptor child : schema.snapshot().referring(table.id())) {
-      put(
+      schema.put(
           child.withForeignKeys(
               child.foreignKeys().stream()
                   .map(each ->

@@ -146,6 +146,12 @@ public final class Schema {
     return "VACUUM";
   }
 
+  /// Makes a changed table the next version of itself, which the statement goes by from now on.
+  void put(TableDescriptor table) {
+    transaction.edit().put(table.next());
+    transaction.catalogChanged();
+  }
+
   /// Returns the table of a name.
   TableDescriptor table(QualifiedName name) {
     TableDescriptor found = stored(name);

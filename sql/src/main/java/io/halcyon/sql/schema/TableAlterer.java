@@ -72,11 +72,12 @@ final class TableAlterer {
         case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
         case AlterAction.Simple(_, String what, QualifiedName name, _)
             when what.equals("VALIDATE CONSTRAINT") ->
-            put(new Validation(schema).validated(table, Objects.requireNonNull(name).last()));
+            schema.put(
+                new Validation(schema).validated(table, Objects.requireNonNull(name).last()));
         case AlterAction.AddIdentity add ->
-            put(new Identities(schema).add(table, required(table, add.column()), add));
+            schema.put(new Identities(schema).add(table, required(table, add.column()), add));
         case AlterAction.AlterIdentity(_, String column, var changes) ->
-            put(new Identities(schema).alter(table, required(table, column), changes));
+            schema.put(new Identities(schema).alter(table, required(table, column), changes));
         default -> throw SqlError.unsupported("ALTER TABLE with " + words(action), alter.at());
       }
       schema.transaction().catalogChanged();
@@ -92,11 +93,6 @@ final class TableAlterer {
             .getSimpleName()
             .replaceAll("(?<!^)([A-Z])", " $1")
             .toUpperCase(Locale.ROOT);
-  }
-
-  private void put(TableDescriptor table) {
-    schema.transaction().edit().put(table.next());
-    schema.transaction().catalogChanged();
   }
 
   /// Types change one after the other, where PostgreSQL computes all from the row as it was.
@@ -186,7 +182,7 @@ final class TableAlterer {
         changed.foreignKeys().stream().filter(key -> !key.columns().contains(column.id())).toList();
     List<ColumnDescriptor> columns = new ArrayList<>(changed.columns());
     columns.removeIf(known -> known.id() == column.id());
-    put(changed.withForeignKeys(keys).withColumns(columns, changed.nextColumn()));
+    schema.put(changed.withForeignKeys(keys).withColumns(columns, changed.nextColumn()));
     new Dropper(schema).removeSequences(table.id(), column.id(), drop.cascade());
   }
 
@@ -196,7 +192,7 @@ final class TableAlterer {
     String text = Printer.print(set.value());
     TableDescriptor changed =
         table.changing(column.id(), known -> known.withDefault(text, Generated.NO));
-    put(new TableMaker(schema).settled(changed, each -> each.id() == column.id()));
+    schema.put(new TableMaker(schema).settled(changed, each -> each.id() == column.id()));
   }
 
   /// The default of a generated column or an identity is what makes it one.
@@ -223,11 +219,11 @@ final class TableAlterer {
     switch (change.action()) {
       case "DROP DEFAULT" -> {
         requirePlain(table, column);
-        put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
+        schema.put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
       }
       case "SET NOT NULL" -> {
         new Validation(schema).requireNoNulls(table, column);
-        put(table.changing(column.id(), known -> known.withNotNull(true)));
+        schema.put(table.changing(column.id(), known -> known.withNotNull(true)));
       }
       case "DROP NOT NULL" -> {
         if (column.identity()) {
@@ -238,7 +234,7 @@ final class TableAlterer {
               SqlState.INVALID_TABLE_DEFINITION,
               "column \"%s\" is in a primary key".formatted(column.name()));
         }
-        put(table.changing(column.id(), known -> known.withNotNull(false)));
+        schema.put(table.changing(column.id(), known -> known.withNotNull(false)));
       }
       case "DROP IDENTITY", "DROP IDENTITY IF EXISTS" -> {
         if (column.identity() || !change.action().endsWith("IF EXISTS")) {
@@ -247,7 +243,7 @@ final class TableAlterer {
       }
       case "DROP EXPRESSION", "DROP EXPRESSION IF EXISTS" -> {
         if (column.generated() == Generated.STORED) {
-          put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
+          schema.put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
         } else if (!change.action().endsWith("IF EXISTS")) {
           throw new SqlError(
               SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -268,7 +264,7 @@ final class TableAlterer {
         if (validated) {
           new Validation(schema).requireMet(table, check);
         }
-        put(maker.table());
+        schema.put(maker.table());
       }
       case Constraint.Key key when key.index() != null ->
           new KeyChanger(schema).adopt(table, constraint, key);
@@ -276,12 +272,12 @@ final class TableAlterer {
           new KeyChanger(schema).add(table, constraint, key);
       case Constraint.Key _ -> {
         maker.addKey(constraint);
-        put(maker.table());
+        schema.put(maker.table());
         new IndexMaker(schema).fill(maker.table().next(), maker.table().indexes().getLast());
       }
       case Constraint.ForeignKey _ -> {
         maker.addForeignKey(constraint, validated);
-        put(maker.table());
+        schema.put(maker.table());
         if (validated) {
           new Validation(schema)
               .requireMet(schema.table(nameOf(table)), maker.table().foreignKeys().getLast());
@@ -307,7 +303,7 @@ final class TableAlterer {
       }
       throw noConstraint(table, drop.name());
     }
-    put(table.withChecks(checks).withForeignKeys(keys));
+    schema.put(table.withChecks(checks).withForeignKeys(keys));
   }
 
   private void dropKey(

@@ -92,7 +92,7 @@ final class TypeChanger {
       sequence();
     }
     if (same) {
-      put(changed);
+      schema.put(changed);
     } else {
       rewrite(changed, value);
     }
@@ -305,11 +305,6 @@ final class TypeChanger {
     }
   }
 
-  private void put(TableDescriptor changed) {
-    schema.transaction().edit().put(changed.next());
-    schema.transaction().catalogChanged();
-  }
-
   private void rewrite(TableDescriptor changed, BoundExpression value) {
     EvaluationContext context = Executor.contextWithoutTables(schema.session());
     Changes changes = schema.transaction().changes();
@@ -318,7 +313,7 @@ final class TypeChanger {
     CompiledExpression compiled = CompiledExpression.of(value, width);
     try (BatchSource rows = rows(table, context)) {
       // The rows are read as the table was, whatever it is from here on.
-      put(changed);
+      schema.put(changed);
       changes.statement(context);
       try (RowLoad load =
           RowLoad.rewriting(schema.transaction(), schema.storage(), table.id(), context)) {
