@@ -216,6 +216,7 @@ class ChartTest {
       PodTemplateSpec template = job.getSpec().getJobTemplate().getSpec().getTemplate();
       Container container = container(template);
       assertThat(container.getArgs())
+          .startsWith(job.getMetadata().getName().endsWith("-restore") ? "restore" : "backup")
           .contains("--encrypt-key-file=/key/key")
           .anyMatch(arg -> arg.endsWith("s3://backups/shop"));
       assertThat(container.getEnvFrom().getFirst().getSecretRef().getName()).isEqualTo("store");

@@ -33,6 +33,7 @@ final class DefaultPrivileges {
   /// @return the command tag
   String run(AlterDefaultPrivileges alter) {
     GrantPrivileges grant = alter.action();
+    PrivilegeChanges.requireNoGrantor(grant);
     Set<DefaultPrivilege> named = named(alter);
     for (RoleSpec grantee : grant.grantees()) {
       RoleDescriptor role = RoleChanges.role(transaction.snapshot(), session, grantee);

@@ -42,6 +42,7 @@ final class PrivilegeChanges {
 
   /// @return the command tag
   String run(GrantPrivileges grant) {
+    requireNoGrantor(grant);
     Authority authority = Authority.of(transaction.snapshot(), session);
     for (Descriptor object : objects(grant.target())) {
       // Who owns the schema's objects may grant them; the schema's owner may not.
@@ -118,11 +119,14 @@ final class PrivilegeChanges {
         .toList();
   }
 
-  /// Returns the privileges that a statement names.
-  static Set<Privilege> privileges(GrantPrivileges grant, Kind kind) {
+  static void requireNoGrantor(GrantPrivileges grant) {
     if (grant.grantOption() || grant.grantedBy() != null) {
       throw SqlError.unsupported("GRANT OPTION and GRANTED BY", grant.at());
     }
+  }
+
+  /// Returns the privileges that a statement names.
+  static Set<Privilege> privileges(GrantPrivileges grant, Kind kind) {
     Set<Privilege> possible =
         switch (kind) {
           case SEQUENCES -> OF_SEQUENCES;

@@ -73,6 +73,14 @@ class OwnershipTest {
   }
 
   @Test
+  void aGrantOptionIsRefusedAlsoWhereThereIsNothingToGrant() {
+    first.run("create schema bare");
+    refused(first, "grant select on all tables in schema bare to bob with grant option", "0A000");
+    refused(
+        first, "alter default privileges grant all on tables to bob with grant option", "0A000");
+  }
+
+  @Test
   void aSuperuserOwnsWhatHeMakes() {
     first.run("alter role bob superuser");
     bob.run("create table his (id int)");
