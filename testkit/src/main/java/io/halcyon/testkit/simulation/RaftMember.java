@@ -1,5 +1,6 @@
 package io.halcyon.testkit.simulation;
 
+import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.testkit.simulation.LogEntry.Landing;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// | candidate | votes of a majority | leader |
 /// | any | a message of a later term | follower in that term |
 final class RaftMember {
+  /// Far more than a run needs. One that never stops proposing is to fail with its seed, not for
+  /// want of memory.
+  private static final int ENTRIES_MAX = 5_000;
+
   /// What the state machine of this replica hears.
   interface Listener {
     /// An entry was committed; the same order on every replica.
@@ -103,6 +108,9 @@ final class RaftMember {
   boolean propose(Payload payload, @Nullable Landing callback) {
     if (role != Role.LEADER) {
       return false;
+    }
+    if (log.size() > ENTRIES_MAX) {
+      throw new InvariantViolation("the log of " + shard + " grows without end: " + payload);
     }
     LogEntry entry = new LogEntry(term, payload);
     log.add(entry);

@@ -164,10 +164,16 @@ final class TxnReplica implements RaftMember.Listener {
   void resume() {
     Leading now = leading;
     if (now != null) {
-      List<Runnable> landed = List.copyOf(now.deferred);
-      now.deferred.clear();
-      landed.forEach(Runnable::run);
+      takeLanded();
       step(new Input.BoundMoved(), null);
+    }
+  }
+
+  /// Tells the participant what has landed while a change of rules was waited for.
+  void takeLanded() {
+    Leading now = leading;
+    while (now != null && !now.deferred.isEmpty() && !tenancy.busy()) {
+      now.deferred.removeFirst().run();
     }
   }
 

@@ -133,6 +133,7 @@ final class TxnTenancy {
     if (effect == null) {
       asked = null;
       now.reply.accept(false);
+      replica.takeLanded();
       return;
     }
     proposed = true;

@@ -22,7 +22,8 @@ class TxnSimulationTest {
   /// that were skipped first and locked then without being noted, queues that gave what a victim
   /// let go of to the next young one, a commit whose answer was lost, which met its own write on
   /// the shard that had taken the key over, or laid an intent on it, and a cycle of waiting through
-  /// attempts that had ended. The last: a range that was read in parts under two rings.
+  /// attempts that had ended. Then a range that was read in parts under two rings. The last two:
+  /// the simulation's own shell forgot entries that had landed while a change of rules was refused.
   private static final long[] REGRESSIONS = {
     19,
     47,
@@ -34,7 +35,9 @@ class TxnSimulationTest {
     8028470826290679389L,
     4237040133977265713L,
     -8164827562836112539L,
-    1695087514382307103L
+    1695087514382307103L,
+    116415,
+    122350
   };
 
   @Test
