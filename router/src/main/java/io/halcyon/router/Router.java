@@ -202,6 +202,9 @@ public final class Router implements AutoCloseable {
         new Console(operators, events, new Activity(statements, transactions.conflicts()), clock),
         tls,
         access);
+    // First to go: a session that waits for its job would be waited for in vain.
+    engine.jobs().start();
+    closers.push(engine.jobs()::close);
   }
 
   private void gauges(RouterMetrics metrics, Watches watches) {
@@ -288,7 +291,8 @@ public final class Router implements AutoCloseable {
             sql.memoryBytesMax(),
             directory == null ? SpillSpace.systemDirectory() : directory,
             sql.spillBytesMax(),
-            sql.catalogLease());
+            sql.catalogLease(),
+            sql.jobLease());
     return new StoredEngine(storage, bounds, clock, notifications);
   }
 

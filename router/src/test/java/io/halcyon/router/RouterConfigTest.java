@@ -128,7 +128,8 @@ class RouterConfigTest {
                     4_000_000,
                     Path.of("/var/tmp/halcyon"),
                     41,
-                    Duration.ofSeconds(39)),
+                    Duration.ofSeconds(39),
+                    Duration.ofSeconds(44)),
                 new PostgresConfig(false, 34, 350_000, 360_000, Duration.ofSeconds(36)),
                 new ConsoleConfig(42, Duration.ofMillis(43)),
                 true));

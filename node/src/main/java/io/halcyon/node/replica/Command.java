@@ -104,7 +104,8 @@ sealed interface Command {
   ///
   /// @param pairs keys and values, in the layout of {@link PairWriter}
   /// @param keys the first one, which stands for them all where writers wait for each other
-  record Load(RequestId id, byte[] pairs, List<byte[]> keys) implements Command {
+  /// @param notAfter the greatest timestamp at which it may be written
+  record Load(RequestId id, byte[] pairs, List<byte[]> keys, long notAfter) implements Command {
     @Override
     public boolean reads() {
       return false;
@@ -282,7 +283,9 @@ sealed interface Command {
       while (reader.next()) {
         checkValue(reader.valueLength());
       }
-      return new Load(id(request.hasRequestId(), request.getRequestId()), pairs, List.of(first));
+      long notAfter = request.getNotAfter() == 0 ? Long.MAX_VALUE : request.getNotAfter();
+      return new Load(
+          id(request.hasRequestId(), request.getRequestId()), pairs, List.of(first), notAfter);
     } catch (MalformedFrameException e) {
       throw invalid("malformed pairs: " + e.getMessage());
     }

@@ -116,6 +116,10 @@ final class Evaluator {
   }
 
   private Result load(Command.Load load, long timestamp) {
+    if (timestamp > load.notAfter()) {
+      return new Result(
+          new byte[0], new Failure.DeadlineExceeded("the load has come after its sender's lease"));
+    }
     sink.load(load.pairs(), timestamp);
     return written(timestamp);
   }

@@ -30,6 +30,7 @@ import io.halcyon.proto.v1.ConditionalResponse;
 import io.halcyon.raftstorage.engine.Expired;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,15 @@ class EvaluatorTest {
           .isInstanceOf(Failure.WrongValue.class);
       assertThat(value("t")).isEqualTo(text);
     }
+  }
+
+  @Test
+  void aLoadThatComesAfterItsBoundWritesNothing() {
+    long first = shard.write(1, Requests.load("a", "1", 0)).result().getBatch().getTimestamp();
+    assertThat(shard.write(1, Requests.load("b", "2", first)).failure())
+        .isInstanceOf(Failure.DeadlineExceeded.class);
+    shard.write(1, Requests.load("c", "3", Long.MAX_VALUE));
+    assertThat(Arrays.asList(value("a"), value("b"), value("c"))).containsExactly("1", null, "3");
   }
 
   @Test

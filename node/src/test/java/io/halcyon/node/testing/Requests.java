@@ -7,7 +7,9 @@ import io.halcyon.core.testing.FakeClock;
 import io.halcyon.core.wire.Bodies;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
+import io.halcyon.core.wire.PairWriter;
 import io.halcyon.proto.internal.v1.Call;
+import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.proto.internal.v1.ShardMultiGetRequest;
 import io.halcyon.proto.internal.v1.ShardScanRequest;
 import io.halcyon.proto.v1.BatchRequest;
@@ -98,6 +100,19 @@ public final class Requests {
                     .setKey(stored(key))
                     .setDelta(delta)
                     .setRequestId(proto(id)))
+            .build());
+  }
+
+  public static OpRequest load(String key, String value, long notAfter) {
+    PairWriter pairs = new PairWriter();
+    pairs.add(stored(key).toByteArray(), value.getBytes(StandardCharsets.UTF_8));
+    return writeCall(
+        Call.newBuilder()
+            .setShardLoad(
+                ShardLoadRequest.newBuilder()
+                    .setRequestId(proto(id()))
+                    .setPairs(ByteString.copyFrom(pairs.toBytes()))
+                    .setNotAfter(notAfter))
             .build());
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.router.bulk;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Tokens;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.wire.OpKind;
@@ -10,18 +11,23 @@ import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardDropRequest;
 import io.halcyon.proto.internal.v1.ShardLoadRequest;
+import io.halcyon.proto.internal.v1.ShardScanRequest;
+import io.halcyon.proto.internal.v1.ShardScanResponse;
 import io.halcyon.proto.v1.RequestId;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.sql.storage.KeyLoad;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Opens loads and scans, and removes what was loaded. Thread-safe; blocks.
@@ -47,8 +53,34 @@ public final class BulkAccess {
     this.clock = clock;
   }
 
-  public KeyLoad load() {
-    return new ShardedLoad(this);
+  /// @param notAfter asked for each batch: the greatest timestamp at which it may be written
+  public KeyLoad load(LongSupplier notAfter) {
+    return new ShardedLoad(this, notAfter);
+  }
+
+  /// Returns whether all shards heed the bound of a load.
+  public boolean boundsLoads() {
+    return Levels.of(calls.map().state()) >= Levels.BOUNDED_LOADS;
+  }
+
+  /// Returns whether there may be keys of a prefix that have no distribution part.
+  public boolean mayHave(byte[] prefix) {
+    Call call =
+        Call.newBuilder()
+            .setShardScan(
+                ShardScanRequest.newBuilder()
+                    .setStart(ByteString.copyFrom(prefix))
+                    .setEnd(
+                        ByteString.copyFrom(Objects.requireNonNull(StoredKey.prefixEnd(prefix))))
+                    .setLimit(1)
+                    .setLimitBytes(PAGE_BYTES)
+                    .setKeysOnly(true))
+            .build();
+    ShardMap map = calls.map();
+    int shard = map.ownerOf(Tokens.of(prefix, 0, 0));
+    ShardScanResponse found =
+        ShardCalls.await(calls.ask(OpKind.READ_CALL, call, shard, map.epoch())).getShardScan();
+    return found.getItemsCount() > 0 || found.getMore();
   }
 
   /// What a scan reads.
@@ -101,7 +133,7 @@ public final class BulkAccess {
   }
 
   /// Sends pairs of one shard; tries of the same request take effect once.
-  CompletableFuture<CallResult> send(byte[] pairs, int shard, long epoch) {
+  CompletableFuture<CallResult> send(byte[] pairs, int shard, long epoch, long notAfter) {
     RequestId id =
         RequestId.newBuilder()
             .setSession(session)
@@ -113,6 +145,7 @@ public final class BulkAccess {
             .setShardLoad(
                 ShardLoadRequest.newBuilder()
                     .setRequestId(id)
+                    .setNotAfter(notAfter)
                     .setPairs(UnsafeByteOperations.unsafeWrap(pairs)))
             .build();
     return calls.ask(OpKind.WRITE_CALL, call, shard, epoch);

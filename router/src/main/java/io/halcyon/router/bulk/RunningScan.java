@@ -18,6 +18,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.ShardScan;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -50,6 +51,8 @@ public final class RunningScan implements ShardScan {
 
   /// A page that has come, or the failure that came instead.
   private record Answered(Part part, @Nullable CallResult result, @Nullable Throwable failure) {}
+
+  private record Page(Part part, ShardFragmentResponse told) {}
 
   /// What is left of the range on a shard.
   private static final class Part {
@@ -110,6 +113,36 @@ public final class RunningScan implements ShardScan {
   @Override
   public byte @Nullable [] next() {
     while (open > 0 || !unasked.isEmpty()) {
+      Page page = page();
+      if (!page.told.getResume().isEmpty()) {
+        page.part.start = page.told.getResume();
+        unasked.add(page.part);
+      }
+      askAhead();
+      if (!page.told.getOutput().isEmpty()) {
+        return page.told.getOutput().toByteArray();
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public byte @Nullable [] stride() {
+    List<ByteString> stops = new ArrayList<>();
+    while (open > 0 || !unasked.isEmpty()) {
+      stops.add(page().told.getResume());
+      askAhead();
+    }
+    return stops.stream()
+        .filter(stop -> !stop.isEmpty())
+        .min(ByteString.unsignedLexicographicalComparator())
+        .map(ByteString::toByteArray)
+        .orElse(null);
+  }
+
+  /// Returns the next page that a shard has evaluated; one at least is still to come.
+  private Page page() {
+    while (true) {
       if (open == 0) {
         ask(unasked.remove());
       }
@@ -130,25 +163,15 @@ public final class RunningScan implements ShardScan {
       if (page.hasFailure()) {
         throw error(page.getFailure());
       }
-      Part part = answered.part;
-      if (page.getBlockingCount() > 0) {
-        meter.inVain();
-        unblock(part, page);
-        unasked.add(part);
-        askAhead();
-        continue;
+      if (page.getBlockingCount() == 0) {
+        meter.received(page.getOutput().size());
+        return new Page(answered.part, page);
       }
-      meter.received(page.getOutput().size());
-      if (!page.getResume().isEmpty()) {
-        part.start = page.getResume();
-        unasked.add(part);
-      }
+      meter.inVain();
+      unblock(answered.part, page);
+      unasked.add(answered.part);
       askAhead();
-      if (!page.getOutput().isEmpty()) {
-        return page.getOutput().toByteArray();
-      }
     }
-    return null;
   }
 
   private Answered take() {

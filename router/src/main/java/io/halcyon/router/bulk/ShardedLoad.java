@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /// One load: gathers the keys of each shard into batches, each of them one log entry, and keeps a
 /// few batches under way. Owned by one thread.
@@ -30,12 +31,14 @@ final class ShardedLoad implements KeyLoad {
   private record Sent(byte[] pairs, long epoch, CompletableFuture<CallResult> answer) {}
 
   private final BulkAccess loads;
+  private final LongSupplier notAfter;
   private final Map<Integer, PairWriter> gathered = new HashMap<>();
   private final Deque<Sent> underWay = new ArrayDeque<>();
   private ShardMap map;
   private int refusals;
 
-  ShardedLoad(BulkAccess loads) {
+  ShardedLoad(BulkAccess loads, LongSupplier notAfter) {
+    this.notAfter = notAfter;
     this.loads = loads;
     this.map = loads.mapAfter(0);
   }
@@ -53,7 +56,8 @@ final class ShardedLoad implements KeyLoad {
   private void send(int shard, PairWriter pairs) {
     byte[] bytes = pairs.toBytes();
     pairs.clear();
-    underWay.add(new Sent(bytes, map.epoch(), loads.send(bytes, shard, map.epoch())));
+    underWay.add(
+        new Sent(bytes, map.epoch(), loads.send(bytes, shard, map.epoch(), notAfter.getAsLong())));
     while (underWay.size() > UNDER_WAY_PER_SHARD * map.ringShards().size()) {
       settle(underWay.remove());
     }

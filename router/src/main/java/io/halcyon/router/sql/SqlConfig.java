@@ -1,6 +1,7 @@
 package io.halcyon.router.sql;
 
 import io.halcyon.core.config.Describe;
+import io.halcyon.sql.engine.EngineConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param spillDirectory where temporary files are; null for the system's directory
 /// @param spillBytesMax bytes that all temporary files may have, at most
 /// @param catalogLease for how long transactions go by this router's copy of the catalog
+/// @param jobLease for how long a job stays this router's without a sign of life
 @Describe("SQL, however it is asked for.")
 public record SqlConfig(
     @Describe("Sessions over gRPC at a time, at most; more are refused (Overloaded).")
@@ -36,11 +38,25 @@ public record SqlConfig(
     @Describe(
             "For how long transactions go by this router's copy of the catalog without looking; a"
                 + " change of the schema waits for that long at most. 0s: they look each time.")
-        Duration catalogLease) {
+        Duration catalogLease,
+    @Describe(
+            "For how long a long change of the schema stays this router's job without a sign of life;"
+                + " then another router carries it on.")
+        Duration jobLease) {
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
 
+  /// Timestamps may be a second ahead after a change of leader.
+  private static final Duration JOB_LEASE_MIN = Duration.ofSeconds(3);
+
   public static final SqlConfig DEFAULT =
-      new SqlConfig(1_000, 256L << 20, 4L << 30, null, 64L << 30, Duration.ofSeconds(2));
+      new SqlConfig(
+          1_000,
+          256L << 20,
+          4L << 30,
+          null,
+          64L << 30,
+          Duration.ofSeconds(2),
+          EngineConfig.DEFAULT.jobLease());
 
   public SqlConfig {
     if (sessionsMax < 1) {
@@ -62,6 +78,10 @@ public record SqlConfig(
     if (catalogLease.isNegative() || catalogLease.compareTo(LEASE_MAX) > 0) {
       throw new IllegalArgumentException(
           "router.sql.catalog-lease must be between 0s and 1m: " + catalogLease);
+    }
+    if (jobLease.compareTo(JOB_LEASE_MIN) < 0 || jobLease.compareTo(LEASE_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "router.sql.job-lease must be between 3s and 1m: " + jobLease);
     }
   }
 }

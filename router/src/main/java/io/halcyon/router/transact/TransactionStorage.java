@@ -15,7 +15,9 @@ import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /// SQL's transactions over the router's. Thread-safe; blocks until keys can be located.
 public final class TransactionStorage implements Storage {
@@ -33,8 +35,18 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
-  public KeyLoad load() {
-    return bulk.load();
+  public KeyLoad load(LongSupplier notAfter) {
+    return bulk.load(notAfter);
+  }
+
+  @Override
+  public boolean boundsLoads() {
+    return bulk.boundsLoads();
+  }
+
+  @Override
+  public boolean mayHave(byte[] prefix) {
+    return bulk.mayHave(prefix);
   }
 
   @Override
@@ -61,8 +73,8 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
-  public KeyWatch watch(byte[] prefix, long after) {
-    return ChangedKeys.after(watches, prefix, after);
+  public KeyWatch watch(List<byte[]> prefixes, long after) {
+    return ChangedKeys.after(watches, prefixes, after);
   }
 
   private StorageTransaction begin(TransactionMode mode, long readAt) {

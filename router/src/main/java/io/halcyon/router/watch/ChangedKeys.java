@@ -13,8 +13,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers the keys of a prefix that change, for SQL. When it holds as many as it may, it stops
-/// watching, and goes on from there after the next round; likewise if its watch ends.
+/// Gathers the keys of some prefixes that change, for SQL. When it holds as many as it may, it
+/// stops watching, and goes on from there after the next round; likewise if its watch ends.
 ///
 /// Thread-safe: the watch's event loop tells, the session's thread takes.
 public final class ChangedKeys implements KeyWatch {
@@ -30,7 +30,7 @@ public final class ChangedKeys implements KeyWatch {
   private static final int FRUITLESS_MAX = 10;
 
   private final Watches watches;
-  private final ByteString prefix;
+  private final List<ByteString> prefixes;
 
   /// When each has changed last.
   @GuardedBy("this")
@@ -55,9 +55,14 @@ public final class ChangedKeys implements KeyWatch {
   @GuardedBy("this")
   private @Nullable Failure failure;
 
-  private ChangedKeys(Watches watches, byte[] prefix, long after) {
+  private ChangedKeys(Watches watches, List<byte[]> prefixes, long after) {
     this.watches = watches;
-    this.prefix = ByteString.copyFrom(prefix);
+    this.prefixes =
+        prefixes.stream()
+            .map(ByteString::copyFrom)
+            .sorted(ByteString.unsignedLexicographicalComparator())
+            .distinct()
+            .toList();
     this.resolved = after;
     this.taken = after;
   }
@@ -65,8 +70,8 @@ public final class ChangedKeys implements KeyWatch {
   /// Begins to watch.
   ///
   /// @throws HalcyonException if the router has too many watches
-  public static KeyWatch after(Watches watches, byte[] prefix, long timestamp) {
-    ChangedKeys keys = new ChangedKeys(watches, prefix, timestamp);
+  public static KeyWatch after(Watches watches, List<byte[]> prefixes, long timestamp) {
+    ChangedKeys keys = new ChangedKeys(watches, prefixes, timestamp);
     keys.follow();
     return keys;
   }
@@ -75,8 +80,7 @@ public final class ChangedKeys implements KeyWatch {
     if (following == null && !full()) {
       Following begun = new Following();
       Watch watch =
-          watches.open(
-              Watched.feed(List.of(prefix), Cursor.after(resolved), PROGRESS_MILLIS), begun);
+          watches.open(Watched.feed(prefixes, Cursor.after(resolved), PROGRESS_MILLIS), begun);
       begun.watch = watch;
       following = begun;
       watch.start();

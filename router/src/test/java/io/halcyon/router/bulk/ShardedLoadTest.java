@@ -25,7 +25,8 @@ class ShardedLoadTest {
 
   private static void loadsAll(int keys, int keysPerNewShard) {
     try (Harness harness = new Harness(3, 2);
-        KeyLoad load = new BulkAccess(harness.dispatcher, SystemClock.INSTANCE).load()) {
+        KeyLoad load =
+            new BulkAccess(harness.dispatcher, SystemClock.INSTANCE).load(() -> Long.MAX_VALUE)) {
       for (int i = 0; i < keys; i++) {
         if (i % keysPerNewShard == 0) {
           harness.cluster.addShard(3 + i / keysPerNewShard);

@@ -24,6 +24,9 @@ public record Levels(int oldest, int newest) {
   /// there is in each.
   public static final int BOUNDED_RANGES = 2;
 
+  /// From this level on a shard refuses a load that comes later than its sender wants.
+  public static final int BOUNDED_LOADS = 2;
+
   /// What this build can.
   public static final Levels BUILD = new Levels(1, WRITES_WITH_DECISION);
 

@@ -36,6 +36,16 @@ public sealed interface MaintenanceStatement extends Statement {
       Position at, List<Option> options, @Nullable QualifiedName table, @Nullable String index)
       implements MaintenanceStatement {}
 
+  /// `PAUSE JOB`, `RESUME JOB`, `CANCEL JOB`, as CockroachDB has them.
+  record ControlJob(Position at, Command command, int job) implements MaintenanceStatement {
+    /// What is to be done with it.
+    public enum Command {
+      PAUSE,
+      RESUME,
+      CANCEL
+    }
+  }
+
   /// `CHECKPOINT`.
   record Checkpoint(Position at) implements MaintenanceStatement {}
 }

@@ -22,7 +22,11 @@ public enum CatalogIndex {
   /// See `sql.notify.NotificationStore`.
   NOTIFICATIONS(11),
   /// See {@link AdvisoryLockStore}.
-  ADVISORY_LOCKS(12);
+  ADVISORY_LOCKS(12),
+  /// See {@link JobStore}, also for the next two.
+  JOBS(13),
+  JOB_RUNS(14),
+  NEXT_JOB(15);
 
   /// Number of the table that the catalog is.
   private static final int TABLE = 1;

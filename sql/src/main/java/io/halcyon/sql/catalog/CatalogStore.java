@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// index 3`, with the next id (4 bytes). For the others see {@link CatalogIndex}. Stateless.
 public final class CatalogStore {
 
-  private static final ObjectMapper JSON =
+  static final ObjectMapper JSON =
       JsonMapper.builder()
           .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
           .build();

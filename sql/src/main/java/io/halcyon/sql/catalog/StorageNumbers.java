@@ -99,6 +99,11 @@ public final class StorageNumbers {
     return true;
   }
 
+  /// Returns how all keys begin that are stored under a number.
+  public static byte[] prefix(int number) {
+    return new Unused(number, 0, false, 0).start();
+  }
+
   /// Returns whether a number is of those that are given out as drafts.
   public static boolean isDraft(int number) {
     return number >= FIRST;

@@ -14,16 +14,23 @@ import java.time.Duration;
 /// @param spillBytesMax bytes that all these files may have together
 /// @param catalogLease for how long the process may go by its copy of the catalog without looking;
 ///   a change of the schema waits for that long at most. Zero: every transaction looks
+/// @param jobLease for how long a job stays the process's without a sign of life
 public record EngineConfig(
     long statementBytesMax,
     long memoryBytesMax,
     Path spillDirectory,
     long spillBytesMax,
-    Duration catalogLease) {
+    Duration catalogLease,
+    Duration jobLease) {
   /// Without leases.
   public static final EngineConfig DEFAULT =
       new EngineConfig(
-          256L << 20, 4L << 30, SpillSpace.systemDirectory(), 64L << 30, Duration.ZERO);
+          256L << 20,
+          4L << 30,
+          SpillSpace.systemDirectory(),
+          64L << 30,
+          Duration.ZERO,
+          Duration.ofSeconds(15));
 
   /// Sorting takes as much as the rows again, and others need the heap, too.
   private static final int HEAP_PART = 4;
@@ -37,6 +44,9 @@ public record EngineConfig(
     }
     if (catalogLease.isNegative()) {
       throw new IllegalArgumentException("a lease cannot be shorter than nothing");
+    }
+    if (!jobLease.isPositive()) {
+      throw new IllegalArgumentException("a job's lease must be of some length");
     }
     memoryBytesMax = Math.min(memoryBytesMax, Runtime.getRuntime().maxMemory() / HEAP_PART);
   }

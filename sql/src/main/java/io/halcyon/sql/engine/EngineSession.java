@@ -46,6 +46,9 @@ public interface EngineSession extends AutoCloseable {
   /// Returns whether the transaction under way is bound to its snapshot by now.
   boolean hasRead();
 
+  /// The transaction under way will have one statement, and commit if that succeeds.
+  void standsAlone();
+
   /// The next transaction does again what has lost to another.
   void runsAgain();
 

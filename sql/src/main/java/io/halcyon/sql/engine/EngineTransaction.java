@@ -181,16 +181,16 @@ public final class EngineTransaction {
   }
 
   /// Returns whether others may write to a table meanwhile, and the transaction has not.
-  boolean leavesToOthers(TableDescriptor table) {
-    return isShared(committed.snapshot(), table.id())
-        && !changes.touched().contains(table.id())
-        && (room == null || !room.hasClosed(List.of(table.id())));
+  boolean leavesToOthers(int table) {
+    return isShared(committed.snapshot(), table)
+        && !changes.touched().contains(table)
+        && (room == null || !room.hasClosed(List.of(table)));
   }
 
   /// Waits until no other transaction uses tables, keeps it so, and moves the snapshot up to there.
   ///
   /// @param meanwhile is run before each try to keep them away
-  public void keepOthersAway(Collection<Integer> ids, Runnable meanwhile) {
+  void keepOthersAway(Collection<Integer> ids, Runnable meanwhile) {
     List<Integer> shared = ids.stream().filter(id -> isShared(committed.snapshot(), id)).toList();
     if (shared.isEmpty() || room().hasClosed(shared)) {
       return;
@@ -340,11 +340,6 @@ public final class EngineTransaction {
 
   public StoredTables tables() {
     return tables;
-  }
-
-  /// Returns its tables as another transaction sees their rows.
-  StoredTables tablesIn(StorageTransaction other) {
-    return new StoredTables(other, this::layout, engine.statistics(), this::mayLock);
   }
 
   public Changes changes() {

@@ -62,6 +62,7 @@ final class ExplainRunner {
           }
           case PreparedStatement.OfSchema _,
               PreparedStatement.OfLock _,
+              PreparedStatement.OfJob _,
               PreparedStatement.OfRefresh _,
               PreparedStatement.OfAnalyze _,
               PreparedStatement.OfExplain _ ->

@@ -41,11 +41,11 @@ final class LayoutCache {
   }
 
   TableLayout layout(long id) {
-    return layouts.computeIfAbsent((int) id, this::make);
+    return layouts.computeIfAbsent((int) id, known -> make(view.snapshot().table(known)));
   }
 
-  private TableLayout make(int id) {
-    TableDescriptor table = view.snapshot().table(id);
+  /// Returns the layout of a table that may differ from the catalog's; it is not kept.
+  TableLayout make(TableDescriptor table) {
     RelationDescriptor relation = table.relation(view.snapshot().schemaName(table.schema()));
     return TableLayout.of(table, RowExpressions.over(view, session, relation), session);
   }

@@ -1,9 +1,13 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /// How long a statement waits for others that have a table.
@@ -31,6 +35,16 @@ record Patience(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeout
   void requireUncancelled() {
     if (cancelled.getAsBoolean()) {
       throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+    }
+  }
+
+  /// Lets time pass between two looks.
+  static void pause(Duration time) {
+    try {
+      var _ = new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("interrupted"));
     }
   }
 }

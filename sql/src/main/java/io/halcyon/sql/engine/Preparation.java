@@ -73,6 +73,8 @@ final class Preparation {
       case MaintenanceStatement.Vacuum vacuum when vacuum.analyzes() ->
           PreparedStatement.withoutRows(
               statement, declared, within.snapshot(), new PreparedStatement.OfAnalyze(vacuum));
+      case MaintenanceStatement.ControlJob order ->
+          withoutRows(order, List.of(), new PreparedStatement.OfJob(order));
       case DataStatement change -> {
         ChangeBinder.Bound bound = ChangeBinder.prepare(change, guard, targets, context, declared);
         guard.require(bound.change(), bound.beside());

@@ -54,6 +54,8 @@ record PreparedStatement(
 
   record OfSchema(Statement statement) implements Meaning {}
 
+  record OfJob(MaintenanceStatement.ControlJob order) implements Meaning {}
+
   record OfAnalyze(MaintenanceStatement.Vacuum statement) implements Meaning {}
 
   record OfExplain(PreparedStatement explained, Explainer.Options options) implements Meaning {}

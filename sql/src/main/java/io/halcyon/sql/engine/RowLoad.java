@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// session's thread.
 public final class RowLoad implements AutoCloseable {
   /// With fewer rows a load is not worth its two round trips.
-  private static final int ROWS_MIN = 5_000;
+  static final int ROWS_MIN = 5_000;
 
   /// A load in the place of a table is a change of the schema, which others may lose to: it is for
   /// what would hardly fit into a transaction.
   private static final int ROWS_MIN_TO_REPLACE = 100_000;
 
   /// So much is loaded however few rows it is.
-  private static final long GATHERED_BYTES_MAX = 16 << 20;
+  static final long GATHERED_BYTES_MAX = 16 << 20;
 
   private enum Purpose {
     INSERT,
@@ -105,7 +105,7 @@ public final class RowLoad implements AutoCloseable {
   }
 
   /// Returns what writes the rows of a table that has become another one, and has none yet. Its
-  /// foreign keys are left alone.
+  /// conditions and foreign keys are left alone.
   public static RowLoad rewriting(
       EngineTransaction transaction, Storage storage, int table, EvaluationContext context) {
     return new RowLoad(
@@ -113,7 +113,7 @@ public final class RowLoad implements AutoCloseable {
   }
 
   /// Returns what makes the entries of an index that has none.
-  public static RowLoad filling(
+  static RowLoad filling(
       EngineTransaction transaction,
       Storage storage,
       int table,
@@ -182,11 +182,11 @@ public final class RowLoad implements AutoCloseable {
       case INSERT, REPLACE -> {
         to.insert(rows);
         transaction.changes().checkForeignKeys(now, rows);
-        transaction.changes().loaded(now, rows);
+        transaction.changes().loaded(now, rows.size());
       }
       case REWRITE -> {
         to.rewrite(rows);
-        transaction.changes().loaded(now, rows);
+        transaction.changes().loaded(now, rows.size());
       }
       case FILL_INDEX -> to.fill(index, rows);
     }
@@ -208,16 +208,12 @@ public final class RowLoad implements AutoCloseable {
             transaction.layout(table),
             transaction.snapshot().schemaName(after.schema()),
             context,
-            transaction.bytesMax());
+            transaction.bytesMax(),
+            () -> Long.MAX_VALUE);
     load = loading;
     List<Batch> gathered = first;
     first = new ArrayList<>();
     gathered.forEach(rows -> write(rows, loading));
-  }
-
-  /// Returns whether the rows have been enough to be loaded beside the transaction.
-  boolean isBeside() {
-    return load != null;
   }
 
   /// Writes what is left, and waits until all is there.

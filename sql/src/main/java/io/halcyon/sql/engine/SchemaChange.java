@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -93,7 +92,7 @@ final class SchemaChange implements AutoCloseable {
     // next look.
     while (at == 0 || raised - at < ticks / 2) {
       if (at == 0) {
-        pause(pause);
+        Patience.pause(Duration.ofMillis(pause));
         pause = Math.min(2 * pause, PAUSE_MILLIS_MAX);
       } else {
         raised = raise(ticks);
@@ -168,7 +167,7 @@ final class SchemaChange implements AutoCloseable {
   private void rest(List<Integer> tables, BooleanSupplier goOn) {
     List<Integer> busy = tables;
     while (!busy.isEmpty() && goOn.getAsBoolean()) {
-      pause(PAUSE_MILLIS_MAX);
+      Patience.pause(Duration.ofMillis(PAUSE_MILLIS_MAX));
       try (Gates look = new Gates(storage, LockStrength.UPDATE)) {
         busy = look.takeFree(busy);
       }
@@ -240,15 +239,6 @@ final class SchemaChange implements AutoCloseable {
               .anyMatch(lease -> lease.until() >= transaction.readTimestamp());
       return held ? 0 : transaction.readTimestamp();
     });
-  }
-
-  private static void pause(long millis) {
-    try {
-      var _ = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new HalcyonException(new Failure.Unavailable("interrupted"));
-    }
   }
 
   /// Opens the gates and takes the fence away.

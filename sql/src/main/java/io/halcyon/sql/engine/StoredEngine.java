@@ -3,6 +3,8 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.notify.NotificationFeed;
@@ -10,6 +12,8 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.statistics.StatisticsCache;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.RowWork;
+import io.halcyon.sql.table.RowWorker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +33,7 @@ public final class StoredEngine implements SqlEngine {
   private final CatalogLeases leases;
   private final StatisticsCache statistics;
   private final Upkeep upkeep;
+  private final Jobs jobs;
   private final NotificationFeed notifications;
   private final ProcessMemory memory;
   private volatile LayoutCache newest;
@@ -64,6 +69,7 @@ public final class StoredEngine implements SqlEngine {
     this.config = config;
     this.statistics = new StatisticsCache(storage, clock);
     this.upkeep = new Upkeep(this);
+    this.jobs = new Jobs(this);
     this.memory = memory;
     this.sequences = new Sequences(storage);
     this.newest = new LayoutCache(new CatalogSnapshot(0, List.of()), SessionContext.FOR_TEXTS);
@@ -126,6 +132,20 @@ public final class StoredEngine implements SqlEngine {
   /// Returns the memory and the disk space for the rows of all statements.
   public ProcessMemory memory() {
     return memory;
+  }
+
+  /// Returns the long changes of the schema.
+  public Jobs jobs() {
+    return jobs;
+  }
+
+  /// Returns what does work on rows.
+  ///
+  /// @param table as it is to be stored
+  RowWorker worker(RowWork work, TableDescriptor table, SessionContext session) {
+    LayoutCache layouts = new LayoutCache(work.catalog(), SessionContext.FOR_TEXTS);
+    return new RowWorker(
+        work, table, layouts::make, statistics, Executor.contextWithoutTables(session));
   }
 
   Sequences sequences() {
@@ -227,12 +247,7 @@ public final class StoredEngine implements SqlEngine {
   }
 
   private LayoutCache layoutsAt(long timestamp) {
-    StorageTransaction transaction = storage.beginAt(timestamp);
-    try {
-      return layouts(transaction);
-    } finally {
-      transaction.rollback();
-    }
+    return storage.lookAt(timestamp, this::layouts);
   }
 
   private LayoutCache layouts(StorageTransaction transaction) {

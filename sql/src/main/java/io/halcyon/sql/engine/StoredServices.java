@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -135,6 +136,11 @@ final class StoredServices implements SessionServices {
   @Override
   public void notifyChannel(String channel, String payload) {
     notifications.tell(new Notification(processId(), channel, payload));
+  }
+
+  @Override
+  public List<JobReport> jobs(String user) {
+    return engine.jobs().reports(Objects.requireNonNull(authority), user);
   }
 
   @Override

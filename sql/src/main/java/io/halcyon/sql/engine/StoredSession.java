@@ -2,7 +2,9 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.ast.Statement;
-import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Job;
+import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -13,12 +15,12 @@ import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.schema.Materializer;
-import io.halcyon.sql.schema.ReadTables;
 import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.table.RowWork;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,7 @@ final class StoredSession implements EngineSession {
   private TransactionMode mode = TransactionMode.DEFAULT;
   private boolean begun;
   private boolean implicit;
+  private boolean alone;
   private boolean again;
   private volatile @Nullable EngineTransaction transaction;
   private volatile boolean cancelled;
@@ -115,7 +118,9 @@ final class StoredSession implements EngineSession {
         open.settle();
       }
       now.statementBegins();
-      makeRoom(given, now, above);
+      if (given.meaning() instanceof PreparedStatement.OfSchema(var change)) {
+        new SchemaRunner(engine, now, change).makeRoom(above);
+      }
       PreparedStatement statement = claimed(given, now, above);
       SessionContext context = served(above, now);
       last = context;
@@ -127,10 +132,10 @@ final class StoredSession implements EngineSession {
       }
       Oversight log = above.services().oversight();
       statement.uses().forEach(use -> log.used(use.privilege().name(), use.relation(), true));
-      boolean alone = statement.isAlone();
-      blank &= alone;
+      boolean tableless = statement.isAlone();
+      blank &= tableless;
       MemoryBudget budget = engine.memory().statement(() -> cancelled);
-      return open.open(budget, !alone, () -> run(statement, parameters, now, context, budget));
+      return open.open(budget, !tableless, () -> run(statement, parameters, now, context, budget));
     });
   }
 
@@ -216,10 +221,12 @@ final class StoredSession implements EngineSession {
       case PreparedStatement.OfLock _ -> Outcome.of("LOCK TABLE");
       case PreparedStatement.OfAnalyze(var analyze) ->
           new AnalyzeRunner(engine, context, () -> cancelled).run(analyze, now);
-      case PreparedStatement.OfSchema(var schema) -> {
-        WriteAccess.require(now, statement.statement());
-        now.changesSchema();
-        yield Outcome.of(new Schema(now, context, engine.storage()).run(schema, implicit));
+      case PreparedStatement.OfSchema(var change) -> Outcome.of(changeSchema(change, now, context));
+      case PreparedStatement.OfJob(var order) -> {
+        engine
+            .jobs()
+            .control(order, Authority.of(now.confirmedSnapshot(), context), context.user());
+        yield Outcome.of(order.command() + " JOB");
       }
     };
   }
@@ -268,6 +275,11 @@ final class StoredSession implements EngineSession {
   @Override
   public boolean hasRead() {
     return transaction != null && !blank;
+  }
+
+  @Override
+  public void standsAlone() {
+    alone = true;
   }
 
   @Override
@@ -331,6 +343,7 @@ final class StoredSession implements EngineSession {
     EngineTransaction now = transaction;
     transaction = null;
     begun = false;
+    alone = false;
     again = false;
     open.ended();
     try {
@@ -343,21 +356,22 @@ final class StoredSession implements EngineSession {
     }
   }
 
-  /// Keeps others away from the tables whose rows a change of the schema goes by.
-  private static void makeRoom(
-      PreparedStatement prepared, EngineTransaction now, SessionContext context) {
-    if (now.mode().readOnly()
-        || !(prepared.meaning() instanceof PreparedStatement.OfSchema(var statement))) {
-      return;
+  private String changeSchema(Statement statement, EngineTransaction now, SessionContext context) {
+    SchemaRunner runner = new SchemaRunner(engine, now, statement);
+    CatalogSnapshot before = now.snapshot();
+    Schema.Changed changed =
+        runner.change(context, implicit, () -> StorageNumbers.ofPosition(engine.storage()));
+    RowWork work = changed.work();
+    if (alone && work != null && runner.isOnline(work)) {
+      // The job has transactions of its own.
+      transaction = null;
+      now.end();
+      Job.Asker asker = Job.Asker.of(context, mode.lockTimeoutMillis());
+      engine.jobs().run(statement, work.after().name(), asker, () -> cancelled);
+    } else {
+      runner.complete(before, changed, null, context);
     }
-    List<Integer> tables =
-        ReadTables.of(statement, now.view(context), Authority.of(now.snapshot(), context));
-    // It does so itself, as late as it can.
-    boolean online =
-        statement instanceof TableStatement.CreateIndex && OnlineFill.suits(now.mode());
-    if (!online) {
-      now.keepOthersAway(tables, () -> {});
-    }
+    return changed.tag();
   }
 
   @Override

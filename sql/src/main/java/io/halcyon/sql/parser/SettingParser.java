@@ -225,10 +225,13 @@ final class SettingParser {
     }
   }
 
-  SessionStatement show() {
+  Statement show() {
     Position at = cursor.position();
     cursor.expect("show");
-    return new SessionStatement.Show(at, settingName());
+    String name = settingName();
+    return "jobs".equals(name)
+        ? Parser.parse("SELECT * FROM pg_catalog.halcyon_jobs ORDER BY job_id").getFirst()
+        : new SessionStatement.Show(at, name);
   }
 
   /// Reads the name of a setting or one of the names that standard SQL has; null for all.

@@ -186,6 +186,8 @@ final class SessionPrinter {
         }
         out.name(" ", cluster.table()).name(" USING ", cluster.index());
       }
+      case MaintenanceStatement.ControlJob order ->
+          out.raw(order.command() + " JOB " + order.job());
       case MaintenanceStatement.Checkpoint _ -> out.raw("CHECKPOINT");
     }
   }

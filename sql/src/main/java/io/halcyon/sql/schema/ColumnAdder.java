@@ -1,6 +1,5 @@
 package io.halcyon.sql.schema;
 
-import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.bind.BoundExpression;
@@ -9,17 +8,12 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.engine.EngineTransaction;
-import io.halcyon.sql.engine.RowLoad;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,24 +44,26 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
         maker.settled(table.withColumns(columns, id + 1), column -> column.id() == id);
     ColumnDescriptor column = changed.columnById(id);
     BoundExpression value = value(changed, column);
-    if (isEmpty()) {
+    RowPlan plan = schema.rowsOf(table);
+    boolean generated = column.generated() == Generated.STORED;
+    if (value != null && !generated) {
+      plan.value(id, value, false);
+    }
+    boolean varies = generated || (value != null && Volatile.is(value));
+    Object constant = value == null || varies ? null : CompiledExpression.value(value, context());
+    // A value that the domain refuses is no error without rows: the first that is written tells.
+    if (varies || !new DomainMaker(schema).allows(column.sqlType(), constant)) {
+      plan.rewrite();
       schema.put(changed);
-    } else if (value != null && (column.generated() == Generated.STORED || Volatile.is(value))) {
-      rewrite(changed, value);
     } else {
-      schema.put(changed.changing(id, known -> known.withMissing(missing(column, value))));
+      String missing = constant == null ? null : Texts.write(column.sqlType(), constant);
+      schema.put(changed.changing(id, known -> known.withMissing(missing)));
     }
     return made.constraints();
   }
 
   private EvaluationContext context() {
     return Executor.contextWithoutTables(schema.session());
-  }
-
-  private boolean isEmpty() {
-    try (BatchSource rows = new IndexMaker(schema).open(table, context())) {
-      return rows.next() == null;
-    }
   }
 
   /// Returns what the rows that are there get, over their columns; null for NULL.
@@ -78,37 +74,5 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
         ? null
         : RowExpressions.over(schema.view(), schema.session(), relation)
             .assigned(Texts.parse(text), column.name(), column.sqlType(), column.modifier());
-  }
-
-  private @Nullable String missing(ColumnDescriptor column, @Nullable BoundExpression bound) {
-    Object value = bound == null ? null : CompiledExpression.value(bound, context());
-    new DomainMaker(schema).require(column.sqlType(), value);
-    if (value == null && column.notNull()) {
-      throw new SqlError(
-          SqlState.NOT_NULL_VIOLATION,
-          "column \"%s\" of relation \"%s\" contains null values"
-              .formatted(column.name(), table.name()));
-    }
-    return value == null ? null : Texts.write(column.sqlType(), value);
-  }
-
-  private void rewrite(TableDescriptor changed, BoundExpression value) {
-    EngineTransaction transaction = schema.transaction();
-    // The rows are read as the table was, whatever it is from here on.
-    try (BatchSource rows = new IndexMaker(schema).open(table, context())) {
-      schema.put(changed.stored(schema.newNumber(table)));
-      EvaluationContext context = Executor.contextWithoutTables(schema.session());
-      CompiledExpression compiled = CompiledExpression.of(value, table.columns().size());
-      transaction.changes().statement(context);
-      try (RowLoad load = RowLoad.rewriting(transaction, schema.storage(), table.id(), context)) {
-        for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-          List<Vector> columns = new ArrayList<>(batch.columns());
-          columns.add(compiled.evaluate(batch, context));
-          load.add(new Batch(batch.size(), columns));
-        }
-        load.finish();
-      }
-    }
-    StorageNumbers.drop(transaction.storage(), table);
   }
 }

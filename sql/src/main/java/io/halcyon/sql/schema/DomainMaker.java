@@ -249,9 +249,11 @@ final class DomainMaker {
         }
         int ordinal = table.ordinal(column.id());
         try {
-          new IndexMaker(schema)
+          schema
+              .transaction()
+              .tables()
               .forEach(
-                  table,
+                  table.id(),
                   context,
                   rows -> check.require(rows.columns().get(ordinal), rows.size(), context));
         } catch (SqlError e) {
@@ -269,11 +271,20 @@ final class DomainMaker {
         domain, RowExpressions.over(schema.view(), schema.session(), null).conditions(type));
   }
 
-  /// Requires that a value of a type that may be a domain is one of it.
-  void require(SqlType type, @Nullable Object value) {
-    if (type.domain() != null) {
-      EvaluationContext context = Executor.contextWithoutTables(schema.session());
-      check(type).require(Vector.repeat(type.carrier(), value, 1), 1, context);
+  /// Returns whether a value of a type that may be a domain is one of it.
+  boolean allows(SqlType type, @Nullable Object value) {
+    try {
+      if (type.domain() != null) {
+        EvaluationContext context = Executor.contextWithoutTables(schema.session());
+        check(type).require(Vector.repeat(type.carrier(), value, 1), 1, context);
+      }
+      return true;
+    } catch (SqlError e) {
+      if (e.sqlState().equals(SqlState.CHECK_VIOLATION)
+          || e.sqlState().equals(SqlState.NOT_NULL_VIOLATION)) {
+        return false;
+      }
+      throw e;
     }
   }
 }

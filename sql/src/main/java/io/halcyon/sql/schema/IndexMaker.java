@@ -1,8 +1,5 @@
 package io.halcyon.sql.schema;
 
-import io.halcyon.sql.access.AccessPath;
-import io.halcyon.sql.access.BatchSource;
-import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.Position;
@@ -16,24 +13,16 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.engine.EngineTransaction;
-import io.halcyon.sql.engine.OnlineFill;
-import io.halcyon.sql.engine.RowLoad;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.table.KeyTypes;
-import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
-import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
-/// `CREATE INDEX`: the index and its entries, which others see at one moment.
+/// `CREATE INDEX`: the index as the catalog has it. Its entries are a {@link
+/// io.halcyon.sql.table.RowWork}.
 final class IndexMaker {
   private final Schema schema;
 
@@ -48,6 +37,12 @@ final class IndexMaker {
           SqlState.ACTIVE_SQL_TRANSACTION,
           "CREATE INDEX CONCURRENTLY cannot run inside a transaction block");
     }
+    var _ = schema.rowsOf(schema.stored(create.table().name()));
+    return add(create);
+  }
+
+  /// Puts an index into the catalog, without entries.
+  String add(TableStatement.CreateIndex create) {
     String method = create.method();
     if (method != null && !method.equals("btree")) {
       throw SqlError.unsupported("index method \"" + method + "\"", create.at());
@@ -73,21 +68,8 @@ final class IndexMaker {
     }
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.add(index);
-    TableDescriptor changed = table.withIndexes(indexes, table.nextIndex() + 1).next();
-    schema.transaction().edit().put(changed);
-    schema.transaction().catalogChanged();
-    EvaluationContext context = Executor.contextWithoutTables(schema.session());
-    EngineTransaction transaction = schema.transaction();
-    if (!OnlineFill.fill(
-        transaction,
-        schema.storage(),
-        changed,
-        index.number(),
-        context,
-        tables -> open(tables, changed, context))) {
-      transaction.keepOthersAway(List.of(table.id()), () -> {});
-      fill(changed, index);
-    }
+    TableDescriptor changed = table.withIndexes(indexes, table.nextIndex() + 1);
+    schema.put(changed);
     return "CREATE INDEX";
   }
 
@@ -217,43 +199,5 @@ final class IndexMaker {
         index.state(),
         index.comment(),
         index.storage());
-  }
-
-  /// Makes the entries of an index for all rows.
-  void fill(TableDescriptor table, IndexDescriptor index) {
-    EvaluationContext context = Executor.contextWithoutTables(schema.session());
-    try (RowLoad load =
-        RowLoad.filling(
-            schema.transaction(), schema.storage(), table.id(), index.number(), context)) {
-      forEach(table, context, load::add);
-      load.finish();
-    }
-  }
-
-  /// Hands out all rows of a table.
-  void forEach(TableDescriptor table, EvaluationContext context, Consumer<Batch> taker) {
-    try (BatchSource source = open(table, context)) {
-      for (Batch batch = source.next(); batch != null; batch = source.next()) {
-        taker.accept(batch);
-      }
-    }
-  }
-
-  /// Opens all rows of a table by its primary index, as it is now.
-  BatchSource open(TableDescriptor table, EvaluationContext context) {
-    return open(schema.transaction().tables(), table, context);
-  }
-
-  private BatchSource open(StoredTables tables, TableDescriptor table, EvaluationContext context) {
-    RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
-    TableAccess access =
-        new TableAccess(
-            relation,
-            IntStream.range(0, relation.columns().size()).boxed().toList(),
-            List.of(),
-            Long.MAX_VALUE,
-            null);
-    AccessPath path = new AccessPath("Seq Scan", IndexDescriptor.PRIMARY, false, 1, 1, List.of());
-    return tables.open(access, path, context);
   }
 }

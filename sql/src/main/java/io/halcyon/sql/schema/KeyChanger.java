@@ -1,23 +1,17 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.core.key.KeyOrder;
-import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
-import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.engine.RowLoad;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a table its primary key, takes it away, or makes a key of an index.
@@ -34,16 +28,11 @@ final class KeyChanger {
   /// `ADD PRIMARY KEY`.
   void add(TableDescriptor table, Constraint constraint, Constraint.Key key) {
     requireNoKey(table, constraint);
-    for (String name : key.columns()) {
-      new Validation(schema).requireNoNulls(table, TableAlterer.required(table, name));
-    }
-    int hidden = table.ordinal(table.primary().columns().getFirst());
+    key.columns().forEach(name -> TableAlterer.required(table, name));
     List<ColumnDescriptor> columns = new ArrayList<>(table.columns());
-    columns.remove(hidden);
-    rewrite(
-        table,
-        keyed(table.withColumns(columns, table.nextColumn()), List.of(constraint)),
-        values -> values.remove(hidden));
+    columns.remove(table.ordinal(table.primary().columns().getFirst()));
+    schema.put(keyed(table.withColumns(columns, table.nextColumn()), List.of(constraint)));
+    schema.rowsOf(table).rewrite();
   }
 
   private static void requireNoKey(TableDescriptor table, Constraint constraint) {
@@ -57,46 +46,27 @@ final class KeyChanger {
 
   /// Drops a primary key to which nothing refers. Its columns stay `NOT NULL`.
   void drop(TableDescriptor table) {
-    rewrite(
-        table,
-        keyed(table, List.of()),
-        values -> values.add(TableMaker.hiddenKeys(values.getFirst().size(), schema.session())));
+    TableDescriptor made = keyed(table, List.of());
+    schema.put(made);
+    int hidden = made.primary().columns().getFirst();
+    BoundExpression value =
+        schema.transaction().layout(table.id()).defaults().get(made.ordinal(hidden));
+    schema.rowsOf(table).value(hidden, Objects.requireNonNull(value), false);
+    schema.rowsOf(table).rewrite();
   }
 
-  /// Returns a table without rows that has another primary index.
+  /// Returns a table that has another primary index.
   ///
   /// @param key its constraint; none for a hidden key
   private TableDescriptor keyed(TableDescriptor table, List<Constraint> key) {
-    TableDescriptor elsewhere = table.stored(schema.newNumber(table));
-    List<IndexDescriptor> others = elsewhere.indexes().subList(1, elsewhere.indexes().size());
+    List<IndexDescriptor> others = table.indexes().subList(1, table.indexes().size());
     ConstraintMaker maker =
-        new ConstraintMaker(schema, elsewhere.withIndexes(others, table.nextIndex()));
+        new ConstraintMaker(schema, table.withIndexes(others, table.nextIndex()));
     maker.primaryKey(key, List.of());
     TableDescriptor made = maker.table();
     List<IndexDescriptor> placed = new ArrayList<>(List.of(made.primary()));
     others.forEach(index -> placed.add(IndexMaker.placed(made, index)));
     return made.withIndexes(placed, made.nextIndex());
-  }
-
-  /// @param change makes the columns of the old rows those of the new ones
-  private void rewrite(TableDescriptor table, TableDescriptor made, Consumer<List<Vector>> change) {
-    EvaluationContext context = Executor.contextWithoutTables(schema.session());
-    // The rows are read as the table was, whatever it is from here on.
-    try (BatchSource rows = new IndexMaker(schema).open(table, context)) {
-      schema.put(made);
-      schema.transaction().changes().statement(context);
-      try (RowLoad load =
-          RowLoad.rewriting(schema.transaction(), schema.storage(), table.id(), context)) {
-        for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-          List<Vector> values = new ArrayList<>(batch.columns());
-          change.accept(values);
-          load.add(new Batch(batch.size(), values));
-        }
-        load.finish();
-      }
-      schema.transaction().changes().statementEnded();
-    }
-    StorageNumbers.drop(schema.transaction().storage(), table);
   }
 
   /// `ADD UNIQUE USING INDEX`, which writes nothing, and `ADD PRIMARY KEY USING INDEX`.

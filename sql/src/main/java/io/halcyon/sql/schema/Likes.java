@@ -69,7 +69,7 @@ final class Likes {
         Statement parsed = Parser.parse(statement).getFirst();
         var _ =
             parsed instanceof TableStatement.CreateIndex index
-                ? new IndexMaker(schema).create(index, false)
+                ? new IndexMaker(schema).add(index)
                 : new Renamer(schema).comment((ObjectStatement.Comment) parsed);
       }
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Which tables' rows a change of the schema goes by, so that nobody should write to them
 /// meanwhile.
@@ -54,6 +55,18 @@ public final class ReadTables {
       }
     }
     return List.copyOf(read.ids);
+  }
+
+  /// Returns the table of a statement that may have work to do with its rows; else null.
+  public static @Nullable TableDescriptor subject(Statement statement, CatalogView view) {
+    QualifiedName name =
+        switch (statement) {
+          case TableStatement.CreateIndex create -> create.table().name();
+          case TableStatement.AlterTable alter when alter.kind() == ObjectKind.TABLE ->
+              alter.name();
+          default -> null;
+        };
+    return name != null && view.find(name.parts()) instanceof TableDescriptor table ? table : null;
   }
 
   private void table(QualifiedName name, IntConsumer allowed) {

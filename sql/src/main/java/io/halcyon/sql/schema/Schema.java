@@ -23,7 +23,6 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.role.Audit;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.ChangeGuard;
 import io.halcyon.sql.role.ReadingGuard;
@@ -31,8 +30,10 @@ import io.halcyon.sql.role.RoleChanges;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.table.RowWork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs statements that change the schema, in a transaction like any other: others see the change
@@ -41,10 +42,22 @@ public final class Schema {
   private final EngineTransaction transaction;
   private final SessionContext session;
   private final Storage storage;
+  private final IntSupplier positions;
+  private @Nullable RowPlan plan;
   // Whether the statement makes a temporary table.
   private boolean temporary;
 
   public Schema(EngineTransaction transaction, SessionContext session, Storage storage) {
+    this(transaction, session, storage, () -> StorageNumbers.ofPosition(storage));
+  }
+
+  /// @param positions gives the numbers at which new sequences count
+  public Schema(
+      EngineTransaction transaction,
+      SessionContext session,
+      Storage storage,
+      IntSupplier positions) {
+    this.positions = positions;
     this.transaction = transaction;
     this.session = session;
     this.storage = storage;
@@ -83,7 +96,7 @@ public final class Schema {
   ///
   /// @param first null for its start value
   SequenceDescriptor positioned(SequenceDescriptor sequence, @Nullable Long first) {
-    return sequence.restarted(StorageNumbers.ofPosition(storage), first);
+    return sequence.restarted(positions.getAsInt(), first);
   }
 
   /// Takes another number for the keys of a table.
@@ -91,11 +104,25 @@ public final class Schema {
     return table.temporary() ? transaction.temporary().nextNumber() : newId();
   }
 
+  /// Returns what the statement wants of a table's rows. The first call comes before the table is
+  /// changed; a statement is about one.
+  RowPlan rowsOf(TableDescriptor table) {
+    if (plan == null) {
+      plan = new RowPlan(transaction.layout(table.id()));
+    }
+    return plan;
+  }
+
+  /// What a statement has come to in the catalog.
+  ///
+  /// @param tag of its command
+  /// @param work what is still to be done with rows before that may be committed; null for nothing
+  public record Changed(String tag, @Nullable RowWork work) {}
+
   /// Runs a statement.
   ///
   /// @param implicit whether it is a transaction of its own, so that its steps may be several
-  /// @return its command tag
-  public String run(Statement statement, boolean implicit) {
+  public Changed run(Statement statement, boolean implicit) {
     CatalogSnapshot before = snapshot();
     String tag =
         switch (statement) {
@@ -129,12 +156,15 @@ public final class Schema {
                       .replaceAll("(?<!^)([A-Z])", " $1")
                       .toUpperCase(java.util.Locale.ROOT));
         };
+    if (plan != null) {
+      plan.settle(this);
+    }
     ChangeGuard.settle(Authority.of(before, session), statement, before, transaction.edit());
     transaction.catalogChanged();
     UniqueNames.requireSince(before, snapshot());
     new Soundness(this).requireSince(before);
-    Audit.changed(session.user(), tag, before, snapshot());
-    return tag;
+    RowWork work = plan == null ? null : plan.work(snapshot());
+    return new Changed(tag, work == null || work.isNone() ? null : work);
   }
 
   /// What `VACUUM` is for is done all the time, without being asked; that the table is there is all

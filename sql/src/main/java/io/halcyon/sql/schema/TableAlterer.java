@@ -16,7 +16,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -61,6 +60,7 @@ final class TableAlterer {
       }
       TableDescriptor table = schema.stored(alter.name());
       Materializer.requireAlterable(table, action);
+      var _ = schema.rowsOf(table);
       switch (action) {
         case AlterAction.AddColumn add -> addColumn(table, add);
         case AlterAction.DropColumn drop -> dropColumn(table, drop);
@@ -72,8 +72,7 @@ final class TableAlterer {
         case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
         case AlterAction.Simple(_, String what, QualifiedName name, _)
             when what.equals("VALIDATE CONSTRAINT") ->
-            schema.put(
-                new Validation(schema).validated(table, Objects.requireNonNull(name).last()));
+            schema.put(validated(table, Objects.requireNonNull(name).last()));
         case AlterAction.AddIdentity add ->
             schema.put(new Identities(schema).add(table, required(table, add.column()), add));
         case AlterAction.AlterIdentity(_, String column, var changes) ->
@@ -95,17 +94,32 @@ final class TableAlterer {
             .toUpperCase(Locale.ROOT);
   }
 
-  /// Types change one after the other, where PostgreSQL computes all from the row as it was.
-  ///
+  /// `VALIDATE CONSTRAINT`: returns the table with the constraint known to hold.
+  private static TableDescriptor validated(TableDescriptor table, String name) {
+    if (table.checks().stream().anyMatch(check -> check.name().equals(name))) {
+      return table.withChecks(
+          table.checks().stream()
+              .map(check -> check.name().equals(name) ? check.valid() : check)
+              .toList());
+    }
+    if (table.foreignKeys().stream().anyMatch(key -> key.name().equals(name))) {
+      return table.withForeignKeys(
+          table.foreignKeys().stream()
+              .map(key -> key.name().equals(name) ? key.valid() : key)
+              .toList());
+    }
+    IndexDescriptor index = table.index(name);
+    if (index == null || !index.constraint()) {
+      throw noConstraint(table, name);
+    }
+    throw new SqlError(
+        SqlState.WRONG_OBJECT_TYPE,
+        "constraint \"%s\" of relation \"%s\" is not a foreign key or check constraint"
+            .formatted(name, table.name()));
+  }
+
   /// @param retyped columns that the statement has changed so far
   private void setType(TableDescriptor table, AlterAction.SetType set, Set<String> retyped) {
-    Expression using = set.using();
-    if (using != null
-        && !retyped.isEmpty()
-        && !Collections.disjoint(retyped, new ColumnsOf(table, schema.view()).in(using))) {
-      throw SqlError.unsupported(
-          "USING with a column whose type the same statement has changed", set.at());
-    }
     if (!retyped.add(set.column())) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
@@ -221,10 +235,8 @@ final class TableAlterer {
         requirePlain(table, column);
         schema.put(table.changing(column.id(), known -> known.withDefault(null, Generated.NO)));
       }
-      case "SET NOT NULL" -> {
-        new Validation(schema).requireNoNulls(table, column);
-        schema.put(table.changing(column.id(), known -> known.withNotNull(true)));
-      }
+      case "SET NOT NULL" ->
+          schema.put(table.changing(column.id(), known -> known.withNotNull(true)));
       case "DROP NOT NULL" -> {
         if (column.identity()) {
           requirePlain(table, column);
@@ -260,10 +272,7 @@ final class TableAlterer {
     boolean validated = !constraint.attributes().notValid();
     switch (constraint.body()) {
       case Constraint.Check(Expression condition) -> {
-        CheckDescriptor check = maker.addCheck(constraint, condition, validated);
-        if (validated) {
-          new Validation(schema).requireMet(table, check);
-        }
+        maker.addCheck(constraint, condition, validated);
         schema.put(maker.table());
       }
       case Constraint.Key key when key.index() != null ->
@@ -273,15 +282,10 @@ final class TableAlterer {
       case Constraint.Key _ -> {
         maker.addKey(constraint);
         schema.put(maker.table());
-        new IndexMaker(schema).fill(maker.table().next(), maker.table().indexes().getLast());
       }
       case Constraint.ForeignKey _ -> {
         maker.addForeignKey(constraint, validated);
         schema.put(maker.table());
-        if (validated) {
-          new Validation(schema)
-              .requireMet(schema.table(nameOf(table)), maker.table().foreignKeys().getLast());
-        }
       }
       default -> throw SqlError.unsupported("this kind of constraint", constraint.at());
     }

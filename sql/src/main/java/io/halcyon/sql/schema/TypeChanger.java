@@ -1,8 +1,5 @@
 package io.halcyon.sql.schema;
 
-import io.halcyon.sql.access.AccessPath;
-import io.halcyon.sql.access.BatchSource;
-import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.BoundExpression;
@@ -15,36 +12,28 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SequenceDescriptor;
-import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.engine.RowLoad;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.CompiledExpression;
-import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.system.SystemTexts;
-import io.halcyon.sql.table.Changes;
-import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.ReferringTypes;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
-import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER TABLE … ALTER COLUMN … TYPE`: the rows are written anew under keys of their own, a batch
-/// at a time, unless their values and entries stay the same; the old ones are purged behind.
+/// `ALTER TABLE … ALTER COLUMN … TYPE`: the rows are to be written anew, unless their values and
+/// entries stay the same. The new value is computed from the row as the statement has found it.
 final class TypeChanger {
   private static final Set<SqlType> TEXTS = Set.of(Types.TEXT, Types.VARCHAR);
+  private static final Set<SqlType> WHOLE = Set.of(Types.INT2, Types.INT4, Types.INT8);
 
   private final Schema schema;
+  private final RowPlan plan;
   private final TableDescriptor table;
   private final ColumnDescriptor column;
   private final AlterAction.SetType set;
@@ -54,7 +43,9 @@ final class TypeChanger {
   /// @throws SqlError if there is no such column, or no such type
   TypeChanger(Schema schema, TableDescriptor table, AlterAction.SetType set) {
     ColumnDescriptor found = table.column(set.column());
-    if (found == null) {
+    this.plan = schema.rowsOf(table);
+    ColumnDescriptor old = plan.before().column(set.column());
+    if (found == null || old == null || old.id() != found.id()) {
       throw TableAlterer.noColumn(table, set.column());
     }
     TypeBinder.Typed typed = new TypeBinder(schema.view()).bind(set.type());
@@ -84,17 +75,20 @@ final class TypeChanger {
     requireUnused();
     boolean checked = type.domain() != null && type.declaredOid() != column.sqlType().declaredOid();
     boolean same = !checked && (sameValues() || isUnchanged(value));
-    TableDescriptor changed =
-        typed(same ? table : table.stored(schema.newNumber(table)), same ? column.missing() : null);
+    TableDescriptor changed = typed(table, same ? column.missing() : null);
     requireForeignKeys(changed);
     var _ = new TableMaker(schema).settled(changed, _ -> false);
     if (column.identity()) {
       sequence();
     }
-    if (same) {
-      schema.put(changed);
-    } else {
-      rewrite(changed, value);
+    schema.put(changed);
+    if (!same) {
+      boolean equal =
+          set.using() == null && WHOLE.contains(column.sqlType()) && WHOLE.contains(type);
+      if (column.generated() != ColumnDescriptor.Generated.STORED) {
+        plan.value(column.id(), value, equal);
+      }
+      plan.rewrite();
     }
   }
 
@@ -121,7 +115,7 @@ final class TypeChanger {
     Expression written =
         using == null ? new Expression.ColumnRef(set.at(), List.of(column.name()), false) : using;
     RowExpressions expressions =
-        RowExpressions.transforming(schema.view(), schema.session(), relation(table));
+        RowExpressions.transforming(schema.view(), schema.session(), relation(plan.before()));
     BoundExpression value = expressions.convertible(written, type, modifier);
     String display = TypeNames.display(type, modifier);
     if (value == null && using != null) {
@@ -151,6 +145,7 @@ final class TypeChanger {
       if (other.generated() == ColumnDescriptor.Generated.STORED
           && text != null
           && other.id() != column.id()
+          && other.id() < plan.before().nextColumn()
           && uses(text)) {
         throw new SqlError(
                 SqlState.FEATURE_NOT_SUPPORTED,
@@ -303,75 +298,5 @@ final class TypeChanger {
         schema.transaction().edit().put(SequenceMaker.retyped(sequence, type));
       }
     }
-  }
-
-  private void rewrite(TableDescriptor changed, BoundExpression value) {
-    EvaluationContext context = Executor.contextWithoutTables(schema.session());
-    Changes changes = schema.transaction().changes();
-    int width = table.columns().size();
-    int ordinal = table.ordinal(column.id());
-    CompiledExpression compiled = CompiledExpression.of(value, width);
-    try (BatchSource rows = rows(table, context)) {
-      // The rows are read as the table was, whatever it is from here on.
-      schema.put(changed);
-      changes.statement(context);
-      try (RowLoad load =
-          RowLoad.rewriting(schema.transaction(), schema.storage(), table.id(), context)) {
-        for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-          List<Vector> columns = new ArrayList<>(batch.columns());
-          columns.set(ordinal, compiled.evaluate(batch, context));
-          Batch made =
-              Generated.fill(
-                  schema.transaction().layout(table.id()),
-                  new Batch(batch.size(), columns),
-                  context);
-          load.add(made);
-          checkParents(made);
-        }
-        load.finish();
-      }
-      checkChildren(schema.snapshot().table(table.id()), context);
-      changes.statementEnded();
-    }
-    StorageNumbers.drop(schema.transaction().storage(), table);
-  }
-
-  /// What the column refers to must still be there.
-  private void checkParents(Batch rows) {
-    TableDescriptor now = schema.snapshot().table(table.id());
-    for (ForeignKeyDescriptor key : now.foreignKeys()) {
-      if (ofColumn(key.columns())) {
-        schema.transaction().changes().checkForeignKey(now, key, rows);
-      }
-    }
-  }
-
-  /// What refers to the column must still find it.
-  private void checkChildren(TableDescriptor now, EvaluationContext context) {
-    for (TableDescriptor child : schema.snapshot().referring(now.id())) {
-      for (ForeignKeyDescriptor key : child.foreignKeys()) {
-        if (key.table() == now.id() && ofColumn(key.referenced())) {
-          try (BatchSource rows = rows(child, context)) {
-            for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-              schema.transaction().changes().checkForeignKey(child, key, batch);
-            }
-          }
-        }
-      }
-    }
-  }
-
-  /// Opens all rows of a table by its primary index.
-  private BatchSource rows(TableDescriptor of, EvaluationContext context) {
-    RelationDescriptor relation = relation(of);
-    TableAccess access =
-        new TableAccess(
-            relation,
-            IntStream.range(0, relation.columns().size()).boxed().toList(),
-            List.of(),
-            Long.MAX_VALUE,
-            null);
-    AccessPath path = new AccessPath("Seq Scan", IndexDescriptor.PRIMARY, false, 1, 1, List.of());
-    return schema.transaction().tables().open(access, path, context);
   }
 }

@@ -35,6 +35,9 @@ final class Runs {
       WithheldRows rows = new WithheldRows(client, repeatable);
       try {
         session.beginImplicit();
+        if (repeatable) {
+          session.engine().standsAlone();
+        }
         runOnce(statement.get(), client, rows, last);
         return;
       } catch (SqlError e) {

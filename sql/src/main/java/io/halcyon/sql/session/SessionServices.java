@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
@@ -146,6 +147,11 @@ public interface SessionServices {
   /// Notifies all who listen to a channel, when the transaction commits.
   default void notifyChannel(String channel, String payload) {
     throw SqlError.unsupported("a notification outside of a session");
+  }
+
+  /// Returns the jobs that a user, the session's, may know of.
+  default List<JobReport> jobs(String user) {
+    return List.of();
   }
 
   /// Returns the channels that the session listens to.

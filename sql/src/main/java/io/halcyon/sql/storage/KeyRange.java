@@ -1,6 +1,8 @@
 package io.halcyon.sql.storage;
 
+import io.halcyon.core.key.StoredKey;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,20 @@ import org.jspecify.annotations.Nullable;
 /// @param part the distribution part of all its keys, so that one shard is asked; null if that is
 ///   not known
 public record KeyRange(byte[] start, byte @Nullable [] end, byte @Nullable [] part) {
+  /// Returns the range of all keys that begin alike, on whatever shards.
+  public static KeyRange of(byte[] prefix) {
+    return new KeyRange(prefix, StoredKey.prefixEnd(prefix), null);
+  }
+
+  public static List<KeyRange> points(List<byte[]> keys) {
+    return keys.stream().map(key -> new KeyRange(key, null, null)).toList();
+  }
+
+  /// Returns whether a range has a key.
+  public boolean contains(byte[] key) {
+    return Arrays.compareUnsigned(start, key) <= 0 && Arrays.compareUnsigned(key, toBefore()) < 0;
+  }
+
   /// Returns what is left of a range.
   ///
   /// @param last the last key that was read

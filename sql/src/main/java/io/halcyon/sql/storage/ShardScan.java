@@ -9,6 +9,11 @@ public interface ShardScan extends AutoCloseable {
   /// Returns what came of some more rows, in no order; null when there are no more.
   byte @Nullable [] next();
 
+  /// Instead of all calls of {@link #next}: has each shard evaluate one page, and returns the least
+  /// key at which one has stopped; null if all have come to the end. So a range is cut into parts
+  /// of bounded size without its rows being sent.
+  byte @Nullable [] stride();
+
   /// Wants no more.
   @Override
   void close();

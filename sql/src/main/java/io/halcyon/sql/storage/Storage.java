@@ -2,8 +2,10 @@ package io.halcyon.sql.storage;
 
 import io.halcyon.sql.engine.TransactionMode;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /// Where transactions over keys come from. Thread-safe.
 public interface Storage {
@@ -24,11 +26,27 @@ public interface Storage {
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction keeper(Duration lockTimeout);
 
-  /// Begins to find out which keys of a prefix are written or removed after a timestamp.
-  KeyWatch watch(byte[] prefix, long after);
+  /// Begins to find out which keys of some prefixes are written or removed after a timestamp.
+  KeyWatch watch(List<byte[]> prefixes, long after);
+
+  /// Returns whether there may be keys of a prefix that have no distribution part. This is no
+  /// transaction, so asking again and again keeps no shard from serving single keys its fastest
+  /// way.
+  boolean mayHave(byte[] prefix);
 
   /// Writes keys that nobody else knows of.
-  KeyLoad load();
+  default KeyLoad load() {
+    return load(() -> Long.MAX_VALUE);
+  }
+
+  /// Writes keys that nobody else knows of, for a limited time.
+  ///
+  /// @param notAfter asked again and again: what would be written above this timestamp is not, and
+  ///   the load fails with `DeadlineExceeded`
+  KeyLoad load(LongSupplier notAfter);
+
+  /// Returns whether that bound can be relied on: not while the cluster works at an older level.
+  boolean boundsLoads();
 
   /// Removes all keys from `start`, with which they begin, to before `end`. Doing it twice is
   /// harmless.
@@ -62,6 +80,16 @@ public interface Storage {
   /// Looks at something in a snapshot of its own, and returns what came of it.
   default <R> R look(Function<StorageTransaction, R> work) {
     StorageTransaction transaction = begin(TransactionMode.LOOK);
+    try {
+      return work.apply(transaction);
+    } finally {
+      transaction.rollback();
+    }
+  }
+
+  /// Looks at something as it was at a timestamp, and returns what came of it.
+  default <R> R lookAt(long timestamp, Function<StorageTransaction, R> work) {
+    StorageTransaction transaction = beginAt(timestamp);
     try {
       return work.apply(transaction);
     } finally {

@@ -38,6 +38,7 @@ public final class SystemTables implements Tables {
               PgViews.tables(),
               PgDefaultAcl.tables(),
               PgEmpty.tables(),
+              JobRows.tables(),
               InformationSchema.tables(),
               InformationColumns.tables(),
               InformationConstraints.tables())

@@ -144,8 +144,8 @@ public final class Changes {
   }
 
   /// Rows of a table were written beside the transaction.
-  public void loaded(TableDescriptor table, Batch rows) {
-    count(table, rows);
+  public void loaded(TableDescriptor table, long rows) {
+    touched.merge(table.id(), rows, Long::sum);
   }
 
   /// Notes that new rows must meet the table's foreign keys when the statement ends.
@@ -182,7 +182,7 @@ public final class Changes {
   }
 
   /// Writes rows of a table that has become another one, under keys that nothing is under yet. Its
-  /// foreign keys are left alone.
+  /// conditions and foreign keys are left alone.
   public void rewrite(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       writer(table).rewrite(rows);
@@ -190,7 +190,7 @@ public final class Changes {
   }
 
   /// Notes that rows must meet a foreign key when the statement ends.
-  public void checkForeignKey(TableDescriptor table, ForeignKeyDescriptor key, Batch rows) {
+  void checkForeignKey(TableDescriptor table, ForeignKeyDescriptor key, Batch rows) {
     foreignKeys.childrenCame(table, List.of(key), null, rows);
   }
 
@@ -265,7 +265,7 @@ public final class Changes {
     TableLayout layout = layouts.apply(table.id());
     RelationDescriptor relation = stored(table);
     TableAccess access = TableAccess.whole(relation, List.of(), Long.MAX_VALUE);
-    List<KeyRange> points = keys.stream().map(key -> new KeyRange(key, null, null)).toList();
+    List<KeyRange> points = KeyRange.points(keys);
     EntrySource entries =
         new EntrySource(transaction, points, Manner.ALL, tables.ofKeys(keys.size()));
     List<Batch> found = new ArrayList<>();

@@ -10,6 +10,9 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.storage.ShardScan;
+import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.VectorBuilder;
@@ -129,6 +132,24 @@ final class EntryLayout {
   KeyEncoder prefix() {
     int storage = index.storage() == 0 ? table.storage() : index.storage();
     return new KeyEncoder().tablePrefix(storage, index.number());
+  }
+
+  /// Returns the range of all keys.
+  KeyRange all() {
+    return KeyRange.of(prefix().toBytes());
+  }
+
+  /// Returns a key before which no shard has many more than so many entries of a range; null if
+  /// that holds of its end. Waits until the shards have resolved all intents in the range that the
+  /// snapshot sees.
+  ///
+  /// @param snapshot has written nothing
+  byte @Nullable [] stride(StorageTransaction snapshot, KeyRange range, int entries) {
+    byte[] counting =
+        new Fragment(table, index.number(), List.of(), List.of(), null, null, entries).toBytes();
+    try (ShardScan scan = snapshot.scanAtShards(range.start(), range.toBefore(), null, counting)) {
+      return scan == null ? null : scan.stride();
+    }
   }
 
   /// Returns the key of a row's entry.

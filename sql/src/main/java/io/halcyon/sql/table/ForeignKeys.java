@@ -252,11 +252,7 @@ final class ForeignKeys {
       changes.seeLatest();
     }
     List<Check> due = noted.stream().map(this::current).filter(Objects::nonNull).toList();
-    for (Check check : withoutParent(due.stream().filter(each -> !each.parentSide()).toList())) {
-      if (haveChildren(List.of(check))) {
-        throw missing(check);
-      }
-    }
+    requireNoChildren(withoutParent(due.stream().filter(each -> !each.parentSide()).toList()));
     requireNoChildren(withoutParent(due.stream().filter(Check::parentSide).toList()));
   }
 
@@ -386,11 +382,12 @@ final class ForeignKeys {
         changes.schemaOf(check.child()), check.child().name(), null, null, check.key().name());
   }
 
-  private void requireNoChildren(List<Check> went) {
-    for (List<Check> checks : together(went)) {
+  private void requireNoChildren(List<Check> absent) {
+    for (List<Check> checks : together(absent)) {
       if (haveChildren(checks)) {
-        throw referenced(
-            checks.stream().filter(each -> haveChildren(List.of(each))).findFirst().orElseThrow());
+        Check first =
+            checks.stream().filter(each -> haveChildren(List.of(each))).findFirst().orElseThrow();
+        throw first.parentSide() ? referenced(first) : missing(first);
       }
     }
   }

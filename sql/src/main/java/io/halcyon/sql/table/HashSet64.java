@@ -5,15 +5,10 @@ package io.halcyon.sql.table;
 final class HashSet64 {
   private static final int INITIAL = 1 << 12;
 
-  private final int sizeMax;
   private long[] slots = new long[INITIAL];
   private int size;
   // 0 marks a free slot.
   private boolean zero;
-
-  HashSet64(int sizeMax) {
-    this.sizeMax = sizeMax;
-  }
 
   /// Returns false if the hash was there already.
   boolean add(long hash) {
@@ -55,10 +50,5 @@ final class HashSet64 {
 
   int size() {
     return size + (zero ? 1 : 0);
-  }
-
-  /// Returns whether it has as many as it may have.
-  boolean full() {
-    return size() >= sizeMax;
   }
 }

@@ -1,22 +1,16 @@
 package io.halcyon.sql.table;
 
-import io.halcyon.core.key.StoredKey;
-import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,38 +18,19 @@ import org.jspecify.annotations.Nullable;
 public record IndexEntries(
     TableLayout layout, int index, String schema, EvaluationContext context) {
   /// The entry of a row.
-  record Entry(Bytes key, Bytes value) {}
+  private record Entry(Bytes key, Bytes value) {}
 
-  /// Returns the entries of those of some rows that are there and have one, by the rows' keys.
-  Map<Bytes, Entry> of(List<byte[]> rows, StorageTransaction snapshot) {
-    TableWriter writer = writer(snapshot);
-    Map<Bytes, Entry> entries = new HashMap<>();
-    read(points(rows), snapshot, batch -> entries.putAll(of(batch, writer)));
-    return entries;
-  }
-
-  private Map<Bytes, Entry> of(Batch rows, TableWriter writer) {
+  private List<Entry> of(Batch rows, TableWriter writer) {
     EntryLayout of = layout.indexNumbered(index).entries();
-    List<byte @Nullable []> own = writer.keys(IndexDescriptor.PRIMARY, rows);
     List<byte @Nullable []> keys = writer.keys(index, rows);
-    Map<Bytes, Entry> entries = new LinkedHashMap<>();
+    List<Entry> entries = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
       byte[] key = keys.get(row);
       if (key != null) {
-        entries.put(
-            new Bytes(Objects.requireNonNull(own.get(row))),
-            new Entry(new Bytes(key), new Bytes(of.value(rows.row(row), null))));
+        entries.add(new Entry(new Bytes(key), new Bytes(of.value(rows.row(row), null))));
       }
     }
     return entries;
-  }
-
-  /// Writes the entries of rows as a snapshot has them.
-  ///
-  /// @throws SqlError if it is unique and two rows may not both be there
-  void add(List<byte[]> rows, StorageTransaction snapshot, StorageTransaction to) {
-    TableWriter writer = writer(to);
-    read(points(rows), snapshot, batch -> writer.fill(index, batch));
   }
 
   /// Requires that the index has these entries and no others. Costs a scan of both, and only if
@@ -73,7 +48,7 @@ public record IndexEntries(
     EntrySource source =
         new EntrySource(
             snapshot,
-            List.of(whole(layout.indexNumbered(index).entries())),
+            List.of(layout.indexNumbered(index).entries().all()),
             EntrySource.Manner.ALL,
             null);
     for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
@@ -90,13 +65,16 @@ public record IndexEntries(
 
   private void forEachDue(
       StorageTransaction snapshot, Runnable working, Consumer<List<Entry>> taker) {
-    TableWriter writer = writer(snapshot);
-    read(
-        List.of(whole(layout.rows())),
+    TableWriter writer =
+        new TableWriter(new DirectWrites(snapshot, _ -> {}), layout, schema, context);
+    RowSource.forEach(
         snapshot,
+        layout,
+        List.of(layout.rows().all()),
+        context,
         batch -> {
           working.run();
-          taker.accept(List.copyOf(of(batch, writer).values()));
+          taker.accept(of(batch, writer));
         });
   }
 
@@ -128,47 +106,5 @@ public record IndexEntries(
                 .formatted(layout.indexNumbered(index).index().name(), layout.table().name()))
         .withDetail(how)
         .withHint("Drop the index and create it again, and report this as a bug.");
-  }
-
-  private static KeyRange whole(EntryLayout entries) {
-    byte[] prefix = entries.prefix().toBytes();
-    return new KeyRange(prefix, StoredKey.prefixEnd(prefix), null);
-  }
-
-  private static List<KeyRange> points(List<byte[]> keys) {
-    return keys.stream().map(key -> new KeyRange(key, null, null)).toList();
-  }
-
-  private void read(List<KeyRange> rows, StorageTransaction snapshot, Consumer<Batch> taker) {
-    TableAccess access =
-        TableAccess.whole(layout.table().relation(schema), List.of(), Long.MAX_VALUE);
-    EntrySource entries = new EntrySource(snapshot, rows, EntrySource.Manner.ALL, null);
-    try (RowSource source =
-        new RowSource(snapshot, layout, layout.rows(), entries, access, context)) {
-      for (Batch batch = source.next(); batch != null; batch = source.next()) {
-        taker.accept(batch);
-      }
-    }
-  }
-
-  private TableWriter writer(StorageTransaction transaction) {
-    return new TableWriter(new DirectWrites(transaction), layout, schema, context);
-  }
-
-  private record DirectWrites(StorageTransaction transaction) implements EntryWrites {
-    @Override
-    public void put(byte[] key, byte[] value) {
-      transaction.put(key, value);
-    }
-
-    @Override
-    public void delete(byte[] key) {
-      transaction.delete(key);
-    }
-
-    @Override
-    public List<byte @Nullable []> get(List<byte[]> keys) {
-      return transaction.get(keys);
-    }
   }
 }

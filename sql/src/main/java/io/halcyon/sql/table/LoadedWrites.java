@@ -1,11 +1,9 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.ring.Tokens;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.Storage;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,17 +11,45 @@ import org.jspecify.annotations.Nullable;
 /// what was written here.
 ///
 /// Which keys of unique indexes these are is remembered by their hashes, so that nothing is read in
-/// the usual case: only if a hash is there already, what is stored decides.
+/// the usual case: only if a hash is there already, what is stored decides. When there is no room
+/// for more they are forgotten, and from then on the store is asked about all.
 final class LoadedWrites implements EntryWrites {
   private final Storage storage;
   private final KeyLoad load;
-  private final HashSet64 seen;
+  private final int hashesMax;
+  private HashSet64 seen = new HashSet64();
 
-  /// @param hashesMax how many keys of unique indexes there may be
+  /// Whether keys may be stored whose hashes are not remembered.
+  private boolean forgetful;
+
+  /// @param hashesMax how many keys of unique indexes are remembered
   LoadedWrites(Storage storage, KeyLoad load, int hashesMax) {
     this.storage = storage;
     this.load = load;
-    this.seen = new HashSet64(hashesMax);
+    this.hashesMax = hashesMax;
+  }
+
+  /// Any key may have been written, also by somebody else.
+  void forget() {
+    load.finish();
+    seen = new HashSet64();
+    forgetful = true;
+  }
+
+  /// Keys of unique indexes are written by other means.
+  void note(List<byte[]> keys) {
+    makeRoom();
+    keys.forEach(this::isNew);
+  }
+
+  private void makeRoom() {
+    if (seen.size() >= hashesMax) {
+      forget();
+    }
+  }
+
+  private boolean isNew(byte[] key) {
+    return seen.add(Tokens.of(key, 0, key.length));
   }
 
   @Override
@@ -38,20 +64,16 @@ final class LoadedWrites implements EntryWrites {
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    List<byte @Nullable []> found = new ArrayList<>(keys.size());
+    makeRoom();
+    boolean again = false;
     for (byte[] key : keys) {
-      found.add(seen.add(Tokens.of(key, 0, key.length)) ? null : stored(key));
+      again |= !isNew(key);
     }
-    if (seen.full()) {
-      throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for this statement")
-          .withDetail("It would remember more than %d unique keys.".formatted(seen.size()))
-          .withHint("Raise router.sql.statement-bytes-max.");
+    if (again) {
+      load.finish();
     }
-    return found;
-  }
-
-  private byte @Nullable [] stored(byte[] key) {
-    load.finish();
-    return storage.look(transaction -> transaction.get(List.of(key)).getFirst());
+    return again || forgetful
+        ? storage.look(transaction -> transaction.get(keys))
+        : Collections.nCopies(keys.size(), null);
   }
 }

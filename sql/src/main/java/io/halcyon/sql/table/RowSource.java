@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Turns entries of an index into the rows that are wanted: decodes the columns that are needed,
@@ -87,6 +88,23 @@ final class RowSource implements BatchSource {
       compiled.add(CompiledExpression.folded(condition, width, context));
     }
     this.conditions = compiled;
+  }
+
+  /// Hands out rows of a table with all their columns, in the order of the ranges.
+  static void forEach(
+      StorageTransaction transaction,
+      TableLayout layout,
+      List<KeyRange> ranges,
+      EvaluationContext context,
+      Consumer<Batch> taker) {
+    TableAccess access = TableAccess.whole(layout.table().relation(""), List.of(), Long.MAX_VALUE);
+    EntrySource entries = new EntrySource(transaction, ranges, EntrySource.Manner.ALL, null);
+    try (RowSource rows =
+        new RowSource(transaction, layout, layout.rows(), entries, access, context)) {
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        taker.accept(batch);
+      }
+    }
   }
 
   /// Lets shards evaluate what is left of long ranges; rows come in no order then.

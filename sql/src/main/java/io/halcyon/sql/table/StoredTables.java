@@ -272,6 +272,12 @@ public final class StoredTables implements Tables {
     return open(access, path, ShardWork.NONE, context);
   }
 
+  /// Hands out all rows of a table.
+  public void forEach(int table, EvaluationContext context, Consumer<Batch> taker) {
+    TableLayout layout = layouts.apply(table);
+    RowSource.forEach(transaction, layout, List.of(layout.rows().all()), context, taker);
+  }
+
   @Override
   public BatchSource openGrouped(
       TableAccess access, AccessPath path, GroupStates groups, EvaluationContext context) {

@@ -1,30 +1,22 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.sql.bind.BoundExpression;
-import io.halcyon.sql.catalog.CheckDescriptor;
-import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor.State;
-import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
-import io.halcyon.sql.evaluate.DomainCheck;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
-import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table in one statement: checks them, and keeps every index in step. Foreign
@@ -35,8 +27,7 @@ final class TableWriter {
   private final TableLayout layout;
   private final String schema;
   private final EvaluationContext context;
-  private final List<CompiledExpression> checks = new ArrayList<>();
-  private final Map<Integer, DomainCheck> domains = new TreeMap<>();
+  private final RowConditions conditions;
   private final List<Entries> indexes = new ArrayList<>();
 
   /// An index, compiled.
@@ -58,16 +49,7 @@ final class TableWriter {
     this.schema = schema;
     this.context = context;
     int width = layout.table().columns().size();
-    layout
-        .domains()
-        .forEach((ordinal, conditions) ->
-            domains.put(
-                ordinal,
-                new DomainCheck(
-                    Objects.requireNonNull(
-                        layout.table().columns().get(ordinal).sqlType().domain()),
-                    conditions)));
-    layout.checks().forEach(check -> checks.add(CompiledExpression.of(check, width)));
+    this.conditions = RowConditions.all(layout, schema, context);
     for (IndexLayout index : layout.indexes()) {
       BoundExpression predicate = index.predicate();
       indexes.add(
@@ -89,6 +71,10 @@ final class TableWriter {
     check(rows);
     List<Keys> keys = keys(rows, false);
     requireAbsent(keys, rows, null);
+    put(keys, rows);
+  }
+
+  private void put(List<Keys> keys, Batch rows) {
     for (Keys ofIndex : keys) {
       for (int row = 0; row < rows.size(); row++) {
         byte[] key = ofIndex.keys().get(row);
@@ -103,58 +89,33 @@ final class TableWriter {
   ///
   /// @throws SqlError if the index is unique and two rows may not both be there
   void fill(int index, Batch rows) {
-    for (Entries entries : indexes) {
-      if (entries.layout().index().number() != index) {
-        continue;
-      }
-      Keys keys = keys(entries, rows);
-      try {
-        requireAbsent(List.of(keys), rows, null);
-      } catch (SqlError e) {
-        throw notUnique(entries.layout().index().name(), e);
-      }
-      for (int row = 0; row < rows.size(); row++) {
-        byte[] key = keys.keys().get(row);
-        if (key != null) {
-          writes.put(key, entries.layout().value(rows.row(row), null));
-        }
-      }
-    }
+    fill(List.of(index), Set.of(), rows);
   }
 
-  /// Inserts the rows of a table that has become another one.
+  /// Makes the entries of some indexes, and checks nothing else.
   ///
-  /// @throws SqlError if they cannot be those of the table
-  void rewrite(Batch rows) {
-    try {
-      insert(rows);
-    } catch (SqlError e) {
-      throw ofRewritten(e);
+  /// @param distinct those of them in which no two rows can have the same key
+  /// @throws SqlError if one is unique and two rows may not both be there
+  void fill(List<Integer> filled, Set<Integer> distinct, Batch rows) {
+    List<Keys> keys = filled.stream().map(index -> keys(entries(index), rows)).toList();
+    for (Keys ofIndex : keys) {
+      IndexDescriptor index = ofIndex.entries().layout().index();
+      try {
+        if (!distinct.contains(index.number())) {
+          requireAbsent(List.of(ofIndex), rows, null);
+        }
+      } catch (SqlError e) {
+        throw e.sqlState().equals(SqlState.UNIQUE_VIOLATION) ? notUnique(index.name(), e) : e;
+      }
+      put(List.of(ofIndex), rows);
     }
   }
 
-  private SqlError ofRewritten(SqlError e) {
-    SqlError.Subject subject = e.subject();
-    if (subject == null || subject.table() == null) {
-      return e;
-    }
-    String name = layout.table().name();
-    return switch (e.sqlState()) {
-      case SqlState.NOT_NULL_VIOLATION ->
-          new SqlError(
-                  e.sqlState(),
-                  "column \"%s\" of relation \"%s\" contains null values"
-                      .formatted(subject.column(), name))
-              .about(subject);
-      case SqlState.CHECK_VIOLATION ->
-          new SqlError(
-                  e.sqlState(),
-                  "check constraint \"%s\" of relation \"%s\" is violated by some row"
-                      .formatted(subject.constraint(), name))
-              .about(subject);
-      case SqlState.UNIQUE_VIOLATION -> notUnique(String.valueOf(subject.constraint()), e);
-      default -> e;
-    };
+  /// Inserts the rows of a table that has become another one; they meet its conditions.
+  ///
+  /// @throws SqlError if two of them may not both be there
+  void rewrite(Batch rows) {
+    fill(layout.table().indexes().stream().map(IndexDescriptor::number).toList(), Set.of(), rows);
   }
 
   private static SqlError notUnique(String index, SqlError duplicate) {
@@ -245,9 +206,13 @@ final class TableWriter {
 
   /// Returns the keys of one index for rows; null where a row has no entry.
   List<byte @Nullable []> keys(int index, Batch rows) {
+    return keys(entries(index), rows).keys();
+  }
+
+  private Entries entries(int index) {
     for (Entries entries : indexes) {
       if (entries.layout().index().number() == index) {
-        return keys(entries, rows).keys();
+        return entries;
       }
     }
     throw new IllegalArgumentException("no index " + index);
@@ -357,62 +322,6 @@ final class TableWriter {
 
   /// Requires that rows have values where they must, and meet the table's conditions.
   void check(Batch rows) {
-    TableDescriptor table = layout.table();
-    domains.forEach(
-        (ordinal, check) -> check.require(rows.columns().get(ordinal), rows.size(), context));
-    for (int i = 0; i < table.columns().size(); i++) {
-      ColumnDescriptor column = table.columns().get(i);
-      Vector values = rows.columns().get(i);
-      if (column.notNull() && values.nulls() != null) {
-        requireNoNull(column, values, rows);
-      }
-    }
-    for (int i = 0; i < checks.size(); i++) {
-      BooleanVector met = (BooleanVector) checks.get(i).evaluate(rows, context);
-      for (int row = 0; row < rows.size(); row++) {
-        if (!met.isNull(row) && !met.values()[row]) {
-          throw violated(table.checks().get(i), rows, row);
-        }
-      }
-    }
-  }
-
-  private void requireNoNull(ColumnDescriptor column, Vector values, Batch rows) {
-    for (int row = 0; row < rows.size(); row++) {
-      if (values.isNull(row)) {
-        throw new SqlError(
-                SqlState.NOT_NULL_VIOLATION,
-                "null value in column \"%s\" of relation \"%s\" violates not-null constraint"
-                    .formatted(column.name(), layout.table().name()))
-            .withDetail(failing(rows, row))
-            .about(new SqlError.Subject(schema, layout.table().name(), column.name(), null, null));
-      }
-    }
-  }
-
-  private SqlError violated(CheckDescriptor check, Batch rows, int row) {
-    return new SqlError(
-            SqlState.CHECK_VIOLATION,
-            "new row for relation \"%s\" violates check constraint \"%s\""
-                .formatted(layout.table().name(), check.name()))
-        .withDetail(failing(rows, row))
-        .about(new SqlError.Subject(schema, layout.table().name(), null, null, check.name()));
-  }
-
-  private String failing(Batch rows, int row) {
-    StringBuilder text = new StringBuilder("Failing row contains (");
-    String separator = "";
-    for (int i = 0; i < layout.table().columns().size(); i++) {
-      ColumnDescriptor column = layout.table().columns().get(i);
-      if (column.hidden()) {
-        continue;
-      }
-      Object value = rows.columns().get(i).get(row);
-      text.append(separator);
-      text.append(
-          value == null ? "null" : TextFormats.write(column.sqlType(), value, context.session()));
-      separator = ", ";
-    }
-    return text.append(").").toString();
+    conditions.require(rows);
   }
 }

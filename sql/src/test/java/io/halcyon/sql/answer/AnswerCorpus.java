@@ -52,7 +52,8 @@ final class AnswerCorpus {
           "parts",
           "keys",
           "owners",
-          "views");
+          "views",
+          "rewrites");
 
   private AnswerCorpus() {}
 

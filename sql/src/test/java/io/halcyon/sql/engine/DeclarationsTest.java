@@ -53,12 +53,10 @@ class DeclarationsTest {
   }
 
   @Test
-  void noValueIsComputedFromAColumnThatTheSameStatementHasChanged() {
+  void allNewValuesAreComputedFromTheRowAsItWas() {
     EngineRunner engine = new EngineRunner();
-    engine.run("create table t as select 1 a, 2 b");
-    assertThatThrownBy(
-            () -> engine.run("alter table t alter a type int using b, alter b type int using a"))
-        .hasMessageStartingWith("USING with a column whose type");
+    engine.run("create table t as select 2 a, 1 b");
+    engine.run("alter table t alter a type int using b, alter b type int using a");
     engine.run("alter table t alter a type text using b, alter b type text using b + 1");
     assertThat(engine.run("table t")).containsExactly("2,3");
   }

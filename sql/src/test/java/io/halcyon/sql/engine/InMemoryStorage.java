@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.KeyWatch;
@@ -18,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// so that going on is tested too.
 final class InMemoryStorage implements Storage {
   private static final int PAGE = 7;
+  private static final int STRIDE = 4_000;
 
   /// Most rows that several ranges have at once.
   int rangesPage = 10 * PAGE;
@@ -63,7 +66,7 @@ final class InMemoryStorage implements Storage {
 
   /// Nobody writes beside a change of the schema.
   @Override
-  public KeyWatch watch(byte[] prefix, long after) {
+  public KeyWatch watch(List<byte[]> prefixes, long after) {
     return new KeyWatch() {
       @Override
       public Round next(long wanted, Runnable waiting) {
@@ -76,7 +79,18 @@ final class InMemoryStorage implements Storage {
   }
 
   @Override
-  public KeyLoad load() {
+  public synchronized boolean mayHave(byte[] prefix) {
+    return !committed.subMap(prefix, StoredKey.prefixEnd(prefix)).isEmpty();
+  }
+
+  /// Without versions nothing can be rolled back.
+  @Override
+  public boolean boundsLoads() {
+    return false;
+  }
+
+  @Override
+  public KeyLoad load(LongSupplier notAfter) {
     return new KeyLoad() {
       @Override
       public void put(byte[] key, byte[] value) {
@@ -231,6 +245,11 @@ final class InMemoryStorage implements Storage {
           byte[] page = run.finish();
           evaluatedPages.add(page.length);
           return page;
+        }
+
+        @Override
+        public byte @Nullable [] stride() {
+          return left.keySet().stream().skip(STRIDE).findFirst().orElse(null);
         }
 
         @Override

@@ -217,7 +217,8 @@ class ManyRowsIT {
                     usual.memoryBytesMax(),
                     null,
                     usual.spillBytesMax(),
-                    usual.catalogLease()));
+                    usual.catalogLease(),
+                    usual.jobLease()));
     try (Router small = Router.start(config);
         Connection connection =
             DriverManager.getConnection(

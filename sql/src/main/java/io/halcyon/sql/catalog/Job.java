@@ -1,0 +1,153 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.SessionServices;
+import java.time.ZoneId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A change of the schema that goes through many rows: the statement, who has asked for it, and
+/// what has become of it (docs/adr/0050). Immutable.
+///
+/// @param table the name of the one whose rows it is about
+/// @param owner who alone may carry it on or end it; each who takes it over is another
+/// @param resumed how often it was taken over
+/// @param end null until it has ended
+public record Job(
+    int id,
+    String statement,
+    String table,
+    Asker asker,
+    State state,
+    long owner,
+    int resumed,
+    @Nullable End end) {
+
+  /// How it stands.
+  public enum State {
+    RUNNING,
+    /// It takes no more rows, but keeps those that it has up to date.
+    PAUSED,
+    SUCCEEDED,
+    FAILED,
+    CANCELED
+  }
+
+  /// All of a session that the meaning of a statement depends on.
+  ///
+  /// @param micros `now()`, in microseconds since 2000-01-01 UTC
+  /// @param lockTimeoutMillis 0 for none
+  public record Asker(
+      String user,
+      boolean authenticated,
+      String database,
+      List<String> searchPath,
+      String zone,
+      SessionContext.DateOrder dateOrder,
+      int extraFloatDigits,
+      long micros,
+      long lockTimeoutMillis) {
+
+    public Asker {
+      searchPath = List.copyOf(searchPath);
+    }
+
+    public static Asker of(SessionContext session, long lockTimeoutMillis) {
+      return new Asker(
+          session.user(),
+          session.services().authenticated(),
+          session.database(),
+          session.searchPath(),
+          session.zone().getId(),
+          session.dateOrder(),
+          session.extraFloatDigits(),
+          session.transactionMicros(),
+          lockTimeoutMillis);
+    }
+
+    /// Returns a session that is alike.
+    public SessionContext session() {
+      SessionServices services =
+          new SessionServices() {
+            @Override
+            public boolean authenticated() {
+              return authenticated;
+            }
+          };
+      return new SessionContext(
+          ZoneId.of(zone),
+          micros,
+          micros,
+          dateOrder,
+          extraFloatDigits,
+          user,
+          database,
+          searchPath,
+          Randomness.unseeded(),
+          services);
+    }
+  }
+
+  /// How it has ended.
+  ///
+  /// @param timestamp of the database
+  /// @param rows how many it has gone through
+  /// @param problem null if it has succeeded
+  public record End(long timestamp, long rows, @Nullable Problem problem) {}
+
+  /// An error, as it is stored.
+  public record Problem(
+      String sqlState,
+      String message,
+      @Nullable String detail,
+      @Nullable String hint,
+      SqlError.@Nullable Subject subject) {
+
+    public static Problem of(SqlError error) {
+      return new Problem(
+          error.sqlState(), error.message(), error.detail(), error.hint(), error.subject());
+    }
+
+    public SqlError error() {
+      SqlError error = new SqlError(sqlState, message).withDetail(detail);
+      error = hint == null ? error : error.withHint(hint);
+      return subject == null ? error : error.about(subject);
+    }
+  }
+
+  public Job in(State newState) {
+    return new Job(id, statement, table, asker, newState, owner, resumed, end);
+  }
+
+  public Job takenOverBy(long newOwner) {
+    return new Job(id, statement, table, asker, state, newOwner, resumed + 1, end);
+  }
+
+  /// @param problem null if it has succeeded
+  Job ended(long timestamp, long rows, @Nullable SqlError problem) {
+    if (problem == null) {
+      return new Job(
+          id,
+          statement,
+          table,
+          asker,
+          State.SUCCEEDED,
+          owner,
+          resumed,
+          new End(timestamp, rows, null));
+    }
+    State last = problem.sqlState().equals(SqlState.QUERY_CANCELED) ? State.CANCELED : State.FAILED;
+    return new Job(
+        id,
+        statement,
+        table,
+        asker,
+        last,
+        owner,
+        resumed,
+        new End(timestamp, rows, Problem.of(problem)));
+  }
+}
