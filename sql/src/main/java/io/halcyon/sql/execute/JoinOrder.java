@@ -1,6 +1,7 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.Join.Kind;
@@ -13,12 +14,14 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Joins any number of inputs all of whose conditions must be met, in an order of its own: the
-/// smallest first, then always the smallest that an equality connects with what is there. Serves
-/// one join.
+/// smallest first, then always the smallest that an equality connects with what is there. But if
+/// only the first rows in the order of one table are wanted, that may come first. Serves one join.
 final class JoinOrder {
   private final Executor executor;
   private final Joins joins;
@@ -61,7 +64,9 @@ final class JoinOrder {
         between.add(condition);
       }
     }
-    Current current = start(needed);
+    FirstJoined few = new FirstJoined(executor, context);
+    Current ordered = kept.isEmpty() ? startInOrder(request.ranking(), needed, few) : null;
+    Current current = ordered == null ? start(smallest(), null, 0) : ordered;
     List<Input> left = new ArrayList<>(inputs);
     left.remove(current.last());
     while (!left.isEmpty()) {
@@ -70,6 +75,9 @@ final class JoinOrder {
       current = join(current, next, between, needed);
     }
     BatchSource rows = restored(current, width);
+    if (ordered != null) {
+      rows = few.counted(rows);
+    }
     return Opened.unsorted(Executor.filtered(rows, kept, width, context));
   }
 
@@ -98,10 +106,11 @@ final class JoinOrder {
 
   /// What has been joined so far.
   ///
+  /// @param rows null for those of the first input, which is not opened yet
   /// @param positions where each column of all is by now; -1 if it is not there
   /// @param done which of the conditions between inputs have been met
   private record Current(
-      BatchSource rows,
+      @Nullable BatchSource rows,
       double count,
       List<OutputColumn> columns,
       int[] positions,
@@ -109,31 +118,54 @@ final class JoinOrder {
       BitSet done,
       Input last) {}
 
-  private Current start(BitSet needed) {
-    Input smallest = inputs.getFirst();
-    double least = Double.MAX_VALUE;
+  private Input smallest() {
+    return inputs.stream().min(Comparator.comparingDouble(this::rows)).orElseThrow();
+  }
+
+  /// Returns null if there is no table whose first rows will do.
+  private @Nullable Current startInOrder(
+      @Nullable Ranking ranking, BitSet needed, FirstJoined few) {
     for (Input input : inputs) {
-      double rows = rows(input);
-      if (rows < least) {
-        least = rows;
-        smallest = input;
+      Ranking own = FirstJoined.within(ranking, input.first(), input.end());
+      if (own == null) {
+        continue;
+      }
+      double share = 1;
+      for (Input other : inputs) {
+        if (other.first() != input.first()) {
+          share *=
+              Math.min(
+                  1,
+                  rows(other)
+                      / Math.max(1, Estimates.rows(other.query(), List.of(), executor.tables())));
+        }
+      }
+      Joins.Side side = side(input, needed);
+      Request request = few.inOrder(side, own, share);
+      if (request != null) {
+        return start(input, few.untilEnough(side, request, own.count()), request.rowsMax());
       }
     }
+    return null;
+  }
+
+  /// @param count of the rows, if they are opened
+  private Current start(Input first, @Nullable BatchSource rows, double count) {
     int[] positions = new int[inputs.getLast().end()];
     Arrays.fill(positions, -1);
     BitSet has = new BitSet();
-    for (int i = smallest.first(); i < smallest.end(); i++) {
-      positions[i] = i - smallest.first();
+    for (int i = first.first(); i < first.end(); i++) {
+      positions[i] = i - first.first();
       has.set(i);
     }
     return new Current(
-        side(smallest, needed).open(executor, context),
-        least,
-        smallest.query().columns(),
+        rows,
+        rows == null ? rows(first) : count,
+        first.query().columns(),
         positions,
         has,
         new BitSet(),
-        smallest);
+        first);
   }
 
   private double rows(Input input) {
@@ -198,16 +230,14 @@ final class JoinOrder {
     }
     List<OutputColumn> columns = new ArrayList<>(current.columns());
     columns.addAll(next.query().columns());
+    BatchSource left = current.rows();
+    Joins.Side right = side(next, needed);
     BatchSource rows =
-        joins
-            .joined(
-                JoinKind.INNER,
-                current.rows(),
-                current.count(),
-                current.columns(),
-                side(next, needed),
-                on)
-            .rows();
+        left == null
+            ? joins.ofSides(JoinKind.INNER, side(current.last(), needed), right, on)
+            : joins
+                .joined(JoinKind.INNER, left, current.count(), current.columns(), right, on)
+                .rows();
     double count = Math.max(1, Math.max(current.count(), on.isEmpty() ? rows(next) : 1));
     return new Current(rows, count, List.copyOf(columns), positions, has, done, next);
   }
@@ -226,10 +256,11 @@ final class JoinOrder {
     for (int i = 0; i < width; i++) {
       same &= positions[i] == i;
     }
+    BatchSource rows = Objects.requireNonNull(current.rows());
     return same
-        ? current.rows()
+        ? rows
         : Sources.mapped(
-            current.rows(),
+            rows,
             batch -> {
               @Nullable Vector[] columns = new @Nullable Vector[width];
               for (int i = 0; i < width; i++) {

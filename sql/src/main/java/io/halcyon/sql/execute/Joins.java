@@ -1,11 +1,15 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.Ranking;
+import io.halcyon.sql.access.TableAccess;
+import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.Join.Kind;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -23,7 +27,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Opens joins of two sides: with a hash table of the right, by looking up what a batch of the left
-/// needs, or, where the right looks at the left, row by row. Serves one statement.
+/// needs, by merging two tables, or, where the right looks at the left, row by row. Serves one
+/// statement.
 final class Joins {
   private final Executor executor;
   private final EvaluationContext context;
@@ -115,15 +120,21 @@ final class Joins {
     }
     Side left = new Side(join.left(), ofLeft, needed.get(0, leftWidth));
     Side right = new Side(join.right(), ofRight, needed.get(leftWidth, width));
+    JoinKind kind = JoinKind.of(join.kind());
+    // Each row of the left gives one at least, so the first rows come from the first of these.
+    Ranking first =
+        keepsLeft && above.isEmpty() ? FirstJoined.within(request.ranking(), 0, leftWidth) : null;
     BatchSource rows =
-        joined(
-                JoinKind.of(join.kind()),
-                left.open(executor, context),
-                estimate(left),
-                left.query().columns(),
-                right,
-                on)
-            .rows();
+        first == null
+            ? ofSides(kind, left, right, on)
+            : joined(
+                    kind,
+                    new FirstJoined(executor, context).of(left, first),
+                    Math.min(first.count(), estimate(left)),
+                    left.query().columns(),
+                    right,
+                    on)
+                .rows();
     return Opened.unsorted(Executor.filtered(rows, above, width, context));
   }
 
@@ -179,15 +190,124 @@ final class Joins {
       return new Side(rows, conditions, needed);
     }
 
-    BatchSource open(Executor executor, EvaluationContext context) {
+    /// Returns the request for all its rows, in an order if that is cheap.
+    Request request(List<SortKey> order) {
       BitSet all = (BitSet) needed.clone();
       conditions.forEach(condition -> Conjuncts.columns(condition, all));
-      return executor.open(query, Request.of(all).withConditions(conditions), context).rows();
+      order.forEach(key -> Conjuncts.columns(key.expression(), all));
+      return new Request(List.copyOf(conditions), all, order, Long.MAX_VALUE);
+    }
+
+    BatchSource open(Executor executor, EvaluationContext context) {
+      return executor.open(query, request(List.of()), context).rows();
+    }
+
+    /// Returns whether it is a table that will be read in the order of a request.
+    boolean delivers(Request request, Tables tables) {
+      if (!(query instanceof BoundQuery.Scan scan)) {
+        return false;
+      }
+      List<Integer> columns = request.needed().stream().boxed().toList();
+      TableAccess access =
+          new TableAccess(scan.relation(), columns, conditions, Long.MAX_VALUE, scan.lock());
+      return Paths.delivers(Paths.choose(tables.paths(access), request), request);
     }
   }
 
   double estimate(Side side) {
     return Estimates.rows(side.query(), side.conditions(), executor.tables());
+  }
+
+  /// Joins two sides.
+  ///
+  /// @param on conditions over both
+  BatchSource ofSides(JoinKind kind, Side left, Side right, List<BoundExpression> on) {
+    List<OutputColumn> leftColumns = left.query().columns();
+    List<Equality> equalities = equalities(on, leftColumns.size());
+    double leftRows = estimate(left);
+    double rightRows = estimate(right);
+    boolean large =
+        Math.min(hashed(left, leftRows), hashed(right, rightRows)) > executor.budget().bytesMax()
+            && new Lookups(executor, context).of(kind, right, equalities, leftRows) == null;
+    for (Equality key : large ? equalities : List.<Equality>of()) {
+      Request lefts = left.request(List.of(new SortKey(key.left(), false, false)));
+      Request rights = right.request(List.of(new SortKey(key.right(), false, false)));
+      if (left.delivers(lefts, executor.tables()) && right.delivers(rights, executor.tables())) {
+        BatchSource first = executor.open(left.query(), lefts, context).rows();
+        PlanNode node =
+            entered(
+                kind.named("Merge Join"),
+                Math.max(leftRows, rightRows),
+                "Merge Cond",
+                leftColumns,
+                right,
+                on);
+        BatchSource second = executor.open(right.query(), rights, context).rows();
+        return recorded(
+            node,
+            new MergeJoin(
+                spec(kind, leftColumns, right, on),
+                key,
+                first,
+                second,
+                context,
+                executor.memory()));
+      }
+    }
+    return joined(kind, left.open(executor, context), leftRows, leftColumns, right, on).rows();
+  }
+
+  /// Returns about how many bytes a hash table of a side would take.
+  private static double hashed(Side side, double rows) {
+    return rows * (HashJoin.ENTRY_BYTES + (double) Long.BYTES * side.query().columns().size());
+  }
+
+  private JoinSpec spec(
+      JoinKind kind, List<OutputColumn> leftColumns, Side right, List<BoundExpression> on) {
+    int leftWidth = leftColumns.size();
+    int width = leftWidth + right.query().columns().size();
+    List<Equality> equalities = equalities(on, leftWidth);
+    return new JoinSpec(
+        kind,
+        leftColumns,
+        right.query().columns(),
+        compiled(equalities.stream().map(Equality::left).toList(), leftWidth),
+        compiled(equalities.stream().map(Equality::right).toList(), width - leftWidth),
+        equalities.stream().map(Equality::type).toList(),
+        residual(rest(on, leftWidth), width));
+  }
+
+  /// Returns those of some conditions that are no equalities between the sides.
+  private static List<BoundExpression> rest(List<BoundExpression> on, int leftWidth) {
+    return on.stream().filter(condition -> equality(condition, leftWidth) == null).toList();
+  }
+
+  /// Takes down a join whose left was opened last; null if nobody wants to know.
+  ///
+  /// @param keysName what its equalities are called
+  private @Nullable PlanNode entered(
+      String name,
+      double rows,
+      String keysName,
+      List<OutputColumn> leftColumns,
+      Side right,
+      List<BoundExpression> on) {
+    PlanRecorder recorder = executor.recorder();
+    if (recorder == null) {
+      return null;
+    }
+    PlanNode node = recorder.enterJoin(right.query());
+    recorder.describe(name, rows);
+    BoundQuery both =
+        BoundQuery.Join.cross(new BoundQuery.Rows(leftColumns, List.of()), right.query());
+    List<BoundExpression> rest = rest(on, leftColumns.size());
+    recorder.detail(keysName, on.stream().filter(each -> !rest.contains(each)).toList(), both);
+    recorder.detail("Join Filter", rest, both);
+    return node;
+  }
+
+  private BatchSource recorded(@Nullable PlanNode node, BatchSource rows) {
+    return node == null ? rows : Objects.requireNonNull(executor.recorder()).leave(node, rows);
   }
 
   /// Joins rows with a side.
@@ -201,50 +321,30 @@ final class Joins {
       List<OutputColumn> leftColumns,
       Side right,
       List<BoundExpression> on) {
-    int leftWidth = leftColumns.size();
-    int width = leftWidth + right.query().columns().size();
-    List<Equality> equalities = new ArrayList<>();
-    List<BoundExpression> rest = new ArrayList<>();
-    for (BoundExpression condition : on) {
-      Equality equality = equality(condition, leftWidth);
-      if (equality == null) {
-        rest.add(condition);
-      } else {
-        equalities.add(equality);
-      }
-    }
-    JoinSpec spec =
-        new JoinSpec(
-            kind,
-            leftColumns,
-            right.query().columns(),
-            compiled(equalities.stream().map(Equality::left).toList(), leftWidth),
-            compiled(equalities.stream().map(Equality::right).toList(), width - leftWidth),
-            equalities.stream().map(Equality::type).toList(),
-            residual(rest, width));
+    List<Equality> equalities = equalities(on, leftColumns.size());
+    JoinSpec spec = spec(kind, leftColumns, right, on);
     HashJoin.Lookup lookup = new Lookups(executor, context).of(kind, right, equalities, leftRows);
     boolean sorted = lookup != null && lookup.always();
     HashJoin.Inner all = _ -> right.open(executor, context);
-    PlanRecorder recorder = executor.recorder();
-    if (recorder == null) {
+    if (executor.recorder() == null) {
       return new Opened(new HashJoin(spec, left, all, lookup, context, executor.memory()), sorted);
     }
-    PlanNode node = recorder.enterJoin(right.query());
     String method =
         lookup != null ? "Lookup Join" : equalities.isEmpty() ? "Nested Loop" : "Hash Join";
-    recorder.describe(
-        kind.named(method),
-        kind.pairs() ? Math.max(leftRows, lookup == null ? estimate(right) : 1) : leftRows);
-    BoundQuery both =
-        BoundQuery.Join.cross(new BoundQuery.Rows(leftColumns, List.of()), right.query());
-    List<BoundExpression> keys = new ArrayList<>(on);
-    keys.removeAll(rest);
-    recorder.detail(lookup == null ? "Hash Cond" : "Lookup Cond", keys, both);
-    recorder.detail("Join Filter", rest, both);
+    double rows =
+        kind.pairs() ? Math.max(leftRows, lookup == null ? estimate(right) : 1) : leftRows;
+    PlanNode node =
+        entered(
+            kind.named(method),
+            rows,
+            lookup == null ? "Hash Cond" : "Lookup Cond",
+            leftColumns,
+            right,
+            on);
     BatchSource joined = new HashJoin(spec, left, all, lookup, context, executor.memory());
     // The other side is opened when its rows are asked for: it is known before.
     (lookup == null ? all : lookup.inner()).apply(Batches.nulls(leftColumns, 0)).close();
-    return new Opened(recorder.leave(node, joined), sorted);
+    return new Opened(recorded(node, joined), sorted);
   }
 
   private List<CompiledExpression> compiled(List<BoundExpression> expressions, int width) {

@@ -47,6 +47,11 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
     return new ProcessMemory(bytesMax, bytesMax, NO_DISK).statement(() -> false);
   }
 
+  /// Returns how many bytes of rows the statement may keep if no other wants any.
+  public long bytesMax() {
+    return Math.min(process.statementBytesMax(), process.bytesMax());
+  }
+
   /// Fails if the statement is to end.
   ///
   /// @throws SqlError 57014 if it was cancelled, 53200 if others need its memory

@@ -51,6 +51,10 @@ public final class ProcessMemory {
     return space;
   }
 
+  long bytesMax() {
+    return bytesMax;
+  }
+
   long statementBytesMax() {
     return statementBytesMax;
   }

@@ -11,6 +11,7 @@ import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// The first leader that is asked assigns the snapshot if there is none yet, so it is asked alone;
 /// then all others at once.
 final class ReadTask {
+  /// So many rows more than its share a shard is asked for at least: short scans take one round.
+  private static final int SCAN_ROWS_SPARE = 32;
+
   private final Desk desk;
   private final Pusher pusher;
   private final Map<Key, Row> found = new HashMap<>();
@@ -117,22 +121,25 @@ final class ReadTask {
     }
   }
 
-  /// Reads a range that may lie on many shards: each is asked for as many rows as are wanted, and
-  /// for more as long as what it has not told yet could come before the last row.
+  /// Reads a range that may lie on many shards: each is asked for a little more than its share of
+  /// the rows, and for more as long as what it has not told yet could come before the last row.
   void scan(Turn turn, Statement.Scan scan) {
     begins(next -> scan(next, scan));
     Map<ShardId, @Nullable Span> rest = new LinkedHashMap<>();
-    for (ShardId shard : desk.routing().shardsOf(scan.span())) {
+    Collection<ShardId> shards = desk.routing().shardsOf(scan.span());
+    long share = scan.limit() / Math.max(1, shards.size());
+    int wanted = (int) Math.min(scan.limit(), share + share / 4 + SCAN_ROWS_SPARE);
+    for (ShardId shard : shards) {
       rest.put(shard, null);
-      unsent.add(piece(shard, scan.span(), scan));
+      unsent.add(piece(shard, scan.span(), wanted, scan.reverse()));
     }
     scanOn(turn, scan, rest);
   }
 
-  private Piece piece(ShardId shard, Span span, Statement.Scan scan) {
+  private Piece piece(ShardId shard, Span span, int rows, boolean reverse) {
     int deleted = desk.attempt().writes().deletedIn(span);
-    int limit = (int) Math.min(Integer.MAX_VALUE, (long) scan.limit() + deleted);
-    return new Piece(shard, List.of(span), limit, scan.reverse());
+    int limit = (int) Math.min(Integer.MAX_VALUE, (long) rows + deleted);
+    return new Piece(shard, List.of(span), limit, reverse);
   }
 
   private void scanOn(Turn turn, Statement.Scan scan, Map<ShardId, @Nullable Span> rest) {
@@ -150,7 +157,7 @@ final class ReadTask {
           }
           rest.forEach((shard, left) -> {
             if (left != null && !toldFurther(left, covered, scan)) {
-              unsent.add(piece(shard, left, scan));
+              unsent.add(piece(shard, left, scan.limit(), scan.reverse()));
             }
           });
           scanOn(next, scan, rest);
