@@ -4,6 +4,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// Where the executor gets rows of tables: the port that the table layer implements. One instance
 /// serves the statements of one transaction, on its thread.
@@ -56,5 +57,17 @@ public interface Tables {
   default BatchSource openRanked(
       TableAccess access, AccessPath path, Ranking ranking, EvaluationContext context) {
     return open(access, path, context);
+  }
+
+  /// Like {@link #open}, for an access that locks: rows are put in order first, and only those are
+  /// locked that are taken.
+  ///
+  /// @param sorter of rows as wide as the relation
+  default BatchSource openSorted(
+      TableAccess access,
+      AccessPath path,
+      UnaryOperator<BatchSource> sorter,
+      EvaluationContext context) {
+    throw new IllegalStateException("no rows are locked here");
   }
 }

@@ -50,8 +50,12 @@ final class ChangingStatement implements Executor.ChangedRows {
   Rows run(BoundChange change) {
     begin(change instanceof BoundChange.Merge || !beside.isEmpty() || OwnRows.areReadBy(change));
     ChangeRunner runner = new ChangeRunner(transaction, executor, context);
-    String tag = runner.run(change);
-    end();
+    String tag =
+        transaction.confirmedAfter(() -> {
+          String done = runner.run(change);
+          end();
+          return done;
+        });
     return Outcome.of(tag, change.returning().columns(), runner.returned());
   }
 

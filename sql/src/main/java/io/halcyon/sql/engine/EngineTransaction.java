@@ -43,6 +43,8 @@ public final class EngineTransaction {
   /// Whether it has begun to change the schema, and so depends on all of the catalog.
   private boolean changing;
 
+  private boolean confirmsLate;
+  private boolean confirmationDue;
   private @Nullable SchemaChange room;
 
   /// @param patience that of the statement under way
@@ -62,6 +64,7 @@ public final class EngineTransaction {
     this.edit = new CatalogEdit(committed.snapshot());
     this.layouts = committed;
     this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
+    this.tables.searchAside(this::aside);
     this.changes = new Changes(storage, this::snapshot, this::used, tables, mode.isolation());
   }
 
@@ -69,6 +72,16 @@ public final class EngineTransaction {
   private TableLayout used(long id) {
     storage.use((int) id, committed.snapshot());
     return layout(id);
+  }
+
+  /// Only a serializable transaction validates its searches, and moves its snapshot up to what it
+  /// locks.
+  private @Nullable StorageTransaction aside(long table) {
+    boolean alike =
+        mode.isolation() == TransactionMode.Isolation.SERIALIZABLE
+            && !changing
+            && leavesToOthers((int) table);
+    return alike ? engine.storage().begin(TransactionMode.LOOK) : null;
   }
 
   private void mayLock(LockStrength strength) {
@@ -292,12 +305,34 @@ public final class EngineTransaction {
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001, if it has changed
   void confirmUnlessRead() {
-    if (storage.unconfirmed()) {
+    if (storage.unconfirmed() && confirmsLate) {
+      confirmationDue = true;
+    } else if (storage.unconfirmed()) {
       storage.catchUp();
       if (adopt()) {
         throw CatalogStore.changedMeanwhile();
       }
     }
+  }
+
+  /// Runs a statement that changes rows, of which nothing is told before its end. What it reads
+  /// will as a rule confirm the lease, so that a `nextval()` before that need not give it up.
+  <R> R confirmedAfter(Supplier<R> statement) {
+    confirmationDue = false;
+    confirmsLate = true;
+    R result;
+    try {
+      result = statement.get();
+    } finally {
+      confirmsLate = false;
+    }
+    if (confirmationDue) {
+      confirmUnlessRead();
+      if (adopt()) {
+        throw CatalogStore.changedMeanwhile();
+      }
+    }
+    return result;
   }
 
   /// Returns the catalog for those who look at nothing else.

@@ -9,33 +9,96 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionServices.SequencePosition;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.LockStrength;
+import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Values of sequences. They are taken in transactions of their own, so that nobody waits for
 /// another's transaction to end, and a value that was given is never given again, whatever becomes
-/// of the transaction that asked. Takes as many values at a time as the sequence's cache says.
-/// Thread-safe.
+/// of the transaction that asked. One such transaction is under way for each sequence, and takes
+/// the values of all who were waiting when it began, or as many as the sequence's cache says. So
+/// without a cache values have no gaps, and grow with real time over all processes. Thread-safe.
 final class Sequences {
   private static final int INDEX = 1;
   private static final int TRIES = 50;
 
   private final Storage storage;
-  private final Map<Integer, Block> blocks = new HashMap<>();
+  private final Map<Integer, Counter> counters = new ConcurrentHashMap<>();
 
   /// Values that were taken and not given yet.
   private static final class Block {
-    private final long version;
+    private final SequenceDescriptor sequence;
     private long next;
     private long left;
 
-    Block(long version, long next, long left) {
-      this.version = version;
+    Block(SequenceDescriptor sequence, long next, long left) {
+      this.sequence = sequence;
       this.next = next;
       this.left = left;
+    }
+
+    void fill(Order order) {
+      for (; left > 0 && order.missing() > 0; left--) {
+        order.values[order.filled++] = next;
+        next += sequence.increment();
+      }
+    }
+  }
+
+  /// What one caller wants.
+  private static final class Order {
+    private final SequenceDescriptor sequence;
+    private final long[] values;
+    private int filled;
+
+    Order(SequenceDescriptor sequence, int count) {
+      this.sequence = sequence;
+      this.values = new long[count];
+    }
+
+    int missing() {
+      return values.length - filled;
+    }
+  }
+
+  /// Who waits for one sequence. Its lock guards all, and the orders; nothing is sent under it.
+  private static final class Counter {
+    private final List<Order> waiting = new ArrayList<>();
+    private @Nullable Block cached;
+    private boolean taking;
+
+    /// How often it was set here: what was taken before must not be kept.
+    private long settings;
+
+    /// Returns when an order is filled, with nobody, or it is its turn to take values for some.
+    synchronized List<Order> await(Order own) throws InterruptedException {
+      while (taking && own.missing() > 0) {
+        wait();
+      }
+      if (cached != null && cached.sequence.equals(own.sequence)) {
+        cached.fill(own);
+      }
+      if (own.missing() == 0) {
+        return List.of();
+      }
+      taking = true;
+      return waiting.stream().filter(order -> order.sequence.equals(own.sequence)).toList();
+    }
+
+    /// @param taken null if that has failed
+    synchronized void share(@Nullable Block taken, List<Order> orders, long settingsBefore) {
+      if (taken != null) {
+        orders.forEach(taken::fill);
+      }
+      cached = settings == settingsBefore ? taken : null;
+      taking = false;
+      notifyAll();
     }
   }
 
@@ -43,48 +106,73 @@ final class Sequences {
     this.storage = storage;
   }
 
-  /// Returns the next value.
-  synchronized long next(SequenceDescriptor sequence) {
-    Block block = blocks.get(sequence.positionKey());
-    if (block == null || block.left == 0 || block.version != fingerprint(sequence)) {
-      block = take(sequence);
-      blocks.put(sequence.positionKey(), block);
+  /// Returns the next values.
+  long[] next(SequenceDescriptor sequence, int count) {
+    Counter counter = counter(sequence);
+    Order own = new Order(sequence, count);
+    synchronized (counter) {
+      counter.waiting.add(own);
     }
-    long value = block.next;
-    block.left--;
-    if (block.left > 0) {
-      block.next += sequence.increment();
-    }
-    return value;
-  }
-
-  private static long fingerprint(SequenceDescriptor sequence) {
-    return sequence.hashCode();
-  }
-
-  private Block take(SequenceDescriptor sequence) {
-    return repeated(transaction -> {
-      SequencePosition now = position(sequence, transaction);
-      long first = now.called() ? after(sequence, now.last()) : now.last();
-      long count = 1;
-      long end = first;
-      while (count < sequence.cache() && hasNext(sequence, end)) {
-        end += sequence.increment();
-        count++;
+    try {
+      for (List<Order> due = counter.await(own); !due.isEmpty(); due = counter.await(own)) {
+        takeFor(due, counter, sequence);
       }
-      transaction.put(key(sequence.positionKey()), value(end, true));
-      return new Block(fingerprint(sequence), first, count);
+      return own.values;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("interrupted"));
+    } finally {
+      synchronized (counter) {
+        counter.waiting.remove(own);
+      }
+    }
+  }
+
+  private Counter counter(SequenceDescriptor sequence) {
+    return counters.computeIfAbsent(sequence.positionKey(), _ -> new Counter());
+  }
+
+  private void takeFor(List<Order> due, Counter counter, SequenceDescriptor sequence) {
+    long wanted;
+    long settings;
+    synchronized (counter) {
+      wanted = Math.max(sequence.cache(), due.stream().mapToLong(Order::missing).sum());
+      settings = counter.settings;
+    }
+    Block taken = null;
+    try {
+      taken = take(sequence, wanted);
+    } finally {
+      counter.share(taken, due, settings);
+    }
+  }
+
+  /// Takes so many values, or those up to the sequence's end.
+  private Block take(SequenceDescriptor sequence, long wanted) {
+    return repeated(transaction -> {
+      // Routers take turns, where one might lose again and again.
+      List<byte[]> key = List.of(key(sequence.positionKey()));
+      SequencePosition now =
+          position(
+              sequence,
+              transaction.lock(key, LockStrength.UPDATE, LockWait.WAIT).values().getFirst());
+      long first = now.called() ? after(sequence, now.last()) : now.last();
+      long distance = sequence.increment() > 0 ? sequence.max() - first : first - sequence.min();
+      long more = Long.divideUnsigned(distance, Math.abs(sequence.increment()));
+      long count = Long.compareUnsigned(more, wanted - 1) < 0 ? more + 1 : wanted;
+      transaction.put(
+          key(sequence.positionKey()), value(first + (count - 1) * sequence.increment(), true));
+      return new Block(sequence, first, count);
     });
   }
 
   /// Returns where a sequence stands: behind all values that routers have taken.
   SequencePosition position(SequenceDescriptor sequence) {
-    return storage.look(transaction -> position(sequence, transaction));
+    return storage.look(transaction ->
+        position(sequence, transaction.get(List.of(key(sequence.positionKey()))).getFirst()));
   }
 
-  private static SequencePosition position(
-      SequenceDescriptor sequence, StorageTransaction transaction) {
-    byte[] stored = transaction.get(List.of(key(sequence.positionKey()))).getFirst();
+  private static SequencePosition position(SequenceDescriptor sequence, byte @Nullable [] stored) {
     if (stored == null) {
       return new SequencePosition(sequence.first(), false);
     }
@@ -118,19 +206,23 @@ final class Sequences {
   /// Sets the last value.
   ///
   /// @param called whether that value counts as given
-  synchronized void set(SequenceDescriptor sequence, long value, boolean called) {
+  void set(SequenceDescriptor sequence, long value, boolean called) {
     if (value < sequence.min() || value > sequence.max()) {
       throw new SqlError(
           SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
           "setval: value %d is out of bounds for sequence \"%s\" (%d..%d)"
               .formatted(value, sequence.name(), sequence.min(), sequence.max()));
     }
-    blocks.remove(sequence.positionKey());
     var _ =
         repeated(transaction -> {
           transaction.put(key(sequence.positionKey()), value(value, called));
           return true;
         });
+    Counter counter = counter(sequence);
+    synchronized (counter) {
+      counter.cached = null;
+      counter.settings++;
+    }
   }
 
   private <R> R repeated(Function<StorageTransaction, R> work) {

@@ -218,14 +218,14 @@ final class StoredServices implements SessionServices {
   }
 
   @Override
-  public long nextValue(long oid) {
+  public long[] nextValues(long oid, int count) {
     SequenceDescriptor sequence = sequence(oid);
     requireWritable("nextval()");
     requireUse(sequence);
-    long value = engine.sequences().next(sequence);
-    taken.put(sequence.id(), value);
-    last = value;
-    return value;
+    long[] values = engine.sequences().next(sequence, count);
+    last = values[count - 1];
+    taken.put(sequence.id(), last);
+    return values;
   }
 
   private void requireWritable(String function) {

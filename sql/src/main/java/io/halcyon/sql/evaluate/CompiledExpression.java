@@ -31,7 +31,10 @@ public final class CompiledExpression {
 
   /// Returns the value of an expression that looks at no columns.
   public static @Nullable Object value(BoundExpression expression, EvaluationContext context) {
-    return folded(expression, 0, context).evaluate(Batch.SINGLE_ROW, context).get(0);
+    BoundExpression folded = Folding.fold(expression, context);
+    return folded instanceof BoundExpression.Constant constant
+        ? constant.value()
+        : of(folded, 0).evaluate(Batch.SINGLE_ROW, context).get(0);
   }
 
   /// Returns the values for all rows.

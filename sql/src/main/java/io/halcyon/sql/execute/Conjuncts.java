@@ -92,4 +92,14 @@ final class Conjuncts {
     }
     return BoundTrees.replaceChildren(expression, child -> substitute(child, replacement));
   }
+
+  /// Returns a movable expression over rows whose columns are in other places.
+  ///
+  /// @param places where each column is now
+  static BoundExpression moved(BoundExpression expression, int[] places) {
+    if (expression instanceof BoundExpression.Column column && column.levelsUp() == 0) {
+      return BoundTrees.shift(column, places[column.index()] - column.index());
+    }
+    return BoundTrees.replaceChildren(expression, child -> moved(child, places));
+  }
 }

@@ -9,6 +9,7 @@ import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What the operators that are opened are called in plans. Stateless.
@@ -87,6 +88,18 @@ final class Descriptions {
     }
     if (scan.lock() != null && !scan.lock().namedOnly()) {
       to.detail("Lock", scan.lock().strength().name());
+    }
+  }
+
+  /// Of a table that is read once for each alternative of an `OR`.
+  static void describe(
+      @Nullable PlanRecorder to, BoundQuery.Scan scan, TableAccess access, List<AccessPath> paths) {
+    if (to != null) {
+      to.describe(
+          "Index Union on " + scan.relation().name(),
+          paths.stream().mapToDouble(AccessPath::rows).sum());
+      to.detail("Scans", paths.stream().map(AccessPath::name).collect(Collectors.joining(", ")));
+      to.detail("Filter", access.conditions(), scan);
     }
   }
 

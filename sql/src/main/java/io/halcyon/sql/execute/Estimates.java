@@ -4,8 +4,12 @@ import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundQuery.Join.Kind;
+import io.halcyon.sql.bind.BoundTrees;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// How many rows a query may have. Stateless.
 final class Estimates {
@@ -16,53 +20,100 @@ final class Estimates {
 
   private Estimates() {}
 
+  /// How many rows a query has.
+  ///
+  /// @param all if no condition left any out
+  private record Size(double all, double rows) {
+    double share() {
+      return Math.min(1, rows / Math.max(1, all));
+    }
+  }
+
   /// @param conditions over the query's columns
   static double rows(BoundQuery query, List<BoundExpression> conditions, Tables tables) {
-    double all =
-        switch (query) {
-          case BoundQuery.Scan scan -> scan(scan, conditions, tables);
-          case BoundQuery.Filter filter -> {
-            List<BoundExpression> both = new ArrayList<>(conditions);
-            for (BoundExpression condition : Conjuncts.of(filter.condition())) {
-              if (Conjuncts.movable(condition)) {
-                both.add(condition);
-              }
-            }
-            yield rows(filter.input(), both, tables);
-          }
-          case BoundQuery.SingleRow _ -> 1;
-          case BoundQuery.Rows rows -> rows.rows().size();
-          case BoundQuery.Project project -> rows(project.input(), List.of(), tables);
-          case BoundQuery.Sort sort -> rows(sort.input(), conditions, tables);
-          case BoundQuery.Distinct distinct -> rows(distinct.input(), conditions, tables);
-          case BoundQuery.DistinctOn distinct -> rows(distinct.input(), List.of(), tables);
-          case BoundQuery.Group group ->
-              group.keys().isEmpty() ? 1 : Math.sqrt(rows(group.input(), List.of(), tables)) + 1;
-          case BoundQuery.GroupingSets group ->
-              group.sets().size() * (Math.sqrt(rows(group.input(), List.of(), tables)) + 1);
-          case BoundQuery.Windows windows -> rows(windows.input(), List.of(), tables);
-          case BoundQuery.Limit limit ->
-              limit.count() instanceof BoundExpression.Constant constant
-                      && constant.value() instanceof Long count
-                  ? Math.min(count, rows(limit.input(), List.of(), tables))
-                  : rows(limit.input(), List.of(), tables);
-          case BoundQuery.Join join ->
-              Math.max(rows(join.left(), List.of(), tables), rows(join.right(), List.of(), tables));
-          case BoundQuery.SetOperation set ->
-              rows(set.left(), List.of(), tables) + rows(set.right(), List.of(), tables);
-          case BoundQuery.CommonTable table -> rows(table.definition().query(), List.of(), tables);
-          case BoundQuery.FunctionScan _,
-              BoundQuery.Recursion _,
-              BoundQuery.Working _,
-              BoundQuery.Changed _ ->
-              UNKNOWN;
+    return size(query, conditions, tables).rows();
+  }
+
+  private static Size size(BoundQuery query, List<BoundExpression> conditions, Tables tables) {
+    return switch (query) {
+      case BoundQuery.Scan scan -> {
+        double all = scan(scan, List.of(), tables);
+        yield new Size(all, conditions.isEmpty() ? all : scan(scan, conditions, tables));
+      }
+      case BoundQuery.Filter filter ->
+          size(filter.input(), with(conditions, filter.condition()), tables);
+      case BoundQuery.Sort sort -> size(sort.input(), conditions, tables);
+      case BoundQuery.Distinct distinct -> size(distinct.input(), conditions, tables);
+      case BoundQuery.Project project ->
+          size(
+              project.input(),
+              conditions.stream()
+                  .map(each -> Conjuncts.substitute(each, project.expressions()::get))
+                  .toList(),
+              tables);
+      case BoundQuery.CommonTable table -> size(table.definition().query(), conditions, tables);
+      case BoundQuery.Join join -> join(join, conditions, tables);
+      default -> {
+        double all = unfiltered(query, tables);
+        yield new Size(all, Math.max(1, all * Math.pow(SHARE, conditions.size())));
+      }
+    };
+  }
+
+  private static List<BoundExpression> with(
+      List<BoundExpression> conditions, @Nullable BoundExpression more) {
+    List<BoundExpression> both = new ArrayList<>(conditions);
+    Conjuncts.of(more).stream().filter(Conjuncts::movable).forEach(both::add);
+    return both;
+  }
+
+  /// As of a foreign key: each row of the larger side has one partner, unless that is left out.
+  private static Size join(BoundQuery.Join join, List<BoundExpression> conditions, Tables tables) {
+    int leftWidth = join.left().columns().size();
+    List<BoundExpression> ofLeft = new ArrayList<>();
+    List<BoundExpression> ofRight = new ArrayList<>();
+    Kind kind = OuterJoins.kind(join, conditions);
+    for (BoundExpression condition :
+        with(conditions, kind == Kind.INNER ? join.condition() : null)) {
+      BitSet columns = Conjuncts.columns(condition);
+      if (columns.nextSetBit(leftWidth) < 0) {
+        ofLeft.add(condition);
+      } else if (columns.nextSetBit(0) >= leftWidth && Conjuncts.movable(condition)) {
+        ofRight.add(BoundTrees.shift(condition, -leftWidth));
+      }
+    }
+    Size left = size(join.left(), ofLeft, tables);
+    Size right = size(join.right(), ofRight, tables);
+    double all = Math.max(left.all(), right.all());
+    double share =
+        switch (kind) {
+          case INNER -> left.share() * right.share();
+          case LEFT -> left.share();
+          case RIGHT -> right.share();
+          case FULL -> Math.max(left.share(), right.share());
         };
-    boolean counted =
-        query instanceof BoundQuery.Scan
-            || query instanceof BoundQuery.Filter
-            || query instanceof BoundQuery.Sort
-            || query instanceof BoundQuery.Distinct;
-    return counted ? all : Math.max(1, all * Math.pow(SHARE, conditions.size()));
+    return new Size(all, Math.max(1, all * share));
+  }
+
+  private static double unfiltered(BoundQuery query, Tables tables) {
+    return switch (query) {
+      case BoundQuery.SingleRow _ -> 1;
+      case BoundQuery.Rows rows -> rows.rows().size();
+      case BoundQuery.DistinctOn distinct -> rows(distinct.input(), List.of(), tables);
+      case BoundQuery.Group group ->
+          group.keys().isEmpty() ? 1 : Math.sqrt(rows(group.input(), List.of(), tables)) + 1;
+      case BoundQuery.GroupingSets group ->
+          group.sets().size() * (Math.sqrt(rows(group.input(), List.of(), tables)) + 1);
+      case BoundQuery.Windows windows -> rows(windows.input(), List.of(), tables);
+      case BoundQuery.Limit limit ->
+          limit.count() instanceof BoundExpression.Constant constant
+                  && constant.value() instanceof Long count
+              ? Math.min(count, rows(limit.input(), List.of(), tables))
+              : rows(limit.input(), List.of(), tables);
+      case BoundQuery.SetOperation set ->
+          rows(set.left(), List.of(), tables) + rows(set.right(), List.of(), tables);
+      default -> UNKNOWN;
+    };
   }
 
   private static double scan(

@@ -27,8 +27,10 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -310,8 +312,22 @@ public final class Executor implements EvaluationContext.Subqueries {
     request.conditions().forEach(c -> Conjuncts.columns(c, needed));
     needed.clear(width, windows.columns().size());
     windows.calls().forEach(call -> Conjuncts.columns(call, needed));
-    BatchSource input = open(windows.input(), Request.of(needed), context).rows();
-    return filtered(WindowSource.of(windows, input, context, budget), windows, request, context);
+    // Whole partitions can be left out before.
+    Map<Boolean, List<BoundExpression>> early =
+        request.conditions().stream()
+            .collect(
+                Collectors.partitioningBy(each -> WindowSource.keepsPartitions(windows, each)));
+    BatchSource input =
+        open(
+                windows.input(),
+                Request.of(needed).withConditions(early.getOrDefault(true, List.of())),
+                context)
+            .rows();
+    return filtered(
+        WindowSource.of(windows, input, context, budget),
+        windows,
+        request.withConditions(early.getOrDefault(false, List.of())),
+        context);
   }
 
   private Opened sort(BoundQuery.Sort sort, Request request, EvaluationContext context) {

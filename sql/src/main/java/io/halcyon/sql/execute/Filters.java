@@ -1,11 +1,19 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Opens the rows for which a condition is true: its parts are moved to where rows come from,
 /// become joins with the queries that they ask about, or are checked on each row. Serves one
@@ -33,6 +41,12 @@ record Filters(Executor executor, EvaluationContext context) {
       }
       Conjuncts.columns(condition, columns);
     }
+    for (SemiJoin join : joins) {
+      BoundExpression among = amongFew(join, filter, moved);
+      if (among != null) {
+        moved.add(among);
+      }
+    }
     Request below = request.with(moved, columns).ranked(request.ranking());
     if (!kept.isEmpty() || !joins.isEmpty()) {
       below = below.withRowsMax(Long.MAX_VALUE).withRowsEach(Long.MAX_VALUE).ranked(null);
@@ -45,6 +59,46 @@ record Filters(Executor executor, EvaluationContext context) {
     others.addAll(kept);
     executor.subPlans(others, width, context);
     return new Opened(Executor.filtered(rows.rows(), kept, width, context), rows.sorted());
+  }
+
+  /// Returns the condition that a row has one of the values that its possible partners have, if
+  /// these are much fewer than the rows: then an index can find those. Else null.
+  private @Nullable BoundExpression amongFew(
+      SemiJoin join, BoundQuery.Filter filter, List<BoundExpression> conditions) {
+    Joins.Equality equality = Joins.equalities(join.on(), filter.columns().size()).getFirst();
+    BoundExpression value = equality.right();
+    SqlType array = value.type().isArray() ? null : Types.arrayOf(value.type());
+    Function function = equality.function() == null ? null : Joins.swapped(equality.function());
+    if (join.kind() != JoinKind.SEMI || array == null || function == null) {
+      return null;
+    }
+    BoundQuery values =
+        new BoundQuery.Project(
+            join.rows(),
+            List.of(new BoundQuery.OutputColumn("", value.type(), value.modifier())),
+            List.of(value));
+    double partners = Estimates.rows(join.rows(), List.of(), executor.tables());
+    if (partners > Lookups.FEW
+        || OuterReferences.in(values)
+        || partners * Lookups.FEW > Estimates.rows(filter.input(), conditions, executor.tables())) {
+      return null;
+    }
+    if (executor.recorder() != null) {
+      // Nothing is run for a plan.
+      BoundExpression all =
+          new BoundExpression.Subquery(
+              value.at(), array, -1, BoundExpression.Subquery.SubqueryKind.ARRAY, values);
+      return new BoundExpression.QuantifiedArray(value.at(), function, false, equality.left(), all);
+    }
+    BatchSource first =
+        executor.open(values, Request.all(1).withRowsMax(Batch.ROWS), context).rows();
+    Batch found = Sources.whole(new LimitSource(first, 0, Batch.ROWS), values.columns());
+    @Nullable Object[] few =
+        IntStream.range(0, found.size()).mapToObj(row -> found.row(row)[0]).toArray();
+    // The estimate may be wrong.
+    return few.length == Batch.ROWS
+        ? null
+        : BoundExpression.QuantifiedArray.among(equality.left(), function, value.type(), few);
   }
 
   /// Joins rows with what conditions ask about.

@@ -67,7 +67,7 @@ final class FirstJoined {
     double read = Math.max(1, ranking.count()) / share;
     double result = share * Estimates.rows(side.query(), side.conditions(), executor.tables());
     Request request = side.request(ranking.keys()).withRowsMax((long) Math.max(2 * read, 64));
-    return read * LOOKUP_ROWS < result && side.delivers(request, executor.tables())
+    return read * LOOKUP_ROWS < result && side.delivers(request, executor, context)
         ? request
         : null;
   }
@@ -75,7 +75,7 @@ final class FirstJoined {
   /// Opens a side in order, which ends once the join has had enough rows. All that were given are
   /// still joined, by whatever method, and none that was not can come before them.
   BatchSource untilEnough(Side side, Request inOrder, int count) {
-    BatchSource rows = executor.open(side.query(), inOrder, context).rows();
+    BatchSource rows = side.openInOrder(inOrder, executor, context);
     return new BatchSource() {
       @Override
       public @Nullable Batch next() {

@@ -30,13 +30,16 @@ final class HashJoin implements BatchSource {
   /// The left is read ahead so that the right has at most so many times its batches.
   private static final int LEAD = 4;
 
+  private static final int LOOKUPS_FEW = 3;
+
   /// Gives the rows of the right for a batch of the left.
   interface Inner extends Function<Batch, BatchSource> {}
 
   /// Gives the rows of the right that a batch of the left needs. The join then keeps no rows of the
   /// right alone.
   ///
-  /// @param always whether for all batches, or for the first alone, before all of the right is read
+  /// @param always whether for all batches, or for the first few alone, before all of the right is
+  ///   read
   record Lookup(Inner inner, boolean always) {}
 
   private final JoinSpec spec;
@@ -48,6 +51,7 @@ final class HashJoin implements BatchSource {
   private @Nullable BatchSource right;
   // Whether the table has only what a batch needs.
   private boolean partial;
+  private long lookedUp;
   private @Nullable JoinTable table;
   // The batch of the left under way.
   private @Nullable Batch rows;
@@ -127,7 +131,7 @@ final class HashJoin implements BatchSource {
   /// way.
   private @Nullable JoinTable table(@Nullable Batch batch) {
     Lookup by = lookup;
-    if (by == null || batch == null || (table != null && !by.always())) {
+    if (by == null || batch == null || (lookedUp++ >= LOOKUPS_FEW && !by.always())) {
       partial = false;
       return build(batch);
     }

@@ -9,8 +9,6 @@ import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Operators;
-import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -74,7 +72,8 @@ final class JoinOrder {
       left.remove(next);
       current = join(current, next, between, needed);
     }
-    BatchSource rows = restored(current, width);
+    BatchSource rows =
+        Sources.rearranged(Objects.requireNonNull(current.rows()), current.positions());
     if (ordered != null) {
       rows = few.counted(rows);
     }
@@ -225,7 +224,7 @@ final class JoinOrder {
       missing.andNot(has);
       if (!done.get(i) && missing.isEmpty()) {
         done.set(i);
-        on.add(moved(between.get(i), positions));
+        on.add(Conjuncts.moved(between.get(i), positions));
       }
     }
     List<OutputColumn> columns = new ArrayList<>(current.columns());
@@ -240,33 +239,5 @@ final class JoinOrder {
                 .rows();
     double count = Math.max(1, Math.max(current.count(), on.isEmpty() ? rows(next) : 1));
     return new Current(rows, count, List.copyOf(columns), positions, has, done, next);
-  }
-
-  private static BoundExpression moved(BoundExpression condition, int[] positions) {
-    if (condition instanceof BoundExpression.Column column && column.levelsUp() == 0) {
-      return BoundTrees.shift(column, positions[column.index()] - column.index());
-    }
-    return BoundTrees.replaceChildren(condition, child -> moved(child, positions));
-  }
-
-  /// Puts the columns back into the order in which the query has them.
-  private static BatchSource restored(Current current, int width) {
-    int[] positions = current.positions();
-    boolean same = true;
-    for (int i = 0; i < width; i++) {
-      same &= positions[i] == i;
-    }
-    BatchSource rows = Objects.requireNonNull(current.rows());
-    return same
-        ? rows
-        : Sources.mapped(
-            rows,
-            batch -> {
-              @Nullable Vector[] columns = new @Nullable Vector[width];
-              for (int i = 0; i < width; i++) {
-                columns[i] = batch.columns().get(positions[i]);
-              }
-              return new Batch(batch.size(), Arrays.asList(columns));
-            });
   }
 }

@@ -2,8 +2,6 @@ package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
-import io.halcyon.sql.access.TableAccess;
-import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.Join.Kind;
@@ -49,10 +47,21 @@ final class Joins {
     if (join.lateral()) {
       return lateral(join, request);
     }
-    if (join.kind() == Kind.INNER) {
-      return new JoinOrder(executor, this, context).open(join, request);
+    Kind kind = OuterJoins.kind(join, request.conditions());
+    BoundQuery.Join simple =
+        new BoundQuery.Join(
+            kind, join.left(), join.right(), join.condition(), false, join.columns());
+    if (kind == Kind.INNER) {
+      return new JoinOrder(executor, this, context).open(simple, request);
     }
-    return outer(join, request);
+    boolean swaps =
+        kind == Kind.RIGHT
+            && (request.ranking() != null
+                || !request.conditions().isEmpty()
+                || Estimates.rows(join.right(), List.of(), executor.tables())
+                    < Estimates.rows(join.left(), List.of(), executor.tables()));
+    Opened swapped = swaps ? OuterJoins.swapped(simple, request, this) : null;
+    return swapped == null ? outer(simple, request) : swapped;
   }
 
   private Opened lateral(BoundQuery.Join join, Request request) {
@@ -203,14 +212,23 @@ final class Joins {
     }
 
     /// Returns whether it is a table that will be read in the order of a request.
-    boolean delivers(Request request, Tables tables) {
-      if (!(query instanceof BoundQuery.Scan scan)) {
-        return false;
-      }
-      List<Integer> columns = request.needed().stream().boxed().toList();
-      TableAccess access =
-          new TableAccess(scan.relation(), columns, conditions, Long.MAX_VALUE, scan.lock());
-      return Paths.delivers(Paths.choose(tables.paths(access), request), request);
+    boolean delivers(Request request, Executor executor, EvaluationContext context) {
+      return query instanceof BoundQuery.Scan scan
+          && new TableScans(executor).delivers(scan, request, context);
+    }
+
+    /// Opens it in the order of a request, whatever that takes.
+    BatchSource openInOrder(Request request, Executor executor, EvaluationContext context) {
+      Opened rows = executor.open(query, request, context);
+      return rows.sorted()
+          ? rows.rows()
+          : new SortSource(
+              rows.rows(),
+              query.columns(),
+              request.order(),
+              query.columns().size(),
+              Long.MAX_VALUE,
+              executor.memory());
     }
   }
 
@@ -232,8 +250,8 @@ final class Joins {
     for (Equality key : large ? equalities : List.<Equality>of()) {
       Request lefts = left.request(List.of(new SortKey(key.left(), false, false)));
       Request rights = right.request(List.of(new SortKey(key.right(), false, false)));
-      if (left.delivers(lefts, executor.tables()) && right.delivers(rights, executor.tables())) {
-        BatchSource first = executor.open(left.query(), lefts, context).rows();
+      if (left.delivers(lefts, executor, context) && right.delivers(rights, executor, context)) {
+        BatchSource first = left.openInOrder(lefts, executor, context);
         PlanNode node =
             entered(
                 kind.named("Merge Join"),
@@ -242,7 +260,7 @@ final class Joins {
                 leftColumns,
                 right,
                 on);
-        BatchSource second = executor.open(right.query(), rights, context).rows();
+        BatchSource second = right.openInOrder(rights, executor, context);
         return recorded(
             node,
             new MergeJoin(
@@ -390,7 +408,7 @@ final class Joins {
   }
 
   /// Returns the function of the operator that does the same with its operands swapped.
-  private static @Nullable Function swapped(Function function) {
+  static @Nullable Function swapped(Function function) {
     Operator operator = Operators.ofFunction(function.id());
     Operator swapped = operator == null ? null : Operators.find(operator.commutator());
     return swapped == null ? null : Functions.find(swapped.function());

@@ -24,14 +24,26 @@ final class Leaves {
   static Batch values(BoundQuery.Rows rows, EvaluationContext context) {
     List<Vector> columns = new ArrayList<>();
     for (int column = 0; column < rows.columns().size(); column++) {
-      VectorBuilder builder =
-          new VectorBuilder(rows.columns().get(column).type().carrier(), rows.rows().size());
-      for (List<BoundExpression> row : rows.rows()) {
-        builder.add(CompiledExpression.value(row.get(column), context));
-      }
-      columns.add(builder.build());
+      columns.add(column(rows, column, context));
     }
     return new Batch(rows.rows().size(), columns);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // equal constants may be written differently
+  private static Vector column(BoundQuery.Rows rows, int column, EvaluationContext context) {
+    int size = rows.rows().size();
+    // As `DEFAULT` in every row: a sequence gives all its values at once.
+    if (size > 1
+        && rows.rows().stream()
+            .allMatch(row -> row.get(column) == rows.rows().getFirst().get(column))) {
+      return CompiledExpression.folded(rows.rows().getFirst().get(column), 0, context)
+          .evaluate(new Batch(size, List.of()), context);
+    }
+    VectorBuilder builder = new VectorBuilder(rows.columns().get(column).type().carrier(), size);
+    for (List<BoundExpression> row : rows.rows()) {
+      builder.add(CompiledExpression.value(row.get(column), context));
+    }
+    return builder.build();
   }
 
   /// Returns the rows of functions side by side, made as they are asked for.

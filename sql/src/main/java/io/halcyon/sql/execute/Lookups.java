@@ -5,7 +5,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
-import io.halcyon.sql.bind.BoundQuery.Join.Kind;
+import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -55,6 +55,20 @@ record Lookups(Executor executor, EvaluationContext context) {
     if (indexed != null) {
       return new HashJoin.Lookup(rows -> lookedUp(right, indexed, rows), true);
     }
+    for (Equality equality :
+        right.query() instanceof BoundQuery.Scan ? List.<Equality>of() : equalities) {
+      if (restricts(equality)
+          && byIndex(
+              right.query(),
+              ((BoundExpression.Column) equality.right()).index(),
+              equality,
+              new Amount(leftRows, Double.MAX_VALUE))
+          && Repeatable.is(right.query())) {
+        // What else it reads would be read again for each batch.
+        return new HashJoin.Lookup(
+            rows -> lookedUp(right, equality, rows), isOfOneTable(right.query()));
+      }
+    }
     if (!kind.pairs() && leftRows <= FEW) {
       for (Equality equality : equalities) {
         if (restricts(equality)) {
@@ -63,6 +77,17 @@ record Lookups(Executor executor, EvaluationContext context) {
       }
     }
     return null;
+  }
+
+  private static boolean isOfOneTable(BoundQuery query) {
+    return switch (query) {
+      case BoundQuery.Scan _ -> true;
+      case BoundQuery.Filter step ->
+          Conjuncts.movable(step.condition()) && isOfOneTable(step.input());
+      case BoundQuery.Project step -> isOfOneTable(step.input());
+      case BoundQuery.Group step -> isOfOneTable(step.input());
+      default -> false;
+    };
   }
 
   /// Returns whether the right can be told which values the left has.
@@ -120,8 +145,12 @@ record Lookups(Executor executor, EvaluationContext context) {
       case BoundQuery.Sort step -> source(step.input(), column);
       case BoundQuery.Distinct step -> source(step.input(), column);
       case BoundQuery.Project step -> source(step.input(), step.expressions().get(column));
-      case BoundQuery.Group step -> source(step.input(), step.keys().get(column));
-      case BoundQuery.Join join when join.kind() == Kind.INNER && !join.lateral() -> {
+      case BoundQuery.Group step when column < step.keys().size() ->
+          source(step.input(), step.keys().get(column));
+      case BoundQuery.CommonTable table when table.definition().references() == 1 ->
+          source(table.definition().query(), column);
+      // An outer join keeps no rows whose NULL is among no values.
+      case BoundQuery.Join join when !join.lateral() -> {
         int leftWidth = join.left().columns().size();
         yield column < leftWidth
             ? source(join.left(), column)

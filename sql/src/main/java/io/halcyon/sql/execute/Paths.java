@@ -3,6 +3,7 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.value.SqlArray;
@@ -45,6 +46,26 @@ final class Paths {
       }
     }
     return best;
+  }
+
+  /// Returns an order of a table's rows as indexes say it: without what follows the primary key,
+  /// and with the usual place for a NULL that cannot be.
+  static List<SortKey> plain(List<SortKey> order, RelationDescriptor table) {
+    List<SortKey> plain = new ArrayList<>(order.size());
+    Set<Integer> seen = new HashSet<>();
+    for (SortKey key : order) {
+      if (!table.key().isEmpty() && seen.containsAll(table.key())) {
+        break;
+      }
+      boolean own =
+          key.expression() instanceof BoundExpression.Column column && column.levelsUp() == 0;
+      if (own) {
+        seen.add(index(key));
+      }
+      boolean notNull = own && table.columns().get(index(key)).notNull();
+      plain.add(notNull ? new SortKey(key.expression(), key.descending(), key.descending()) : key);
+    }
+    return plain;
   }
 
   /// Returns whether a path's rows come in the order that is welcome.

@@ -1,6 +1,7 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
@@ -13,6 +14,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +29,28 @@ final class SetOperations {
     List<BoundExpression> kept =
         request.conditions().stream().filter(c -> !Conjuncts.movable(c)).toList();
     Request below = Request.all(width).withConditions(moved);
-    BatchSource left = executor.open(set.left(), below, context).rows();
+    boolean appends = set.operator() == Query.SetOperator.UNION && set.all() && kept.isEmpty();
+    Ranking first = appends ? FirstJoined.within(request.ranking(), 0, width) : null;
+    Function<BoundQuery, BatchSource> open =
+        side ->
+            first == null
+                ? executor.open(side, below, context).rows()
+                : new FirstJoined(executor, context)
+                    .of(new Joins.Side(side, moved, below.needed()), first);
+    BatchSource left = open.apply(set.left());
     List<SqlType> types = set.columns().stream().map(OutputColumn::type).toList();
     List<Integer> columns = IntStream.range(0, width).boxed().toList();
     MemoryBudget budget = executor.budget();
     BatchSource rows;
     if (executor.recorder() != null && set.operator() == Query.SetOperator.UNION) {
       // Known before the first has ended.
-      executor.open(set.right(), below, context).rows().close();
+      open.apply(set.right()).close();
     }
     if (set.operator() == Query.SetOperator.UNION) {
-      BatchSource both = concat(left, () -> executor.open(set.right(), below, context).rows());
+      BatchSource both = concat(left, () -> open.apply(set.right()));
       rows = set.all() ? both : new DistinctSource(both, columns, types, false, executor.memory());
     } else {
-      BatchSource right = executor.open(set.right(), below, context).rows();
+      BatchSource right = open.apply(set.right());
       boolean intersect = set.operator() == Query.SetOperator.INTERSECT;
       BatchSource found =
           Sources.lazily(() -> matched(left, right, types, intersect, set.all(), budget));

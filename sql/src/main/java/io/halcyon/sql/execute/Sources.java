@@ -9,7 +9,10 @@ import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.ValueLimit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -182,5 +185,40 @@ final class Sources {
         input.close();
       }
     };
+  }
+
+  /// Returns the rows of several sources, one after the other.
+  static BatchSource chain(List<BatchSource> sources) {
+    Deque<BatchSource> left = new ArrayDeque<>(sources);
+    return new BatchSource() {
+      @Override
+      public @Nullable Batch next() {
+        for (; !left.isEmpty(); left.remove().close()) {
+          Batch rows = left.element().next();
+          if (rows != null) {
+            return rows;
+          }
+        }
+        return null;
+      }
+
+      @Override
+      public void close() {
+        sources.forEach(BatchSource::close);
+      }
+    };
+  }
+
+  /// Puts columns back into the order in which a query has them.
+  ///
+  /// @param places where each of them is
+  static BatchSource rearranged(BatchSource rows, int[] places) {
+    return IntStream.range(0, places.length).allMatch(i -> places[i] == i)
+        ? rows
+        : mapped(
+            rows,
+            batch ->
+                new Batch(
+                    batch.size(), Arrays.stream(places).mapToObj(batch.columns()::get).toList()));
   }
 }

@@ -7,13 +7,16 @@ import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.plan.PlanNode;
 import io.halcyon.sql.plan.PlanRecorder;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -24,41 +27,241 @@ import org.jspecify.annotations.Nullable;
 /// Opens the rows of tables: chooses how to read them, and lets the tables' layer group them where
 /// they are.
 record TableScans(Executor executor) {
+  /// An `OR` of more is not served by an index for each.
+  private static final int ALTERNATIVES_MAX = 8;
+
+  /// How a table is read.
+  ///
+  /// @param sorted whether rows come in the order that is welcome
+  private record Plan(Request request, TableAccess access, AccessPath path, boolean sorted) {
+    double cost() {
+      return sorted
+          ? path.cost() * Math.min(1, (request.rowsMax() + 1.0) / Math.max(1, path.rows()))
+          : path.cost();
+    }
+  }
+
+  private Plan plan(BoundQuery.Scan scan, Request given, EvaluationContext context) {
+    Implied implying = new Implied(context);
+    boolean stored = !scan.relation().kind().computed();
+    List<BoundExpression> known = stored ? implying.known(given.conditions()) : given.conditions();
+    if (known == null) {
+      return plan(scan, new Request(List.of(), given.needed(), List.of(), 0), context);
+    }
+    List<BoundExpression> implied = stored ? implying.by(known) : List.of();
+    Request asked =
+        new Request(
+            known,
+            given.needed(),
+            Paths.plain(given.order(), scan.relation()),
+            given.rowsMax(),
+            given.rowsEach());
+    Request request = asked.with(implied, new BitSet());
+    int width = scan.columns().size();
+    List<Integer> columns = request.needed().stream().filter(i -> i < width).boxed().toList();
+    TableAccess all =
+        new TableAccess(
+            scan.relation(), columns, request.conditions(), Long.MAX_VALUE, scan.lock());
+    AccessPath path = Paths.choose(executor.tables().paths(all), request);
+    if (!implied.isEmpty()) {
+      // What bounds no key would be checked in vain.
+      List<BoundExpression> bounding = executor.tables().bounding(all, path);
+      request = asked.with(implied.stream().filter(bounding::contains).toList(), new BitSet());
+    }
+    boolean sorted = Paths.delivers(path, request);
+    long rowsMax =
+        request.order().isEmpty() || sorted || sortsToLock(scan, request)
+            ? request.rowsMax()
+            : Long.MAX_VALUE;
+    return new Plan(
+        request,
+        new TableAccess(scan.relation(), columns, request.conditions(), rowsMax, scan.lock()),
+        path,
+        sorted);
+  }
+
+  /// Returns whether only the first rows in an order are to be locked, which no index may have.
+  private static boolean sortsToLock(BoundQuery.Scan scan, Request request) {
+    return scan.lock() != null
+        && !scan.lock().namedOnly()
+        && !scan.relation().kind().computed()
+        && !request.order().isEmpty()
+        && request.rowsMax() < Long.MAX_VALUE
+        && request.order().stream()
+            .allMatch(key -> key.expression() instanceof BoundExpression.Column);
+  }
+
+  /// Returns whether an index will be read in the order of a request.
+  boolean delivers(BoundQuery.Scan scan, Request request, EvaluationContext context) {
+    return plan(scan, request, context).sorted();
+  }
+
   /// @param groups takes in what the rows are grouped to where they are; null if they are not
   Opened open(
       BoundQuery.Scan scan,
       Request request,
       @Nullable GroupStates groups,
       EvaluationContext context) {
-    int width = scan.columns().size();
-    BitSet needed = (BitSet) request.needed().clone();
-    List<Integer> columns = needed.stream().filter(i -> i < width).boxed().toList();
+    Plan plan = plan(scan, request, context);
+    boolean sorts = !plan.sorted() && sortsToLock(scan, plan.request());
+    List<Plan> alternatives =
+        sorts || (plan.sorted() && scan.lock() != null)
+            ? List.of()
+            : alternatives(scan, plan, context);
+    if (!alternatives.isEmpty()) {
+      Descriptions.describe(
+          executor.recorder(), scan, plan.access(), alternatives.stream().map(Plan::path).toList());
+      return Opened.unsorted(
+          Sources.chain(
+              alternatives.stream().map(each -> rows(scan, each, null, null, context)).toList()));
+    }
+    Descriptions.describe(executor.recorder(), scan, plan.access(), plan.path(), executor.tables());
+    return new Opened(
+        rows(scan, plan, groups, plan.sorted() ? null : request.ranking(), context),
+        plan.sorted() || sorts);
+  }
+
+  /// Returns a plan for each alternative of an `OR`, which leaves out the rows of those before it;
+  /// none unless that is cheaper.
+  private List<Plan> alternatives(BoundQuery.Scan scan, Plan whole, EvaluationContext context) {
+    Request request = whole.request();
+    for (int i = 0; i < request.conditions().size() && !scan.relation().kind().computed(); i++) {
+      BoundExpression condition = request.conditions().get(i);
+      // A subquery might fail where the alternatives before it have decided.
+      if (!(condition instanceof BoundExpression.Or(var at, var operands))
+          || operands.size() > ALTERNATIVES_MAX
+          || hasSubquery(condition)) {
+        continue;
+      }
+      List<BoundExpression> others = new ArrayList<>(request.conditions());
+      others.remove(i);
+      List<Plan> plans = new ArrayList<>();
+      for (BoundExpression alternative : operands) {
+        List<BoundExpression> own = new ArrayList<>(Conjuncts.of(alternative));
+        own.addAll(others);
+        long rowsMax = request.order().isEmpty() ? request.rowsMax() : Long.MAX_VALUE;
+        plans.add(plan(scan, new Request(own, request.needed(), List.of(), rowsMax), context));
+        others.add(new BoundExpression.IsTruth(at, alternative, true, true));
+      }
+      if (2 * plans.stream().mapToDouble(Plan::cost).sum() < whole.cost()) {
+        return plans;
+      }
+    }
+    return List.of();
+  }
+
+  private BatchSource rows(
+      BoundQuery.Scan scan,
+      Plan plan,
+      @Nullable GroupStates groups,
+      @Nullable Ranking ranking,
+      EvaluationContext context) {
+    if (scan.relation().kind() == RelationDescriptor.Kind.UNPOPULATED) {
+      return unpopulated(scan);
+    }
+    // What is read may depend on a subquery, which must not run for a plan alone.
+    BatchSource rows =
+        plan.access().conditions().stream().anyMatch(TableScans::hasSubquery)
+            ? Sources.lazily(() -> read(scan, plan, groups, ranking, context))
+            : read(scan, plan, groups, ranking, context);
+    return Sources.mapped(rows, batch -> widened(batch, plan.access().columns(), scan));
+  }
+
+  private static boolean hasSubquery(BoundExpression expression) {
+    return expression instanceof BoundExpression.Subquery
+        || BoundTrees.children(expression).stream().anyMatch(TableScans::hasSubquery);
+  }
+
+  private BatchSource read(
+      BoundQuery.Scan scan,
+      Plan plan,
+      @Nullable GroupStates groups,
+      @Nullable Ranking ranking,
+      EvaluationContext context) {
     Tables tables = executor.tables();
-    TableAccess all =
-        new TableAccess(
-            scan.relation(), columns, request.conditions(), Long.MAX_VALUE, scan.lock());
-    AccessPath path = Paths.choose(tables.paths(all), request);
-    boolean sorted = Paths.delivers(path, request);
-    long rowsMax = request.order().isEmpty() || sorted ? request.rowsMax() : Long.MAX_VALUE;
-    TableAccess access =
-        new TableAccess(scan.relation(), columns, request.conditions(), rowsMax, scan.lock());
-    Descriptions.describe(executor.recorder(), scan, access, path, tables);
-    AccessPath taken = sorted ? path : path.inAnyOrder();
-    if (Paths.deliversEach(path, request)) {
+    Request request = plan.request();
+    AccessPath taken = plan.sorted() ? plan.path() : plan.path().inAnyOrder();
+    if (Paths.deliversEach(plan.path(), request)) {
       taken = taken.firstOfEach(request.rowsEach());
     }
-    Ranking ranking = sorted ? null : request.ranking();
-    BatchSource rows;
-    if (scan.relation().kind() == RelationDescriptor.Kind.UNPOPULATED) {
-      rows = unpopulated(scan);
-    } else if (groups != null) {
-      rows = tables.openGrouped(access, taken, groups, context);
-    } else if (ranking != null) {
-      rows = tables.openRanked(access, taken, ranking, context);
-    } else {
-      rows = tables.open(access, taken, context);
+    if (!plan.sorted() && sortsToLock(scan, request)) {
+      // All of them: nobody knows how many will be skipped.
+      return tables.openSorted(
+          plan.access(),
+          taken,
+          rows ->
+              new SortSource(
+                  rows,
+                  scan.columns(),
+                  request.order(),
+                  scan.columns().size(),
+                  Long.MAX_VALUE,
+                  executor.budget().operator(_ -> {})),
+          context);
     }
-    return new Opened(Sources.mapped(rows, batch -> widened(batch, columns, scan)), sorted);
+    if (groups != null) {
+      return tables.openGrouped(plan.access(), taken, groups, context);
+    }
+    return ranking == null
+        ? tables.open(plan.access(), taken, context)
+        : tables.openRanked(plan.access(), taken, ranking, context);
+  }
+
+  /// Opens just the rows that have the least and greatest values that are asked for, from the ends
+  /// of indexes; null if anything else is asked for, or there are no such indexes.
+  private @Nullable Opened extremes(GroupedScan group, EvaluationContext context) {
+    List<Plan> plans = new ArrayList<>();
+    for (BoundExpression.Aggregate aggregate : group.aggregates()) {
+      Plan plan = group.keys().isEmpty() ? extreme(group, aggregate, context) : null;
+      if (plan == null) {
+        return null;
+      }
+      plans.add(plan);
+    }
+    if (plans.isEmpty()) {
+      return null;
+    }
+    Descriptions.describe(
+        executor.recorder(),
+        group.scan(),
+        plans.getFirst().access(),
+        plans.getFirst().path(),
+        executor.tables());
+    return Opened.unsorted(
+        Sources.chain(
+            plans.stream()
+                .<BatchSource>map(
+                    plan -> new LimitSource(rows(group.scan(), plan, null, null, context), 0, 1))
+                .toList()));
+  }
+
+  private @Nullable Plan extreme(
+      GroupedScan group, BoundExpression.Aggregate aggregate, EvaluationContext context) {
+    String name = aggregate.function().name();
+    if (!(name.equals("min") || name.equals("max")) || aggregate.filter() != null) {
+      return null;
+    }
+    BoundExpression value = aggregate.arguments().getFirst();
+    if (value instanceof BoundExpression.Relabel(_, _, _, var operand)
+        && operand.type().equals(Types.VARCHAR)) {
+      value = operand;
+    }
+    if (!(value instanceof BoundExpression.Column column) || column.levelsUp() > 0) {
+      return null;
+    }
+    List<BoundExpression> conditions = new ArrayList<>(group.conditions());
+    if (!group.scan().relation().columns().get(column.index()).notNull()) {
+      conditions.add(new BoundExpression.IsNull(column.at(), column, true));
+    }
+    // Without NULL it is all the same where an index has it.
+    for (boolean nullsFirst : new boolean[] {false, true}) {
+      List<SortKey> order = List.of(new SortKey(column, name.equals("max"), nullsFirst));
+      Plan plan = plan(group.scan(), new Request(conditions, group.needed(), order, 1), context);
+      if (plan.sorted()) {
+        return plan;
+      }
+    }
+    return null;
   }
 
   /// Whoever only asks for the plan is told it.
@@ -100,7 +303,11 @@ record TableScans(Executor executor) {
     PlanRecorder to = executor.recorder();
     PlanNode node = to == null ? null : to.enter(scan.scan());
     Request request = Request.of(scan.needed()).withConditions(scan.conditions());
-    BatchSource input = executor.cancellable(open(scan.scan(), request, states, context)).rows();
+    Opened few = extremes(scan, context);
+    BatchSource input =
+        executor
+            .cancellable(few == null ? open(scan.scan(), request, states, context) : few)
+            .rows();
     if (to != null && node != null) {
       input = to.leave(node, input);
     }

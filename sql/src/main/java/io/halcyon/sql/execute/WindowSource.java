@@ -16,6 +16,7 @@ import io.halcyon.sql.window.WindowFunctions;
 import io.halcyon.sql.window.WindowPartition;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -149,5 +150,20 @@ final class WindowSource {
       }
       results[i] = result.build();
     }
+  }
+
+  /// Returns whether a condition is true for all rows of a partition or for none, in all windows.
+  static boolean keepsPartitions(BoundQuery.Windows windows, BoundExpression condition) {
+    return Conjuncts.movable(condition)
+        && windows.calls().stream()
+            .allMatch(call -> {
+              BitSet others = Conjuncts.columns(condition);
+              for (BoundExpression key : call.window().partition()) {
+                if (key instanceof BoundExpression.Column column && column.levelsUp() == 0) {
+                  others.clear(column.index());
+                }
+              }
+              return others.isEmpty();
+            });
   }
 }

@@ -4,11 +4,15 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +36,9 @@ final class SessionFunctions {
         "text_regclass",
         (a, session) ->
             TextFormats.read(
-                java.util.Objects.requireNonNull(Types.find("regclass")),
-                -1,
-                (String) of(a[0]),
-                session));
+                Objects.requireNonNull(Types.find("regclass")), -1, (String) of(a[0]), session));
     table.any("pgsql_version", (_, _) -> "PostgreSQL 15.0 (Halcyon)");
-    table.any("nextval_oid", (a, session) -> session.services().nextValue((Long) of(a[0])));
+    table.vectors("nextval_oid", SessionFunctions::nextValues);
     table.any("currval_oid", (a, session) -> session.services().currentValue((Long) of(a[0])));
     table.any("lastval", (_, session) -> session.services().lastValue());
     table.any("setval_oid", (a, session) -> set(session, a[0], a[1], true));
@@ -151,12 +152,29 @@ final class SessionFunctions {
 
   /// The functions are strict: none of their arguments is NULL.
   private static Object of(@Nullable Object argument) {
-    return java.util.Objects.requireNonNull(argument);
+    return Objects.requireNonNull(argument);
   }
 
   private static Object set(
       SessionContext session, @Nullable Object sequence, @Nullable Object value, boolean called) {
     session.services().setValue((Long) of(sequence), (Long) of(value), called);
     return of(value);
+  }
+
+  /// Values are stored when they are taken, so rows that follow each other take theirs together.
+  private static Vector nextValues(Vector[] arguments, int rows, SessionContext session) {
+    VectorBuilder values = new VectorBuilder(Carrier.LONG, rows);
+    for (int from = 0, to = 0; from < rows; from = to) {
+      Object sequence = arguments[0].get(from);
+      while (to < rows && Objects.equals(arguments[0].get(to), sequence)) {
+        to++;
+      }
+      long[] taken =
+          sequence == null ? null : session.services().nextValues((Long) sequence, to - from);
+      for (int i = 0; i < to - from; i++) {
+        values.add(taken == null ? null : taken[i]);
+      }
+    }
+    return values.build();
   }
 }

@@ -41,8 +41,8 @@ public interface SessionServices {
     throw SqlError.unsupported("a question about privileges outside of a session");
   }
 
-  /// Takes the next value of a sequence.
-  default long nextValue(long sequence) {
+  /// Takes the next values of a sequence, one at least.
+  default long[] nextValues(long sequence, int count) {
     throw SqlError.unsupported("a sequence outside of a session");
   }
 

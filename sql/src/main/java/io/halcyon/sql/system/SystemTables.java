@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,15 @@ public final class SystemTables implements Tables {
     return access.relation().kind().computed()
         ? open(access, path, context)
         : stored.openRanked(access, path, ranking, context);
+  }
+
+  @Override
+  public BatchSource openSorted(
+      TableAccess access,
+      AccessPath path,
+      UnaryOperator<BatchSource> sorter,
+      EvaluationContext context) {
+    return stored.openSorted(access, path, sorter, context);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// table is read.
 ///
 /// @param subject a column or expression of the row
-/// @param value what it is compared with; the array for `IN`; null for `IS_NULL`
+/// @param value what it is compared with; the array for `IN`; null for `IS_NULL` and `NOT_NULL`
 /// @param valueType the type of one value
 record Comparison(
     BoundExpression subject, Kind kind, @Nullable BoundExpression value, SqlType valueType) {
@@ -29,7 +30,8 @@ record Comparison(
     GREATER,
     GREATER_OR_EQUAL,
     IN,
-    IS_NULL;
+    IS_NULL,
+    NOT_NULL;
 
     /// Returns whether it bounds values from below.
     boolean fromBelow() {
@@ -42,7 +44,7 @@ record Comparison(
         case LESS_OR_EQUAL -> GREATER_OR_EQUAL;
         case GREATER -> LESS;
         case GREATER_OR_EQUAL -> LESS_OR_EQUAL;
-        case EQUAL, IN, IS_NULL -> this;
+        case EQUAL, IN, IS_NULL, NOT_NULL -> this;
       };
     }
   }
@@ -85,8 +87,9 @@ record Comparison(
       case BoundExpression.QuantifiedArray(_, Function function, boolean all, var left, var array)
           when !all && BY_FUNCTION.get(function.id()) == Kind.EQUAL && isFixed(array) ->
           new Comparison(subject(left), Kind.IN, array, Types.elementOf(array.type()));
-      case BoundExpression.IsNull(_, var operand, boolean negated) when !negated ->
-          new Comparison(subject(operand), Kind.IS_NULL, null, operand.type());
+      case BoundExpression.IsNull(_, var operand, boolean negated) ->
+          new Comparison(
+              subject(operand), negated ? Kind.NOT_NULL : Kind.IS_NULL, null, operand.type());
       case BoundExpression.Column column when column.type().equals(Types.BOOL) ->
           new Comparison(
               subject(column),
@@ -122,7 +125,8 @@ record Comparison(
   static boolean isFixed(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Column column -> column.levelsUp() > 0;
-      case BoundExpression.Placeholder _, BoundExpression.Subquery _ -> false;
+      case BoundExpression.Placeholder _ -> false;
+      case BoundExpression.Subquery subquery -> !OuterReferences.in(subquery.query());
       case BoundExpression.Call call
           when call.function().volatility() == Function.Volatility.VOLATILE ->
           false;

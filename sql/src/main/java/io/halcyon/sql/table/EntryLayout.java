@@ -18,6 +18,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How the entries of one index are stored; for the primary index, how rows are.
@@ -41,6 +42,7 @@ final class EntryLayout {
   private final RowCodec codec;
   private final List<KeyPart> parts;
   private final List<KeyPart> suffix;
+  private final List<KeyPart> order;
   private final boolean[] stored;
   private final boolean[] held;
 
@@ -50,6 +52,7 @@ final class EntryLayout {
     this.codec = codec;
     this.parts = parts(table, index);
     this.suffix = index.primary() ? List.of() : suffix(table, parts);
+    this.order = Stream.concat(parts.stream(), suffix.stream()).toList();
     this.stored = new boolean[table.columns().size()];
     this.held = new boolean[stored.length];
     hold();
@@ -121,6 +124,12 @@ final class EntryLayout {
 
   List<KeyPart> parts() {
     return parts;
+  }
+
+  /// Returns by what entries are ordered: the parts, then the rest of the primary key. Entries of a
+  /// unique index that lack that rest have no others to be told from.
+  List<KeyPart> order() {
+    return order;
   }
 
   /// Returns whether entries hold a column of the table, by ordinal.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// most one part with bounds.
 ///
 /// @param equal for each of the first parts, what it must be equal to (or in, or null)
-/// @param lower bound of the next part; null for none
+/// @param lower bound of the next part, or that it is not NULL; null for none
 /// @param upper bound of the next part; null for none
 record IndexMatch(
     EntryLayout layout,
@@ -31,11 +31,14 @@ record IndexMatch(
         equal.add(point);
         continue;
       }
-      return new IndexMatch(
-          layout,
-          List.copyOf(equal),
-          first(ofPart, Comparison.Kind.GREATER, Comparison.Kind.GREATER_OR_EQUAL),
-          first(ofPart, Comparison.Kind.LESS, Comparison.Kind.LESS_OR_EQUAL));
+      Comparison lower = first(ofPart, Comparison.Kind.GREATER, Comparison.Kind.GREATER_OR_EQUAL);
+      Comparison upper = first(ofPart, Comparison.Kind.LESS, Comparison.Kind.LESS_OR_EQUAL);
+      boolean nullable =
+          part.ordinal() < 0 || !layout.table().columns().get(part.ordinal()).notNull();
+      if (lower == null && upper == null && nullable) {
+        lower = first(ofPart, Comparison.Kind.NOT_NULL, Comparison.Kind.NOT_NULL);
+      }
+      return new IndexMatch(layout, List.copyOf(equal), lower, upper);
     }
     return new IndexMatch(layout, List.copyOf(equal), null, null);
   }

@@ -132,6 +132,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
     List<@Nullable Object> values = new ArrayList<>();
     switch (comparison.kind()) {
       case IS_NULL -> values.add(null);
+      case NOT_NULL -> throw new IllegalArgumentException("it names no values");
       case IN -> {
         if (evaluate(comparison, context) instanceof SqlArray array) {
           for (Object element : array.elements()) {
@@ -180,7 +181,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
     byte[] start = concat(prefix, new byte[] {VALUE_MARKER});
     byte[] end = end(start);
     for (Comparison comparison : Arrays.asList(match.lower(), match.upper())) {
-      if (comparison == null) {
+      if (comparison == null || comparison.kind() == Comparison.Kind.NOT_NULL) {
         continue;
       }
       Object value = evaluate(comparison, context);

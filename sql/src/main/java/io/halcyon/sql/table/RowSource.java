@@ -47,6 +47,7 @@ final class RowSource implements BatchSource {
   private final int[] slots;
   private final int[] keySlots;
   private final List<CompiledExpression> conditions;
+  private boolean candidates;
   private boolean shardsHelp;
   private ShardWork work = ShardWork.NONE;
   // Made when a range turns out to be long: that costs more than a short one does.
@@ -114,6 +115,18 @@ final class RowSource implements BatchSource {
     return this;
   }
 
+  /// Makes it give the rows that would be locked, as wide as the relation.
+  RowSource asCandidates() {
+    this.candidates = true;
+    return this;
+  }
+
+  /// Locks candidates, and returns what is wanted of those that are still there and still meet the
+  /// conditions.
+  Batch taken(Batch rows) {
+    return projected(locked(rows, Objects.requireNonNull(access.lock())));
+  }
+
   private ShardRows shards() {
     if (shards == null) {
       shards = ShardRows.of(transaction, index, access, work, context);
@@ -161,6 +174,9 @@ final class RowSource implements BatchSource {
           checked(
               fetches ? fetched(page) : decoded(index, page.keys(), page.values(), slots),
               conditions);
+      if (candidates && rows.size() > 0) {
+        return rows;
+      }
       RowLock lock = access.lock();
       if (lock != null && page.lock() == null && rows.size() > 0) {
         rows = locked(rows, lock);

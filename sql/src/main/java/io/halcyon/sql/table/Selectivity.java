@@ -83,7 +83,7 @@ final class Selectivity {
   private static boolean isRange(Comparison comparison) {
     return switch (comparison.kind()) {
       case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> true;
-      case EQUAL, IN, IS_NULL -> false;
+      case EQUAL, IN, IS_NULL, NOT_NULL -> false;
     };
   }
 
@@ -107,6 +107,7 @@ final class Selectivity {
               length(comparison)
                   * (column == null || column.distinct() < 1 ? EQUAL_SHARE : column.equalToAny()));
       case IS_NULL -> column == null ? EQUAL_SHARE : column.nullFraction();
+      case NOT_NULL -> 1 - (column == null ? EQUAL_SHARE : column.nullFraction());
       case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> range(comparison, column);
     };
   }

@@ -17,6 +17,7 @@ import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
+import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.table.EntrySource.Manner;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the tables of one transaction. Owned by the session's thread.
@@ -47,11 +49,15 @@ public final class StoredTables implements Tables {
   /// More rows than this are changed without being locked before.
   private static final int NAMED_MAX = 1_000;
 
+  /// So many rows are read at least where some may turn out to be locked, or changed.
+  private static final int CANDIDATES_MIN = 16;
+
   private final StorageTransaction transaction;
   private final LongFunction<TableLayout> layouts;
   private final KnownStatistics statistics;
 
   private final Consumer<LockStrength> mayLock;
+  private LongFunction<@Nullable StorageTransaction> aside = _ -> null;
   private boolean locksNamed;
   private boolean locksFound;
 
@@ -78,6 +84,16 @@ public final class StoredTables implements Tables {
   /// lets it go on from what others have changed since.
   public void lockFound(boolean locks) {
     locksFound = locks;
+  }
+
+  /// Says where rows are searched for that are locked with `SKIP LOCKED`. Any of them may be left
+  /// out, so nothing need depend on the search; else those who share a queue would all lose to each
+  /// other.
+  ///
+  /// @param snapshots begins one that shows a table as this transaction would see it now; returns
+  ///   null if the transaction is to search itself
+  public void searchAside(LongFunction<@Nullable StorageTransaction> snapshots) {
+    aside = snapshots;
   }
 
   /// Returns how keys are locked that are looked for in a unique index; null if they are not.
@@ -226,7 +242,7 @@ public final class StoredTables implements Tables {
   private static List<SortKey> ordering(
       EntryLayout entries, RelationDescriptor relation, boolean reverse) {
     List<SortKey> ordering = new ArrayList<>();
-    for (KeyPart part : entries.parts()) {
+    for (KeyPart part : entries.order()) {
       if (part.ordinal() < 0) {
         break;
       }
@@ -242,7 +258,8 @@ public final class StoredTables implements Tables {
                   relation.name(),
                   column.name()),
               part.order().descending() != reverse,
-              part.order().nullsFirst() != reverse));
+              (column.notNull() ? part.order().descending() : part.order().nullsFirst())
+                  != reverse));
     }
     return ordering;
   }
@@ -290,8 +307,27 @@ public final class StoredTables implements Tables {
     return open(access, path, new ShardWork(null, ranking), context);
   }
 
+  @Override
+  public BatchSource openSorted(
+      TableAccess access,
+      AccessPath path,
+      UnaryOperator<BatchSource> sorter,
+      EvaluationContext context) {
+    return open(access, path, ShardWork.NONE, sorter, context);
+  }
+
   private BatchSource open(
       TableAccess access, AccessPath path, ShardWork work, EvaluationContext context) {
+    return open(access, path, work, null, context);
+  }
+
+  /// @param sorter null unless rows are to be sorted before they are locked
+  private BatchSource open(
+      TableAccess access,
+      AccessPath path,
+      ShardWork work,
+      @Nullable UnaryOperator<BatchSource> sorter,
+      EvaluationContext context) {
     RowLock asked = access.lock();
     if (asked != null && !asked.namedOnly()) {
       mayLock.accept(asked.strength());
@@ -306,14 +342,34 @@ public final class StoredTables implements Tables {
     List<KeyRange> ranges = keys.ranges();
     // Else some of the rows that are read are not wanted.
     boolean exact = keys.exact() && access.conditions().size() == match.equal().size();
+    boolean bounded =
+        exact
+            || (access.rowsMax() < Long.MAX_VALUE
+                && keys.exact()
+                && match.among(access.conditions()).size() == access.conditions().size());
+    long rowsMax = bounded && sorter == null ? access.rowsMax() : Long.MAX_VALUE;
+    int rowsEach = exact ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
+    List<KeyRange> inOrder = path.reverse() ? ranges.reversed() : ranges;
+    boolean named = index.index().primary() && match.unique() && ranges.size() <= access.rowsMax();
+    if (asked != null && !asked.namedOnly() && (!named || sorter != null)) {
+      StorageTransaction apart =
+          asked.policy() == LockWait.SKIP ? aside.apply(layout.table().id()) : null;
+      StorageTransaction searching = apart == null ? transaction : apart;
+      Manner manner = new Manner(path.reverse(), Math.max(rowsMax, CANDIDATES_MIN), rowsEach);
+      EntrySource entries = new EntrySource(searching, inOrder, manner, null);
+      BatchSource found =
+          new RowSource(searching, layout, index.entries(), entries, access, context)
+              .asCandidates();
+      EntrySource none = new EntrySource(transaction, List.of(), manner, null);
+      RowSource locker = new RowSource(transaction, layout, index.entries(), none, access, context);
+      return new LockedInTurn(
+          sorter == null ? found : sorter.apply(found), locker, access.rowsMax(), apart);
+    }
     EntrySource entries =
         new EntrySource(
             transaction,
-            path.reverse() ? ranges.reversed() : ranges,
-            new Manner(
-                path.reverse(),
-                exact ? access.rowsMax() : Long.MAX_VALUE,
-                exact ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE),
+            inOrder,
+            new Manner(path.reverse(), rowsMax, rowsEach),
             index.index().primary() ? ofPoints(access.lock(), ranges.size()) : null);
     RowSource rows =
         new RowSource(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.error.SqlError;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 class SequenceTest {
@@ -21,6 +22,33 @@ class SequenceTest {
     assertThatThrownBy(() -> sql.run("alter sequence s restart 31"))
         .isInstanceOf(SqlError.class)
         .hasMessage("RESTART value (31) cannot be greater than MAXVALUE (30)");
+  }
+
+  @Test
+  void manyRowsTakeTheirValuesInFewTransactions() {
+    sql.run("create table t (id serial, n int)");
+    int before = sql.storage.requests.get();
+    sql.run("insert into t (n) select generate_series(1, 3000)");
+    sql.run("insert into t values " + String.join(", ", Collections.nCopies(200, "(default, 0)")));
+    assertThat(sql.storage.requests.get() - before).isLessThan(30);
+    assertThat(sql.run("select count(distinct id), max(id), count(*) filter (where id = n) from t"))
+        .containsExactly("3200,3200,3000");
+    assertThat(sql.run("select nextval('t_id_seq')")).containsExactly("3201");
+  }
+
+  @Test
+  void valuesTakenTogetherEndAndCycleAsSingleOnesDo() {
+    sql.run("create sequence round increment -3 minvalue -4 maxvalue 2 cycle");
+    assertThat(sql.run("select nextval('round') from generate_series(1, 7)"))
+        .containsExactly("2", "-1", "-4", "2", "-1", "-4", "2");
+    sql.run("create sequence high start 9223372036854775806 cache 9223372036854775807");
+    assertThatThrownBy(() -> sql.run("select nextval('high') from generate_series(1, 3)"))
+        .hasMessageStartingWith("nextval: reached maximum value");
+    sql.run("create sequence wide minvalue -9223372036854775808 cache 9223372036854775807");
+    assertThat(
+            sql.run(
+                "select nextval(s) from unnest(array['wide', null, 'wide', 'round']::regclass[]) s"))
+        .containsExactly("-9223372036854775808", "NULL", "-9223372036854775807", "-1");
   }
 
   @Test

@@ -35,6 +35,7 @@ public final class SessionRunner implements Client {
   private final List<OutputColumn> columns = new ArrayList<>();
   private final List<List<@Nullable String>> texts = new ArrayList<>();
   final List<String> notices = new ArrayList<>();
+  final InMemoryStorage storage;
   private final SqlSession session;
 
   public SessionRunner() {
@@ -42,6 +43,7 @@ public final class SessionRunner implements Client {
   }
 
   SessionRunner(InMemoryStorage storage) {
+    this.storage = storage;
     session =
         new SqlSession(
             new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE).open(),

@@ -105,6 +105,41 @@ class RowLocksIT {
     sql.query("SELECT bt_index_check(indexrelid) FROM pg_index");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"id", "priority DESC, id"})
+  void workersOfAQueueLockOneRowEachAndNoneLoses(String order) {
+    sql.update(
+        """
+        DROP TABLE IF EXISTS queue;
+        CREATE TABLE queue (id int PRIMARY KEY, priority int, done bool DEFAULT false);
+        INSERT INTO queue SELECT i, -i FROM generate_series(1, 200) i
+        """);
+    String take =
+        "SELECT id FROM queue WHERE NOT done ORDER BY %s LIMIT 1 FOR UPDATE SKIP LOCKED"
+            .formatted(order);
+    try (SqlSession first = sql.open();
+        SqlSession second = sql.open();
+        SqlSession third = sql.open()) {
+      List<SqlSession> workers = List.of(first, second, third);
+      for (int i = 0; i < workers.size(); i++) {
+        workers.get(i).update("BEGIN");
+        assertThat(workers.get(i).query(take).getFirst().getInt(0)).isEqualTo(i + 1);
+      }
+      for (int i = 0; i < workers.size(); i++) {
+        workers.get(i).update("UPDATE queue SET done = true WHERE id = $1", i + 1);
+        if (i == 0) {
+          assertThat(first.query(take).getFirst().getInt(0)).as("beside its own").isEqualTo(4);
+        }
+        workers.get(i).update("COMMIT");
+      }
+    }
+    assertThat(
+            sql.query("UPDATE queue SET done = true WHERE id = (%s) RETURNING id".formatted(take))
+                .getFirst()
+                .getInt(0))
+        .isEqualTo(4);
+  }
+
   @Test
   void readCommittedCascadesToAChildThatItHasWaitedFor() throws Exception {
     sql.update(

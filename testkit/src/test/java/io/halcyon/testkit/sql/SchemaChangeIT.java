@@ -16,10 +16,13 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -173,6 +176,39 @@ class SchemaChangeIT {
       run(connection, "select bt_index_check('t_v')");
       run(connection, "drop table t");
     }
+  }
+
+  @Test
+  void aSequenceHasNoGapsAndGrowsWithRealTimeAtAllRouters() throws Exception {
+    try (Connection connection = first()) {
+      run(connection, "create sequence numbers");
+    }
+    AtomicLong greatestGiven = new AtomicLong();
+    Set<Long> given = ConcurrentHashMap.newKeySet();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<?>> takers = new ArrayList<>();
+      for (int taker = 0; taker < 12; taker++) {
+        boolean here = taker % 2 == 0;
+        takers.add(
+            threads.submit(() -> {
+              try (Connection connection = here ? first() : second()) {
+                for (int i = 0; i < 25; i++) {
+                  long before = greatestGiven.get();
+                  long value = Long.parseLong(ask(connection, "select nextval('numbers')"));
+                  assertThat(value).isGreaterThan(before);
+                  greatestGiven.accumulateAndGet(value, Math::max);
+                  given.add(value);
+                }
+              }
+              return true;
+            }));
+      }
+      for (Future<?> taker : takers) {
+        taker.get();
+      }
+    }
+    assertThat(given).hasSize(300);
+    assertThat(greatestGiven).hasValue(300);
   }
 
   /// A change of the schema may lose when leaders move.
