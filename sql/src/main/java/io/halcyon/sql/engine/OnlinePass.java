@@ -159,7 +159,7 @@ final class OnlinePass implements AutoCloseable {
   JobRun.Checkpoint checkpoint(String digest, long now) {
     TableStatistics known = engine.statistics().of(work.after().id());
     return new JobRun.Checkpoint(
-        digest, drafts, now, next, at, rows, known == null ? 0 : (long) known.rows());
+        digest, drafts, now, next, at, rows, known == null ? 0 : known.rows());
   }
 
   /// Makes the last round, and has a transaction's catalog lead to the draft.

@@ -142,7 +142,8 @@ final class JoinOrder {
       Joins.Side side = side(input, needed);
       Request request = few.inOrder(side, own, share);
       if (request != null) {
-        return start(input, few.untilEnough(side, request, own.count()), request.rowsMax());
+        return start(
+            input, few.untilEnough(side, request, own.count()), (double) request.rowsMax());
       }
     }
     return null;

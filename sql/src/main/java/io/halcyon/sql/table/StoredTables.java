@@ -352,16 +352,16 @@ public final class StoredTables implements Tables {
     List<KeyRange> inOrder = path.reverse() ? ranges.reversed() : ranges;
     boolean named = index.index().primary() && match.unique() && ranges.size() <= access.rowsMax();
     if (asked != null && !asked.namedOnly() && (!named || sorter != null)) {
+      Manner manner = new Manner(path.reverse(), Math.max(rowsMax, CANDIDATES_MIN), rowsEach);
+      EntrySource none = new EntrySource(transaction, List.of(), manner, null);
+      RowSource locker = new RowSource(transaction, layout, index.entries(), none, access, context);
       StorageTransaction apart =
           asked.policy() == LockWait.SKIP ? aside.apply(layout.table().id()) : null;
       StorageTransaction searching = apart == null ? transaction : apart;
-      Manner manner = new Manner(path.reverse(), Math.max(rowsMax, CANDIDATES_MIN), rowsEach);
       EntrySource entries = new EntrySource(searching, inOrder, manner, null);
       BatchSource found =
           new RowSource(searching, layout, index.entries(), entries, access, context)
               .asCandidates();
-      EntrySource none = new EntrySource(transaction, List.of(), manner, null);
-      RowSource locker = new RowSource(transaction, layout, index.entries(), none, access, context);
       return new LockedInTurn(
           sorter == null ? found : sorter.apply(found), locker, access.rowsMax(), apart);
     }
