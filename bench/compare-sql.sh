@@ -4,6 +4,7 @@
 #
 #   bench/compare-sql.sh
 #   STEPS="point update" SYSTEMS=halcyon bench/compare-sql.sh
+#   SUITE=application bench/compare-sql.sh      what ORMs send, from bench/sql/application
 #
 # Environment: STEPS, CLIENTS (32), WARM_UP (30; PostgreSQL gets 3) and DURATION (10) in seconds, SCALE of tpcb (10),
 # COMPILE (180: seconds of mixed load for the JVMs' compilers before the first step), HALCYON (./halcyon), BENCH_WORK,
@@ -15,6 +16,14 @@ work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
 export BENCH_WORK=$work
 data=$work/sql-cluster
 mkdir -p "$work"
+case ${SUITE:-} in
+  "") steps="point index update insert transfer tpcb" ;;
+  application) steps="serial comment queue page keyset max subquery or" ;;
+  *) echo "SUITE is empty or application, not $SUITE" >&2; exit 2 ;;
+esac
+scripts=$here/sql/${SUITE:-}
+mix=()
+for step in $steps; do [ "$step" = tpcb ] || mix+=(-f "$scripts/$step.sql"); done
 
 stop_all() {
   "$here/peers/postgres.sh" stop
@@ -23,18 +32,17 @@ stop_all() {
 trap stop_all EXIT
 
 rate() { # url step seconds; prints transactions a second and how many failed
-  local script=(-f "$here/sql/$2.sql")
+  local script=(-f "$scripts/$2.sql")
   [ "$2" != tpcb ] || script=(-b tpcb-like)
   pgbench "$1" -n -M prepared -c "${CLIENTS:-32}" -T "$3" --max-tries 100 "${script[@]}" |
     awk '/^number of failed/ { failed = $5 } /^tps/ { print $3, failed }'
 }
 
 measure() { # url seconds-of-warm-up seconds-for-compilers
-  psql "$1" -Xq -v ON_ERROR_STOP=1 -f "$here/sql/schema.sql"
-  [ "$3" = 0 ] || pgbench "$1" -n -M prepared -c "${CLIENTS:-32}" -T "$3" -P 30 --max-tries 100 \
-    --file="$here"/sql/{point,index,update,insert,transfer}.sql >/dev/null
+  psql "$1" -Xq -v ON_ERROR_STOP=1 -f "$scripts/schema.sql"
+  [ "$3" = 0 ] || pgbench "$1" -n -M prepared -c "${CLIENTS:-32}" -T "$3" -P 30 --max-tries 100 "${mix[@]}" >/dev/null
   local result
-  for step in ${STEPS:-point index update insert transfer tpcb}; do
+  for step in ${STEPS:-$steps}; do
     [ "$step" != tpcb ] || pgbench "$1" -q -i -s "${SCALE:-10}"
     rate "$1" "$step" "$2" >/dev/null
     result=$(rate "$1" "$step" "${DURATION:-10}")

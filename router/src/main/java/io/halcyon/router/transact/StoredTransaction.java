@@ -82,8 +82,8 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   @Override
-  public byte @Nullable [] peek(byte[] key) {
-    return KeysInParts.read(List.of(key), part -> get(part, Validation.NEVER)).getFirst();
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return KeysInParts.read(keys, part -> get(part, Validation.NEVER));
   }
 
   @Override

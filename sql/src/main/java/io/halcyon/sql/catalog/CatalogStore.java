@@ -39,7 +39,7 @@ public final class CatalogStore {
 
   /// As {@link #version}, but the transaction may commit though it changes.
   public static long peekVersion(StorageTransaction transaction) {
-    return version(transaction.peek(versionKey()));
+    return version(transaction.peek(List.of(versionKey())).getFirst());
   }
 
   private static long version(byte @Nullable [] value) {

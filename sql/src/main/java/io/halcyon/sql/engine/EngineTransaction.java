@@ -273,6 +273,7 @@ public final class EngineTransaction {
 
     // A statement that is a transaction by itself is run again by the session if it loses: then it
     // takes its turn, or it might lose for as long as others want the same rows.
+    changes.ofBlock(!one);
     tables.lockNamed(!one || again);
     tables.lockFound(again || (!one && readsAnew()));
   }

@@ -4,6 +4,7 @@ import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,8 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
-  public byte @Nullable [] peek(byte[] key) {
-    return inner.peek(key);
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return inner.peek(keys);
   }
 
   @Override

@@ -194,6 +194,11 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return promised(inner.peek(keys));
+  }
+
+  @Override
   public ScanPage scan(ScanRequest request) {
     return promised(inner.scan(request));
   }

@@ -31,6 +31,11 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public List<byte @Nullable []> peek(List<byte[]> keys) {
+    return temporary(keys) ? rows.get(keys) : inner.peek(keys);
+  }
+
+  @Override
   public ScanPage scan(ScanRequest request) {
     return TemporaryRows.has(request.start()) ? rows.scan(request) : inner.scan(request);
   }

@@ -24,9 +24,9 @@ public interface StorageTransaction {
   /// commit, whatever the isolation.
   byte @Nullable [] getValidated(byte[] key);
 
-  /// Returns the value of a key, null if it is absent. The transaction may commit, and its snapshot
-  /// may move, though that has changed since.
-  byte @Nullable [] peek(byte[] key);
+  /// As {@link #get}; but the transaction may commit, and its snapshot may move, though they have
+  /// changed since.
+  List<byte @Nullable []> peek(List<byte[]> keys);
 
   /// Moves the snapshot up to a timestamp at which another transaction has read; loses if what has
   /// to be unchanged is not. With `SNAPSHOT` it stays where it is once something has been read.

@@ -45,6 +45,7 @@ public final class Changes {
   private final Map<Integer, TableWriter> writers = new HashMap<>();
   // How many rows of each table were inserted, changed or removed.
   private final Map<Integer, Long> touched = new TreeMap<>();
+  private boolean block;
   private @Nullable EvaluationContext context;
 
   /// @param catalog as the transaction sees it at the moment
@@ -61,6 +62,16 @@ public final class Changes {
     this.layouts = layouts;
     this.tables = tables;
     this.isolation = isolation;
+  }
+
+  /// Says whether the transaction may have more statements than one.
+  public void ofBlock(boolean several) {
+    block = several;
+  }
+
+  /// Under snapshot isolation a parent that is locked late is a conflict if it has changed at all.
+  boolean holdsParentsLate() {
+    return block && isolation != Isolation.SNAPSHOT;
   }
 
   /// A statement begins.

@@ -4,23 +4,20 @@ import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.ast.Constraint.ActionKind;
-import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.function.Function;
-import io.halcyon.sql.function.Functions;
-import io.halcyon.sql.function.Operator;
-import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,10 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// and what is done to rows whose parent changes.
 ///
 /// Checks are collected while a statement runs and made when it has ended, those of constraints
-/// that are deferred when the transaction commits; `RESTRICT` and the actions do not wait. Owned by
-/// the session's thread.
+/// that are deferred when the transaction commits; `RESTRICT` and the actions do not wait.
+///
+/// In a block a parent that is there is only looked at, and *held*, by a shared lock or by
+/// validation, from the commit on. There is no lock like PostgreSQL's `FOR KEY SHARE`: held from
+/// the statement on, two who each add a child and then update its parent would be a deadlock. Owned
+/// by the session's thread.
 final class ForeignKeys {
-  private static final Position NOWHERE = new Position(0);
 
   /// For so many parents those who refer to them are looked for at once.
   private static final int TOGETHER_MAX = 1_000;
@@ -44,6 +44,8 @@ final class ForeignKeys {
   private final Changes changes;
   private final List<Check> ofStatement = new ArrayList<>();
   private final List<Check> ofTransaction = new ArrayList<>();
+  // The parents that were only looked at so far, with the constraints.
+  private final Set<List<Object>> unheld = new HashSet<>();
   private final ConstraintModes modes = new ConstraintModes();
 
   /// Something to be looked at later.
@@ -219,7 +221,30 @@ final class ForeignKeys {
   void statementEnded() {
     List<Check> due = List.copyOf(ofStatement);
     ofStatement.clear();
-    make(due);
+    make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due);
+  }
+
+  /// Leaves those checks to the commit whose parents are there for now; returns the others.
+  private List<Check> withoutThoseSeen(List<Check> checks) {
+    List<Check> others = new ArrayList<>();
+    List<Check> asked = new ArrayList<>();
+    List<byte[]> keys = new ArrayList<>();
+    for (Check check : checks) {
+      byte[] key = check.parentSide() || current(check) == null ? null : parentKey(check);
+      (key == null ? others : asked).add(check);
+      if (key != null) {
+        keys.add(key);
+      }
+    }
+    List<byte @Nullable []> found = keys.isEmpty() ? List.of() : changes.transaction().peek(keys);
+    for (int i = 0; i < asked.size(); i++) {
+      if (found.get(i) == null) {
+        others.add(asked.get(i));
+      } else if (unheld.add(List.of(asked.get(i).key().id(), new Bytes(keys.get(i))))) {
+        ofTransaction.add(asked.get(i));
+      }
+    }
+    return others;
   }
 
   /// Returns which constraints wait for the commit.
@@ -453,26 +478,8 @@ final class ForeignKeys {
               .map(value -> ReferringTypes.of(type, value))
               .filter(Objects::nonNull)
               .toArray();
-      conditions.add(among(relation, ordinal, values));
+      conditions.add(ColumnConditions.among(relation, ordinal, values));
     }
     return conditions;
-  }
-
-  /// Returns the condition that a column has one of some values.
-  private static BoundExpression among(RelationDescriptor relation, int ordinal, Object[] values) {
-    RelationDescriptor.Column column = relation.columns().get(ordinal);
-    SqlType type = column.type();
-    BoundExpression left =
-        new BoundExpression.Column(NOWHERE, type, column.modifier(), 0, ordinal, "", column.name());
-    Operator operator = Operators.exact("=", type, type);
-    if (operator == null) {
-      type = Types.TEXT;
-      left = new BoundExpression.Relabel(NOWHERE, type, -1, left);
-      operator = Operators.exact("=", type, type);
-    }
-    Function function =
-        Objects.requireNonNull(
-            Functions.find(Objects.requireNonNull(operator).function()), "equality");
-    return BoundExpression.QuantifiedArray.among(left, function, type, values);
   }
 }

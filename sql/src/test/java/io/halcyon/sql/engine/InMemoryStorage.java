@@ -149,8 +149,8 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public byte @Nullable [] peek(byte[] key) {
-      return now.get(key);
+    public List<byte @Nullable []> peek(List<byte[]> keys) {
+      return keys.stream().map(now::get).toList();
     }
 
     /// Sees keys that are new.

@@ -151,6 +151,7 @@ class RowLocksIT {
     try (SqlSession inserter = sql.open();
         SqlSession remover = sql.open()) {
       inserter.update("BEGIN ISOLATION LEVEL READ COMMITTED; INSERT INTO child VALUES (1)");
+      inserter.query("SELECT * FROM parent WHERE id = 1 FOR SHARE");
       remover.update("BEGIN ISOLATION LEVEL READ COMMITTED");
       // The search takes the statement's snapshot before the wait.
       Future<Long> removed =
@@ -161,6 +162,33 @@ class RowLocksIT {
       remover.update("COMMIT");
     }
     assertThat(sql.query("SELECT * FROM child")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"READ COMMITTED", "SERIALIZABLE"})
+  void twoWhoEachAddAChildAndThenUpdateItsParentBothCommit(String isolation) throws Exception {
+    sql.update(
+        """
+        DROP TABLE IF EXISTS items, products;
+        CREATE TABLE products (id int PRIMARY KEY, stock int);
+        CREATE TABLE items (id serial PRIMARY KEY, product int REFERENCES products);
+        INSERT INTO products VALUES (1, 10)
+        """);
+    String begin =
+        "BEGIN ISOLATION LEVEL " + isolation + "; INSERT INTO items (product) VALUES (1)";
+    String take = "UPDATE products SET stock = stock - 1 WHERE id = 1";
+    try (SqlSession first = sql.open();
+        SqlSession second = sql.open()) {
+      first.update(begin);
+      second.update(begin);
+      first.update("SET LOCAL lock_timeout = 5000; " + take);
+      Future<Long> waiting = others.submit(() -> second.update(take));
+      first.update("COMMIT");
+      assertThat(waiting.get()).isEqualTo(1);
+      second.update("COMMIT");
+    }
+    assertThat(sql.query("SELECT stock FROM products").getFirst().getInt(0)).isEqualTo(8);
+    assertThat(sql.query("SELECT * FROM items")).hasSize(2);
   }
 
   /// Returns when somebody waits for a row that is locked for sharing: no more may share it then.
