@@ -104,10 +104,8 @@ record TableScans(Executor executor) {
       EvaluationContext context) {
     Plan plan = plan(scan, request, context);
     boolean sorts = !plan.sorted() && sortsToLock(scan, plan.request());
-    List<Plan> alternatives =
-        sorts || (plan.sorted() && scan.lock() != null)
-            ? List.of()
-            : alternatives(scan, plan, context);
+    // A row that is locked may have passed from one alternative to another meanwhile.
+    List<Plan> alternatives = scan.lock() == null ? alternatives(scan, plan, context) : List.of();
     if (!alternatives.isEmpty()) {
       Descriptions.describe(
           executor.recorder(), scan, plan.access(), alternatives.stream().map(Plan::path).toList());

@@ -40,7 +40,7 @@ final class EntrySource {
   /// How ranges are read.
   ///
   /// @param reverse whether from their ends
-  /// @param rowsMax how many rows will be taken at most, as far as known
+  /// @param rowsMax how many entries are expected to be taken
   /// @param rowsEach the first so many of each range are wanted; more may come
   record Manner(boolean reverse, long rowsMax, int rowsEach) {
     static final Manner ALL = new Manner(false, Long.MAX_VALUE, Integer.MAX_VALUE);
@@ -147,7 +147,9 @@ final class EntrySource {
     int count = Math.min(together(), left.size());
     Page page = count == 1 ? range(left.removeFirst()) : ranges(count);
     rows += page.keys().size();
-    pageRows = Math.clamp(manner.rowsMax(), 1, Math.min(Batch.ROWS, pageRows * 4));
+    // Who asks for more than was expected may want many more.
+    long expected = rows < manner.rowsMax() ? manner.rowsMax() : Long.MAX_VALUE;
+    pageRows = Math.clamp(expected, 1, Math.min(Batch.ROWS, pageRows * 4));
     return page;
   }
 

@@ -49,8 +49,8 @@ public final class StoredTables implements Tables {
   /// More rows than this are changed without being locked before.
   private static final int NAMED_MAX = 1_000;
 
-  /// So many rows are read at least where some may turn out to be locked, or changed.
-  private static final int CANDIDATES_MIN = 16;
+  /// So many more rows are read at first where some may not meet the conditions, or be locked.
+  private static final int SPARE_ROWS = 24;
 
   private final StorageTransaction transaction;
   private final LongFunction<TableLayout> layouts;
@@ -347,12 +347,13 @@ public final class StoredTables implements Tables {
             || (access.rowsMax() < Long.MAX_VALUE
                 && keys.exact()
                 && match.among(access.conditions()).size() == access.conditions().size());
-    long rowsMax = bounded && sorter == null ? access.rowsMax() : Long.MAX_VALUE;
+    long wanted = sorter == null ? access.rowsMax() : Long.MAX_VALUE;
+    long rowsMax = bounded || wanted > Batch.ROWS ? wanted : wanted + SPARE_ROWS;
     int rowsEach = exact ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
     List<KeyRange> inOrder = path.reverse() ? ranges.reversed() : ranges;
     boolean named = index.index().primary() && match.unique() && ranges.size() <= access.rowsMax();
     if (asked != null && !asked.namedOnly() && (!named || sorter != null)) {
-      Manner manner = new Manner(path.reverse(), Math.max(rowsMax, CANDIDATES_MIN), rowsEach);
+      Manner manner = new Manner(path.reverse(), Math.max(rowsMax, SPARE_ROWS), rowsEach);
       EntrySource none = new EntrySource(transaction, List.of(), manner, null);
       RowSource locker = new RowSource(transaction, layout, index.entries(), none, access, context);
       StorageTransaction apart =
