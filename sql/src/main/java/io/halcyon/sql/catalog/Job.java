@@ -6,7 +6,10 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A change of the schema that goes through many rows: the statement, who has asked for it, and
@@ -39,7 +42,7 @@ public record Job(
   /// All of a session that the meaning of a statement depends on.
   ///
   /// @param micros `now()`, in microseconds since 2000-01-01 UTC
-  /// @param lockTimeoutMillis 0 for none
+  /// @param settings by their names in small letters
   public record Asker(
       String user,
       boolean authenticated,
@@ -49,13 +52,19 @@ public record Job(
       SessionContext.DateOrder dateOrder,
       int extraFloatDigits,
       long micros,
-      long lockTimeoutMillis) {
+      Map<String, String> settings) {
 
     public Asker {
       searchPath = List.copyOf(searchPath);
+      settings = Map.copyOf(settings);
     }
 
-    public static Asker of(SessionContext session, long lockTimeoutMillis) {
+    public static Asker of(SessionContext session) {
+      Map<String, String> settings = new HashMap<>();
+      session
+          .services()
+          .settings()
+          .forEach(each -> settings.put(each.name().toLowerCase(Locale.ROOT), each.value()));
       return new Asker(
           session.user(),
           session.services().authenticated(),
@@ -65,7 +74,7 @@ public record Job(
           session.dateOrder(),
           session.extraFloatDigits(),
           session.transactionMicros(),
-          lockTimeoutMillis);
+          settings);
     }
 
     /// Returns a session that is alike.
@@ -75,6 +84,11 @@ public record Job(
             @Override
             public boolean authenticated() {
               return authenticated;
+            }
+
+            @Override
+            public @Nullable String setting(String name) {
+              return settings.get(name.toLowerCase(Locale.ROOT));
             }
           };
       return new SessionContext(

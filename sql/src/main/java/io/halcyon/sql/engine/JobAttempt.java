@@ -73,10 +73,14 @@ final class JobAttempt implements AutoCloseable {
         };
     this.engine = engine;
     this.lease = lease;
-    this.patience = new Patience(engine.clock(), ends, job.asker().lockTimeoutMillis());
+    this.asker = job.asker().session();
+    this.patience =
+        new Patience(
+            engine.clock(),
+            ends,
+            TransactionMode.DEFAULT.heeding(asker.services()).lockTimeoutMillis());
     this.working = patience::requireUncancelled;
     this.statement = Parser.parse(job.statement()).getFirst();
-    this.asker = job.asker().session();
     this.positions = new ArrayList<>(lease.run().positions());
   }
 

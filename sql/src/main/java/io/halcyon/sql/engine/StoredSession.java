@@ -366,8 +366,7 @@ final class StoredSession implements EngineSession {
       // The job has transactions of its own.
       transaction = null;
       now.end();
-      Job.Asker asker = Job.Asker.of(context, mode.lockTimeoutMillis());
-      engine.jobs().run(statement, work.after().name(), asker, () -> cancelled);
+      engine.jobs().run(statement, work.after().name(), Job.Asker.of(context), () -> cancelled);
     } else {
       runner.complete(before, changed, null, context);
     }

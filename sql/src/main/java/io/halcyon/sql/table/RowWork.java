@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.TableDescriptor;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -218,6 +219,11 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
         digest.update(CatalogStore.format(object));
       }
     }
+    // What a constant default has come to may differ from one run of the statement to the next.
+    after()
+        .columns()
+        .forEach(
+            column -> digest.update((column.missing() + "\0").getBytes(StandardCharsets.UTF_8)));
     return HexFormat.of().formatHex(digest.digest());
   }
 }

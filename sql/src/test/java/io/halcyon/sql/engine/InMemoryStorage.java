@@ -130,9 +130,7 @@ final class InMemoryStorage implements Storage {
     @Override
     public List<byte @Nullable []> get(List<byte[]> keys) {
       requests.incrementAndGet();
-      List<byte @Nullable []> values = new ArrayList<>();
-      keys.forEach(key -> values.add(now.get(key)));
-      return values;
+      return peek(keys);
     }
 
     @Override
@@ -150,7 +148,9 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public List<byte @Nullable []> peek(List<byte[]> keys) {
-      return keys.stream().map(now::get).toList();
+      List<byte @Nullable []> values = new ArrayList<>();
+      keys.forEach(key -> values.add(now.get(key)));
+      return values;
     }
 
     /// Sees keys that are new.
