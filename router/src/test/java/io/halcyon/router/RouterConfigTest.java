@@ -84,6 +84,7 @@ class RouterConfigTest {
             spill-directory: /var/tmp/halcyon
             spill-bytes-max: 41
             catalog-lease: 39s
+            job-lease: 44s
         """;
 
     assertThat(
