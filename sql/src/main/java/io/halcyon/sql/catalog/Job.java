@@ -142,26 +142,11 @@ public record Job(
 
   /// @param problem null if it has succeeded
   Job ended(long timestamp, long rows, @Nullable SqlError problem) {
-    if (problem == null) {
-      return new Job(
-          id,
-          statement,
-          table,
-          asker,
-          State.SUCCEEDED,
-          owner,
-          resumed,
-          new End(timestamp, rows, null));
+    State last = State.SUCCEEDED;
+    if (problem != null) {
+      last = problem.sqlState().equals(SqlState.QUERY_CANCELED) ? State.CANCELED : State.FAILED;
     }
-    State last = problem.sqlState().equals(SqlState.QUERY_CANCELED) ? State.CANCELED : State.FAILED;
-    return new Job(
-        id,
-        statement,
-        table,
-        asker,
-        last,
-        owner,
-        resumed,
-        new End(timestamp, rows, Problem.of(problem)));
+    End how = new End(timestamp, rows, problem == null ? null : Problem.of(problem));
+    return new Job(id, statement, table, asker, last, owner, resumed, how);
   }
 }

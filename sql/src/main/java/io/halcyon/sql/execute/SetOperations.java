@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /// `UNION`, `INTERSECT` and `EXCEPT`. Stateless.
 final class SetOperations {
@@ -47,7 +46,8 @@ final class SetOperations {
       open.apply(set.right()).close();
     }
     if (set.operator() == Query.SetOperator.UNION) {
-      BatchSource both = concat(left, () -> open.apply(set.right()));
+      BatchSource both =
+          Sources.chain(List.of(left, Sources.lazily(() -> open.apply(set.right()))));
       rows = set.all() ? both : new DistinctSource(both, columns, types, false, executor.memory());
     } else {
       BatchSource right = open.apply(set.right());
@@ -58,32 +58,6 @@ final class SetOperations {
           set.all() ? found : new DistinctSource(found, columns, types, false, executor.memory());
     }
     return Opened.unsorted(Executor.filtered(rows, kept, width, context));
-  }
-
-  /// Opens the second when the first has ended.
-  private static BatchSource concat(
-      BatchSource first, java.util.function.Supplier<BatchSource> second) {
-    return new BatchSource() {
-      private BatchSource now = first;
-      private boolean last;
-
-      @Override
-      public @Nullable Batch next() {
-        Batch rows = now.next();
-        if (rows == null && !last) {
-          last = true;
-          now.close();
-          now = second.get();
-          rows = now.next();
-        }
-        return rows;
-      }
-
-      @Override
-      public void close() {
-        now.close();
-      }
-    };
   }
 
   /// Returns the rows of the left that the right has (or has not). With `all`, a row of the right

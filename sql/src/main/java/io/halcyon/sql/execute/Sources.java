@@ -204,7 +204,7 @@ final class Sources {
 
       @Override
       public void close() {
-        sources.forEach(BatchSource::close);
+        left.forEach(BatchSource::close);
       }
     };
   }

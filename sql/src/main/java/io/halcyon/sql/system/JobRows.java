@@ -3,16 +3,13 @@ package io.halcyon.sql.system;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.catalog.Job;
 import io.halcyon.sql.catalog.JobRun;
-import java.time.Duration;
+import io.halcyon.sql.text.Calendar;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// `halcyon_jobs`, which `SHOW JOBS` reads. Stateless.
 final class JobRows {
-  /// Between PostgreSQL's epoch, 2000-01-01, and 1970-01-01.
-  private static final long EPOCH_MILLIS = Duration.ofDays(10_957).toMillis();
-
   private JobRows() {}
 
   static List<SystemTable> tables() {
@@ -45,7 +42,10 @@ final class JobRows {
       var _ =
           rows.set("rows_done", end.rows())
               .set("fraction_completed", problem == null ? 1.0 : null)
-              .set("finished", (HlcTimestamp.millisOf(end.timestamp()) - EPOCH_MILLIS) * 1_000)
+              .set(
+                  "finished",
+                  HlcTimestamp.millisOf(end.timestamp()) * 1_000
+                      - Calendar.EPOCH_SECONDS * Calendar.MICROS_PER_SECOND)
               .set("error", problem == null ? null : problem.message());
     } else if (run != null) {
       var _ =
