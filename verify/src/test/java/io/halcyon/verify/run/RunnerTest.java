@@ -31,7 +31,18 @@ class RunnerTest {
   private static Verification run(
       Defect defect, boolean transactions, List<WorkloadKind> kinds, Disturbance disturbance)
       throws InterruptedException {
-    RunSpec spec = new RunSpec(5, Duration.ofHours(1), 4, 0, OPERATIONS, Duration.ofMinutes(1));
+    return run(defect, transactions, kinds, disturbance, 4);
+  }
+
+  private static Verification run(
+      Defect defect,
+      boolean transactions,
+      List<WorkloadKind> kinds,
+      Disturbance disturbance,
+      int clients)
+      throws InterruptedException {
+    RunSpec spec =
+        new RunSpec(5, Duration.ofHours(1), clients, 0, OPERATIONS, Duration.ofMinutes(1));
     Turns nobodyWaits = new Turns(Randomness.seeded(1));
     try (MemoryDatabase database = new MemoryDatabase(defect, 2, nobodyWaits, transactions)) {
       return new Runner(spec, database, SystemClock.INSTANCE, Watcher.NOBODY)
@@ -69,7 +80,10 @@ class RunnerTest {
 
   @Test
   void damagedValuesAreAnomalies() throws InterruptedException {
-    Verification run = run(Defect.DAMAGE, true, List.of(WorkloadKind.REGISTER), Disturbance.NONE);
+    // One client: the runner's threads are not scheduled by seed, and four of them draw the
+    // database's random numbers in an order that damages nothing once in a hundred runs.
+    Verification run =
+        run(Defect.DAMAGE, true, List.of(WorkloadKind.REGISTER), Disturbance.NONE, 1);
 
     assertThat(run.decision()).isEqualTo(Decision.ANOMALIES);
     assertThat(run.workloads().getFirst().headline()).contains("that nobody wrote");
