@@ -11,7 +11,8 @@ import org.rocksdb.RocksDB;
 ///
 /// A put or delete moves the version that it supersedes from `newest` to `history`. Costs one
 /// native call per put or delete, to read that version, unless it was used lately ({@link
-/// NewestRows}); everything else goes into the batch's buffer, loads too.
+/// NewestRows}) or is known to be absent ({@link KeyGap}); everything else goes into the batch's
+/// buffer, loads too.
 ///
 /// Used by the thread that applies; not thread-safe.
 final class EntryApplier {
@@ -20,6 +21,7 @@ final class EntryApplier {
   private final BatchBuffer batch;
   private final PendingKeys pending = new PendingKeys();
   private final NewestRows rows;
+  private final KeyGap gap;
   private final OutcomeMarks outcomes;
   private final AttemptMarks attempts;
   private final OutOfOrderWrite outOfOrder;
@@ -44,6 +46,7 @@ final class EntryApplier {
       BatchBuffer batch,
       EntryReader anyEntry) {
     this.rows = rows;
+    this.gap = new KeyGap(database);
     this.outcomes = outcomes;
     this.attempts = attempts;
     this.batch = batch;
@@ -63,6 +66,7 @@ final class EntryApplier {
     this.maxTimestamp = maxTimestamp;
     buffer = entry.buffer();
     pending.reset(buffer, entry.count());
+    gap.reset(buffer);
     entry.rewind();
     while (entry.next()) {
       switch (entry.kind()) {
@@ -98,7 +102,8 @@ final class EntryApplier {
     int keyLength = entry.keyLength();
     next.set(ts, entry.expiresAtMillis(), buffer, entry.valueOffset(), entry.valueLength());
     int at = pending.find(keyOffset, keyLength);
-    boolean present = findOld(at);
+    boolean inGap = at == PendingKeys.ABSENT && gap.contains(keyOffset, keyLength);
+    boolean present = !inGap && findOld(at);
     // An absent key that was written after this has been deleted since.
     if (at == PendingKeys.ABSENT && ts <= (present ? old.timestamp() : maxDeletion)) {
       if (outOfOrder.put(entry.key(), next, present, old, maxTimestamp)) {
@@ -112,7 +117,10 @@ final class EntryApplier {
       batch.deleteExpiry(old.expiresAtMillis(), buffer, keyOffset, keyLength);
     }
     batch.putNewest(buffer, keyOffset, keyLength, next);
-    rows.written(buffer, keyOffset, keyLength, next);
+    // Rows that come by the thousand would push out those that are in use.
+    if (!inGap) {
+      rows.written(buffer, keyOffset, keyLength, next);
+    }
     if (next.expiresAtMillis() != 0) {
       batch.putExpiry(next.expiresAtMillis(), buffer, keyOffset, keyLength, ts);
     }
@@ -179,6 +187,7 @@ final class EntryApplier {
       return true;
     }
     int length = read();
+    gap.lookedFor(entry.keyOffset(), entry.keyLength(), length != RocksDB.NOT_FOUND);
     if (length == RocksDB.NOT_FOUND) {
       return false;
     }

@@ -21,6 +21,12 @@ import org.apache.ratis.util.TimeDuration;
 /// asserts at the start what safety depends on.
 final class RatisProperties {
   private static final int WRITE_BUFFER_MARGIN = 64 * 1024;
+
+  /// Ratis fills so much of a log file with zeros ahead of its entries, so that most syncs need not
+  /// write the file's length. The zeros go to the disk, too, unless an entry covers them at once:
+  /// with more of them large entries would be written twice.
+  private static final long PREALLOCATED_BYTES = 128 * 1024;
+
   private static final int FORCE_SYNC_ENTRIES = 4096;
   private static final int STAGING_GAP_ENTRIES = 1000;
   private static final TimeDuration RETRY_CACHE = TimeDuration.ONE_SECOND;
@@ -78,7 +84,8 @@ final class RatisProperties {
     Log.setForceSyncNum(properties, FORCE_SYNC_ENTRIES);
     Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
     Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(config.segmentBytes()));
-    Log.setPreallocatedSize(properties, SizeInBytes.valueOf(config.segmentBytes() / 2));
+    Log.setPreallocatedSize(
+        properties, SizeInBytes.valueOf(Math.min(PREALLOCATED_BYTES, config.segmentBytes() / 2)));
     Log.setSegmentCacheNumMax(properties, config.cachedSegments());
     Log.setSegmentCacheSizeMax(
         properties, SizeInBytes.valueOf(Math.max(config.cacheBytes(), config.segmentBytes())));
