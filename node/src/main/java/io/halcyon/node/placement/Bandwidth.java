@@ -5,20 +5,42 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /// Paces what a node fetches of other nodes' replicas. A replica that only changes places is in no
 /// hurry; one that its shard lacks is. Fetches of a kind share its limit, and time in which nothing
-/// is fetched is not saved up.
+/// is fetched is not saved up. Those that only change places take turns: together they would be no
+/// sooner done, and all their stores would be flushed at one moment, and opened at another.
 ///
 /// Thread-safe.
 public final class Bandwidth {
   private final Limit moves;
   private final Limit repairs;
+  private final Semaphore moving = new Semaphore(1, true);
 
   public Bandwidth(PlacementConfig config, PhysicalClock clock) {
     this.moves = new Limit(config.moveBytesPerSecond(), clock);
     this.repairs = new Limit(config.repairBytesPerSecond(), clock);
+  }
+
+  /// The right to fetch a shard, until it is closed.
+  public interface Turn extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /// Waits for a shard's turn; empty if it has not come. Ask again with the state as it is then.
+  public Optional<Turn> turn(ClusterState state, ShardId shard, Duration patience)
+      throws InterruptedException {
+    if (moves.bytesPerSecond == 0 || !onlyMoves(state, shard)) {
+      return Optional.of(() -> {});
+    }
+    return moving.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS)
+        ? Optional.of(moving::release)
+        : Optional.empty();
   }
 
   /// Counts bytes of a shard that have arrived, and returns how long to wait before taking more.

@@ -12,18 +12,24 @@ import io.halcyon.proto.internal.v1.FetchCheckpointRequest;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.raftstorage.log.CheckpointSource;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 
 /// Fetches checkpoints from other nodes by gRPC. Every file's checksum is verified and everything
 /// is forced to disk before it returns.
 public final class GrpcCheckpoints implements CheckpointSource {
+  /// A shard that waits for its turn may have lost a replica meanwhile, and be in a hurry.
+  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+
   private final GrpcPeers peers;
   private final ClusterView view;
   private final Bandwidth bandwidth;
@@ -36,6 +42,25 @@ public final class GrpcCheckpoints implements CheckpointSource {
 
   @Override
   public void fetch(ShardId shard, NodeId from, long minIndex, Path into) throws IOException {
+    try (var _ = turn(shard)) {
+      fetchNow(shard, from, minIndex, into);
+    }
+  }
+
+  private Bandwidth.Turn turn(ShardId shard) throws InterruptedIOException {
+    try {
+      Optional<Bandwidth.Turn> turn;
+      do {
+        turn = bandwidth.turn(view.current(), shard, LOOK_AGAIN);
+      } while (turn.isEmpty());
+      return turn.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while other replicas were fetched");
+    }
+  }
+
+  private void fetchNow(ShardId shard, NodeId from, long minIndex, Path into) throws IOException {
     String address =
         view.node(from)
             .map(NodeRecord::getRpcAddress)
@@ -85,6 +110,8 @@ public final class GrpcCheckpoints implements CheckpointSource {
         for (ByteBuffer rest = data.asReadOnlyByteBuffer(); rest.hasRemaining(); ) {
           channel.write(rest);
         }
+        // Piece by piece: the logs of the same disk would wait behind a whole file.
+        channel.force(false);
         // The stream's flow control passes the pause on to the sender.
         LockSupport.parkNanos(bandwidth.pause(view.current(), shard, data.size()).toNanos());
         if (chunk.hasCrc32C()) {
@@ -95,7 +122,6 @@ public final class GrpcCheckpoints implements CheckpointSource {
           throw new IOException("file " + first.getFile() + " of the checkpoint is cut off");
         }
       }
-      channel.force(true);
     }
     if ((int) crc.getValue() != chunk.getCrc32C()) {
       throw new IOException("file " + first.getFile() + " of the checkpoint is damaged");

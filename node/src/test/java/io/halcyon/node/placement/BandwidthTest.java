@@ -10,6 +10,7 @@ import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class BandwidthTest {
@@ -18,17 +19,34 @@ class BandwidthTest {
   private final Bandwidth bandwidth =
       new Bandwidth(new PlacementConfig(Duration.ZERO, 1, true, Duration.ZERO, 100, 1_000), clock);
 
+  private static ClusterState moving(NodeRecord.Liveness giver) {
+    return ClusterState.newBuilder()
+        .addNodes(NodeRecord.newBuilder().setId(1).setLiveness(giver))
+        .addShards(
+            ShardRecord.newBuilder()
+                .setId(SHARD.value())
+                .addReplicas(ReplicaRecord.newBuilder().setNode(1))
+                .setMove(ReplicaMove.newBuilder().setFrom(1).setTo(2)))
+        .build();
+  }
+
   private Duration fetch(NodeRecord.Liveness giver) {
-    ClusterState state =
-        ClusterState.newBuilder()
-            .addNodes(NodeRecord.newBuilder().setId(1).setLiveness(giver))
-            .addShards(
-                ShardRecord.newBuilder()
-                    .setId(SHARD.value())
-                    .addReplicas(ReplicaRecord.newBuilder().setNode(1))
-                    .setMove(ReplicaMove.newBuilder().setFrom(1).setTo(2)))
-            .build();
-    return bandwidth.pause(state, SHARD, 100);
+    return bandwidth.pause(moving(giver), SHARD, 100);
+  }
+
+  private Optional<Bandwidth.Turn> turn(NodeRecord.Liveness giver) throws InterruptedException {
+    return bandwidth.turn(moving(giver), SHARD, Duration.ZERO);
+  }
+
+  @Test
+  void movesTakeTurnsAndARepairDoesNot() throws InterruptedException {
+    try (var _ = turn(NodeRecord.Liveness.ACTIVE).orElseThrow()) {
+      assertThat(turn(NodeRecord.Liveness.ACTIVE)).isEmpty();
+      turn(NodeRecord.Liveness.DOWN).orElseThrow().close();
+      assertThat(turn(NodeRecord.Liveness.ACTIVE)).isEmpty();
+    }
+
+    assertThat(turn(NodeRecord.Liveness.ACTIVE)).isPresent();
   }
 
   @Test
