@@ -46,7 +46,8 @@ import picocli.CommandLine.Spec;
           + " whether any order explains the answers.",
       "",
       "Workloads: bank, list-append, register, long-fork, write-skew, monotonic, sets,"
-          + " causal-reverse (or: comments).",
+          + " causal-reverse (or: comments), feed; each of them over SQL, as sql-bank; queue,"
+          + " sequence, constraints, jobs.",
       "Faults: kill-node, pause-node, restart-node, kill-router, pause-router, restart-router.",
       "",
       "Exit codes: 0 valid, 1 a promise was broken (or the run failed), 3 nothing was found but not"

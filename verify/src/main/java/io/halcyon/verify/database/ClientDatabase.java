@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// A Halcyon cluster, through the Java client: all keys below a prefix. Each router is the first
 /// choice of one connection; every connection knows all routers and fails over.
@@ -24,7 +26,7 @@ public final class ClientDatabase implements Database {
   private final List<HalcyonClient> connections = new ArrayList<>();
   private final String prefix;
   private final SqlOptions options;
-  private volatile boolean usesSql;
+  private final Set<SqlSchema> schemas = ConcurrentHashMap.newKeySet();
 
   /// Connects in the background.
   ///
@@ -49,12 +51,20 @@ public final class ClientDatabase implements Database {
 
   @Override
   public Session sqlSession(int number) {
-    usesSql = true;
+    return rows(number, prefix);
+  }
+
+  @Override
+  public Session reshapedSession(int number) {
+    return rows(number, prefix + "reshaped");
+  }
+
+  private Session rows(int number, String name) {
+    SqlSchema schema = SqlSchema.of(name);
+    schemas.add(schema);
     HalcyonClient client = connections.get(number % connections.size());
     return new SqlPairs(
-        client.sql().with(options),
-        SqlSchema.of(prefix),
-        under -> FeedFollower.ofRows(client, prefix, under));
+        client.sql().with(options), schema, under -> FeedFollower.ofRows(client, name, under));
   }
 
   @Override
@@ -76,9 +86,7 @@ public final class ClientDatabase implements Database {
   /// @return how many keys there were
   public long erase() {
     HalcyonClient client = connections.getFirst();
-    if (usesSql) {
-      client.sql().update(SqlSchema.of(prefix).removal());
-    }
+    schemas.forEach(schema -> client.sql().update(schema.removal()));
     long erased = 0;
     List<Write> batch = new ArrayList<>();
     for (Entry entry : client.scan(Scan.prefix(prefix).keysOnly())) {

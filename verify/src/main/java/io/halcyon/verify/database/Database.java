@@ -9,6 +9,9 @@ public interface Database extends AutoCloseable {
   /// Returns the same over rows of a table, by SQL; {@link Tables#create} comes first.
   Session sqlSession(int number);
 
+  /// Returns the same over tables of their own, which {@link Tables#reshape} may be done to.
+  Session reshapedSession(int number);
+
   /// Returns whether transactions over several keys are served.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that cannot be found out

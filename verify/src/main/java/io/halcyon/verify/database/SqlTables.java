@@ -26,10 +26,12 @@ final class SqlTables implements Tables {
 
   private final SqlClient sql;
   private final SqlSchema schema;
+  private final Reshaping reshaping;
 
   SqlTables(SqlClient sql, SqlSchema schema) {
     this.sql = sql;
     this.schema = schema;
+    this.reshaping = new Reshaping(sql, schema);
   }
 
   @Override
@@ -136,5 +138,20 @@ final class SqlTables implements Tables {
   @Override
   public void alter(int choice) {
     update(CHANGES.get(choice % CHANGES.size()));
+  }
+
+  @Override
+  public void fill() {
+    reshaping.fill();
+  }
+
+  @Override
+  public void reshape(int choice) {
+    reshaping.change(choice);
+  }
+
+  @Override
+  public void inspect() {
+    reshaping.inspect();
   }
 }

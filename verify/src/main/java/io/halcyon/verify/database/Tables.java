@@ -54,4 +54,19 @@ public interface Tables {
   ///
   /// @param choice which way: a number of any size
   void alter(int choice);
+
+  /// Gives the table of pairs so many other rows that a change of its schema is a job; harmless
+  /// when repeated.
+  void fill();
+
+  /// Makes a change that goes through all rows of the table of pairs, and that no other statement
+  /// need notice. May take a minute.
+  ///
+  /// @param choice which change: a number of any size
+  void reshape(int choice);
+
+  /// Looks whether the table of pairs has the rows of {@link #fill}, and its indexes what it has.
+  ///
+  /// @throws WrongAnswerException if not
+  void inspect();
 }

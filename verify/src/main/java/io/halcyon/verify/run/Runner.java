@@ -4,7 +4,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.verify.database.Database;
-import io.halcyon.verify.database.PaddedSession;
 import io.halcyon.verify.database.Session;
 import io.halcyon.verify.workload.Client;
 import io.halcyon.verify.workload.Ending;
@@ -190,13 +189,10 @@ public final class Runner {
   }
 
   private ClientLoop loop(Track track, int number, Stop until) {
-    int session = sessions++;
-    Session plain =
-        track.kind().overSql() ? database.sqlSession(session) : database.session(session);
-    Session padded = track.kind().padsValues() ? new PaddedSession(plain) : plain;
+    Session session = track.kind().session(database, sessions++);
     long ownSeed = spec.seed() + 31L * track.kind().title().hashCode() + 1_000_003L * number;
     Client client =
-        new Client(padded, Randomness.seeded(ownSeed), clock, number, spec.clients() + 2L);
+        new Client(session, Randomness.seeded(ownSeed), clock, number, spec.clients() + 2L);
     Duration interval =
         spec.rateMax() == 0
             ? Duration.ZERO

@@ -1,6 +1,7 @@
 package io.halcyon.verify.workload;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 
 /// How one operation of a client ended.
 public enum Ending {
@@ -10,6 +11,16 @@ public enum Ending {
   FAILED,
   /// It may have taken effect, or may still do so: its process has no place in time any more.
   AMBIGUOUS;
+
+  /// Does something that may write, and that the history need not know of.
+  static Ending of(Runnable write) {
+    try {
+      write.run();
+      return OK;
+    } catch (HalcyonException e) {
+      return ofWrite(e.failure());
+    }
+  }
 
   /// Returns what the failure of a write says: the contract of the Java client, taken at its word,
   /// so that a failure that claims too much is found out by the checkers.

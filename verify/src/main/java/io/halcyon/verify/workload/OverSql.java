@@ -1,6 +1,5 @@
 package io.halcyon.verify.workload;
 
-import io.halcyon.core.failure.HalcyonException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,18 +8,9 @@ record OverSql(Workload workload) implements Workload {
   @Override
   public List<Step> opening() {
     List<Step> steps = new ArrayList<>();
-    steps.add(OverSql::create);
+    steps.add(client -> Ending.of(client.session().tables()::create));
     steps.addAll(workload.opening());
     return steps;
-  }
-
-  private static Ending create(Client client) {
-    try {
-      client.session().tables().create();
-      return Ending.OK;
-    } catch (HalcyonException e) {
-      return Ending.ofWrite(e.failure());
-    }
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.halcyon.verify.workload;
 
+import io.halcyon.verify.database.Database;
+import io.halcyon.verify.database.PaddedSession;
+import io.halcyon.verify.database.Session;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +31,8 @@ public enum WorkloadKind {
   QUEUE("queue", "with SKIP LOCKED each row of a queue is taken once", true),
   SEQUENCE("sequence", "no value of a sequence is given out twice, and they grow", true),
   CONSTRAINTS(
-      "constraints", "unique and foreign keys and an index hold while the schema changes", true);
+      "constraints", "unique and foreign keys and an index hold while the schema changes", true),
+  JOBS("jobs", "the same as sql-list-append, while its table is indexed and written anew", true);
 
   private final String title;
   private final String promise;
@@ -84,6 +88,7 @@ public enum WorkloadKind {
           case QUEUE -> new QueueWorkload(setting);
           case SEQUENCE -> new SequenceWorkload(setting);
           case CONSTRAINTS -> new ConstraintsWorkload(setting);
+          case JOBS -> new JobsWorkload(new ListAppendWorkload(setting));
         };
     return overSql() ? new OverSql(workload) : workload;
   }
@@ -94,7 +99,7 @@ public enum WorkloadKind {
   }
 
   /// Returns whether its clients speak SQL.
-  public boolean overSql() {
+  private boolean overSql() {
     return switch (this) {
       case BANK,
           LIST_APPEND,
@@ -117,13 +122,25 @@ public enum WorkloadKind {
           SQL_FEED,
           QUEUE,
           SEQUENCE,
-          CONSTRAINTS ->
+          CONSTRAINTS,
+          JOBS ->
           true;
     };
   }
 
+  /// Returns what one of its clients speaks through.
+  public Session session(Database database, int number) {
+    Session plain;
+    if (this == JOBS) {
+      plain = database.reshapedSession(number);
+    } else {
+      plain = overSql() ? database.sqlSession(number) : database.session(number);
+    }
+    return padsValues() ? new PaddedSession(plain) : plain;
+  }
+
   /// Returns whether values have mixed sizes; increments need plain numbers.
-  public boolean padsValues() {
+  private boolean padsValues() {
     return this != MONOTONIC && this != SQL_MONOTONIC;
   }
 }

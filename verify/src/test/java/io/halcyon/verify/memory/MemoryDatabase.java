@@ -27,6 +27,7 @@ public final class MemoryDatabase implements Database {
   private final boolean transactions;
   private final List<NavigableMap<String, String>> states = new ArrayList<>();
   private @Nullable MemoryDatabase rows;
+  private @Nullable MemoryDatabase reshaped;
 
   public MemoryDatabase(Defect defect, long seed, Turns turns, boolean transactions) {
     this.defect = defect;
@@ -48,6 +49,14 @@ public final class MemoryDatabase implements Database {
       rows = new MemoryDatabase(defect, random.nextLong(), turns, transactions);
     }
     return rows.session(number);
+  }
+
+  @Override
+  public synchronized Session reshapedSession(int number) {
+    if (reshaped == null) {
+      reshaped = new MemoryDatabase(defect, random.nextLong(), turns, transactions);
+    }
+    return reshaped.session(number);
   }
 
   @Override

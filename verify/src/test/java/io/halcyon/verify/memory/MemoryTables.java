@@ -134,4 +134,13 @@ final class MemoryTables implements Tables {
 
   @Override
   public void alter(int choice) {}
+
+  @Override
+  public void fill() {}
+
+  @Override
+  public void reshape(int choice) {}
+
+  @Override
+  public void inspect() {}
 }

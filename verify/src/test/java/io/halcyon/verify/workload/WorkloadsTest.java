@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.SeededTest;
-import io.halcyon.verify.database.PaddedSession;
-import io.halcyon.verify.database.Session;
 import io.halcyon.verify.database.WrongAnswerException;
 import io.halcyon.verify.memory.Defect;
 import io.halcyon.verify.memory.MemoryDatabase;
@@ -48,10 +46,10 @@ class WorkloadsTest {
     try (MemoryDatabase database = new MemoryDatabase(defect, seed + 1, turns, transactions)) {
       List<Client> clients = new ArrayList<>();
       for (int number = 0; number <= CLIENTS; number++) {
-        Session plain = database.session(number);
+
         clients.add(
             new Client(
-                kind.padsValues() ? new PaddedSession(plain) : plain,
+                kind.session(database, number),
                 Randomness.seeded(seed + 10 + number),
                 clock,
                 number,
@@ -143,7 +141,8 @@ class WorkloadsTest {
         Arguments.of(WorkloadKind.QUEUE, Defect.LOST_WRITE),
         Arguments.of(WorkloadKind.SEQUENCE, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.CONSTRAINTS, Defect.WRITE_SKEW),
-        Arguments.of(WorkloadKind.CONSTRAINTS, Defect.LOST_UPDATE));
+        Arguments.of(WorkloadKind.CONSTRAINTS, Defect.LOST_UPDATE),
+        Arguments.of(WorkloadKind.JOBS, Defect.LOST_UPDATE));
   }
 
   @ParameterizedTest

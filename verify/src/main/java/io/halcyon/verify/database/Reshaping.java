@@ -1,0 +1,90 @@
+package io.halcyon.verify.database;
+
+import static io.halcyon.verify.database.SqlFailures.translated;
+
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlOptions;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import java.time.Duration;
+import java.util.List;
+
+/// Changes of the schema that go through all rows of the table of pairs, as jobs (docs/adr/0050).
+///
+/// Any order of them is valid, also when the job of a router that was killed ends much later.
+final class Reshaping {
+  /// More than a change does in its own transaction. Half of them sort before the workload's keys,
+  /// so that a job comes to those in the middle of its way.
+  private static final int ROWS = 8_000;
+
+  /// Longer than it takes to carry on a job that a fault has interrupted.
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /// What a job ends with that others have made begin anew too often.
+  private static final String OUTDATED = "55000";
+
+  /// Of each change: what makes room for it, and the job.
+  private static final List<List<String>> CHANGES =
+      List.of(
+          List.of(
+              "DROP INDEX IF EXISTS @pair_by_length",
+              "CREATE INDEX IF NOT EXISTS pair_by_length ON @pair (length(v), k)"),
+          List.of(
+              "DROP INDEX IF EXISTS @pair_by_digest",
+              "CREATE UNIQUE INDEX IF NOT EXISTS pair_by_digest ON @pair (md5(k || v))"),
+          List.of(
+              "ALTER TABLE @pair DROP COLUMN IF EXISTS tag",
+              "ALTER TABLE @pair ADD COLUMN IF NOT EXISTS tag uuid DEFAULT gen_random_uuid() UNIQUE"),
+          List.of("ALTER TABLE @pair ALTER COLUMN v TYPE text USING v || ''"),
+          List.of(
+              """
+              ALTER TABLE @pair DROP CONSTRAINT IF EXISTS named,
+              ADD CONSTRAINT named CHECK (k <> '')\
+              """));
+
+  private final SqlClient sql;
+  private final SqlSchema schema;
+
+  Reshaping(SqlClient sql, SqlSchema schema) {
+    this.sql = sql.with(SqlOptions.DEFAULT.withStatementTimeout(PATIENCE));
+    this.schema = schema;
+  }
+
+  void fill() {
+    String rows =
+        """
+        INSERT INTO @pair SELECT CASE i % 2 WHEN 0 THEN '!' ELSE '~' END || i, i::text
+        FROM generate_series(1, $1::integer) i ON CONFLICT DO NOTHING\
+        """;
+    translated(() -> sql.update(schema.in(rows), ROWS));
+  }
+
+  void change(int choice) {
+    CHANGES.get(choice % CHANGES.size()).forEach(statement -> translated(() -> run(statement)));
+  }
+
+  private long run(String statement) {
+    try {
+      return sql.update(schema.in(statement));
+    } catch (SqlException e) {
+      if (e.sqlState().equals(OUTDATED)) {
+        String why = String.valueOf(e.getMessage());
+        throw new HalcyonException(new Failure.TxnEnded(Failure.EndCause.UNKNOWN, why), e);
+      }
+      throw e;
+    }
+  }
+
+  void inspect() {
+    String filled = "SELECT count(*) FROM @pair WHERE k IN ('!' || v, '~' || v)";
+    long found = translated(() -> sql.query(schema.in(filled))).getFirst().getLong(0);
+    if (found != ROWS) {
+      throw new WrongAnswerException(
+          "%d of the %d rows that nobody changes are as they were".formatted(found, ROWS));
+    }
+    String indexes =
+        "SELECT bt_index_check(indexrelid) FROM pg_index WHERE indrelid = '@pair'::regclass";
+    translated(() -> sql.query(schema.in(indexes)));
+  }
+}
