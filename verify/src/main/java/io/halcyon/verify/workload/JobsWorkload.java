@@ -1,6 +1,5 @@
 package io.halcyon.verify.workload;
 
-import io.halcyon.proto.internal.v1.ReplaceReplicaRequest.Step;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -9,7 +8,7 @@ import java.util.stream.Stream;
 /// written anew: nothing of that may show in the history, and afterwards the indexes have what the
 /// table has.
 final class JobsWorkload implements Workload {
-  /// Of the steps that begin while no change is under way.
+  /// So many steps go on to a change, of those that succeed while none is under way.
   private static final int CHANGES_PERCENT = 30;
 
   private final Workload beside;
@@ -27,8 +26,11 @@ final class JobsWorkload implements Workload {
 
   @Override
   public Ending step(Client client) {
-    if (!client.chance(CHANGES_PERCENT) || !changing.compareAndSet(false, true)) {
-      return beside.step(client);
+    Ending recorded = beside.step(client);
+    if (recorded != Ending.OK
+        || !client.chance(CHANGES_PERCENT)
+        || !changing.compareAndSet(false, true)) {
+      return recorded;
     }
     try {
       int choice = client.random().nextInt(Integer.MAX_VALUE);
