@@ -34,13 +34,8 @@ final class OnlinePass implements AutoCloseable {
   /// So few changed rows are left to the last round.
   private static final int ROWS_OF_LAST_ROUND = 200;
 
-  /// Rows of each shard in a part: at first, and at most.
-  private static final int PART_ROWS_FIRST = 1 << 10;
-
-  private static final int PART_ROWS_MAX = 1 << 17;
-
-  /// About so long a part should take: so much is lost with a crash.
-  private static final Duration PART_TIME = Duration.ofSeconds(4);
+  /// So often a pass that rests looks whether it is to end.
+  private static final Duration LOOK = Duration.ofMillis(100);
 
   /// Shards vouch for so old a timestamp without being waited for.
   private static final long LAG = HlcTimestamp.packMillis(1_000);
@@ -52,7 +47,7 @@ final class OnlinePass implements AutoCloseable {
   private final RowWorker worker;
   private final Draft draft;
   private final KeyWatch changed;
-  private int partRows = PART_ROWS_FIRST;
+  private final PassPace pace;
 
   /// The first key that is still to be read; null if none is.
   private byte @Nullable [] next;
@@ -77,6 +72,7 @@ final class OnlinePass implements AutoCloseable {
     this.engine = engine;
     this.work = work;
     this.working = working;
+    this.pace = PassPace.of(session.services());
     this.drafts = from == null ? StorageNumbers.drafts(storage, work.draftCount()) : from.drafts();
     this.worker = engine.worker(work, work.storedUnder(drafts), session);
     this.draft =
@@ -106,7 +102,8 @@ final class OnlinePass implements AutoCloseable {
     return rows;
   }
 
-  /// Takes the next part of the table, and what had changed a while before it began.
+  /// Takes the next part of the table, and what had changed a while before it began; rests if its
+  /// session has set a limit.
   void nextPart() {
     long begun = engine.now() - LAG;
     long since = engine.clock().monotonicNanos();
@@ -116,15 +113,26 @@ final class OnlinePass implements AutoCloseable {
         engine
             .storage()
             .<Optional<byte[]>>lookAt(
-                at, snapshot -> Optional.ofNullable(worker.stride(snapshot, left, partRows)))
+                at, snapshot -> Optional.ofNullable(worker.stride(snapshot, left, pace.partRows())))
             .orElse(null);
     KeyRange part = end == null ? left : new KeyRange(left.start(), end, null);
-    rows += engine.storage().lookAt(at, snapshot -> draft.add(part, snapshot));
+    long taken = engine.storage().lookAt(at, snapshot -> draft.add(part, snapshot));
+    rows += taken;
     next = end;
     sound = true;
-    double faster = (double) PART_TIME.toNanos() / (engine.clock().monotonicNanos() - since + 1);
-    partRows = Math.clamp((long) (partRows * Math.min(faster, 8)), 1, PART_ROWS_MAX);
+    long ended = engine.clock().monotonicNanos();
+    Duration rest = pace.done(taken, Duration.ofNanos(ended - since));
     var _ = reach(begun);
+    if (hasParts()) {
+      rest(rest.minusNanos(engine.clock().monotonicNanos() - ended));
+    }
+  }
+
+  private void rest(Duration time) {
+    for (Duration left = time; left.isPositive(); left = left.minus(LOOK)) {
+      working.run();
+      Patience.pause(left.compareTo(LOOK) < 0 ? left : LOOK);
+    }
   }
 
   /// Follows the changes as long as that leaves less to do.

@@ -73,6 +73,7 @@ public final class Settings {
       "integer_datetimes", "on",
       "IntervalStyle", "postgres",
       "is_superuser", "on",
+      "job_rows_per_second", "0",
       "lc_collate", "C",
       "lc_ctype", "C.UTF-8",
       "lc_messages", "C",
@@ -327,6 +328,7 @@ public final class Settings {
       case "statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout" ->
           Long.toString(millis(name, text));
       case "extra_float_digits" -> digits(text);
+      case "job_rows_per_second" -> count(name, text);
       case "client_min_messages" -> messageLevel(text).setting();
       case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> text.isEmpty() ? "C" : text;
       default -> text;
@@ -337,6 +339,13 @@ public final class Settings {
     return new SqlError(
         SqlState.INVALID_PARAMETER_VALUE,
         "invalid value for parameter \"%s\": \"%s\"".formatted(name, text));
+  }
+
+  private static String count(String name, String text) {
+    if (!text.strip().matches("[0-9]{1,9}")) {
+      throw invalid(name, text).withHint("Give a whole number below a billion, or 0 for no limit.");
+    }
+    return Integer.valueOf(text.strip()).toString();
   }
 
   private static MessageLevel messageLevel(String text) {

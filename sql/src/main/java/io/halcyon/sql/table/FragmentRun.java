@@ -151,10 +151,16 @@ public final class FragmentRun {
     entries.read(key, keyLength, record, slots, builders, rows);
     rows++;
     entryBytes += keyLength + valueLength;
-    if (rows == Batch.ROWS || entryBytes >= BATCH_BYTES_MAX) {
+    if (rows == Batch.ROWS || entryBytes >= BATCH_BYTES_MAX || hasEnough()) {
       flush();
     }
     return !full;
+  }
+
+  /// Without conditions a page has just as many rows as were asked for: so a range is cut into
+  /// parts.
+  private boolean hasEnough() {
+    return conditions.isEmpty() && returnedRows + rows == fragment.enough();
   }
 
   /// A node runs as many fragments at a time as it has cores: all of a batch gets what one value

@@ -81,7 +81,8 @@ final class ShardRows {
             groups == null ? returned.stream().sorted().toList() : List.of(),
             groups,
             left.isEmpty() ? ranking(work.ranking(), columns, context) : null,
-            Math.clamp(access.rowsMax(), 1, Integer.MAX_VALUE));
+            // The router may drop rows, and a whole batch costs less than a further page.
+            Math.clamp(access.rowsMax(), sent.isEmpty() ? Batch.ROWS : 1, Integer.MAX_VALUE));
     return new ShardRows(
         transaction,
         index,

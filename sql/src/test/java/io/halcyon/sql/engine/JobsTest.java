@@ -31,6 +31,13 @@ class JobsTest {
   }
 
   @Test
+  void aLimitIsAWholeNumber() {
+    assertThat(sql.ask("set job_rows_per_second = -1").error())
+        .extracting(Answer.Failure::sqlState)
+        .isEqualTo("22023");
+  }
+
+  @Test
   void whatIsQuickOrPartOfMoreIsNoJob() {
     sql.run("alter table t add more int default 1");
     sql.run("create index on t (i); create index on t (more)");

@@ -230,6 +230,21 @@ class SchemaJobsIT {
   }
 
   @Test
+  void aJobTakesNoMoreRowsThanItsSessionAllows() throws Exception {
+    run(changer, "set job_rows_per_second = 2");
+    Future<?> change = later("create index t_v on t (v)");
+    await("exists (select from halcyon_jobs where status = 'running' and rows_done > 0)");
+    // Without a limit the first part alone has more.
+    assertThat(Long.parseLong(lastJob("rows_done"))).isLessThan(1_000);
+    run(other, "cancel job " + lastJob("job_id"));
+    assertFails("57014", change);
+
+    run(changer, "set job_rows_per_second = 50000");
+    run(changer, "create index t_v on t (v)");
+    run(other, "select bt_index_check('t_v')");
+  }
+
+  @Test
   void aJobThatIsCancelledChangesNothing() throws Exception {
     Future<?> change = halted("alter table t alter v type text using v + " + HALTING);
     String job = lastJob("job_id");
