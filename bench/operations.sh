@@ -2,7 +2,7 @@
 # operations.sh [PART...] - what a cluster's clients notice of its operation, and how fast data moves.
 #
 #   overload   puts at five times the rate that the cluster can do, beside that rate
-#   grow       YCSB-B at a fixed rate while a fourth node takes its share, beside a quiet time
+#   grow       YCSB-B at a fixed rate while a fourth node takes its share, beside a quiet time; twice
 #   roll       the same load while each node and router is restarted
 #   move       a shard is added, and another removed, without a throttle
 #   majority   two nodes are killed, and one is started again while a put waits (Linux)
@@ -56,19 +56,28 @@ overload() {
   cluster status
 }
 
-take_share() {
-  nice -n 19 "$halcyon" admin rebalance resume
+take_share() { # node
+  "$halcyon" admin rebalance resume
   # The console's events cost less to ask for than a command's JVM.
-  until [ "$(curl -sf http://127.0.0.1:7480/cluster.json | grep -oE 'is on n[1-3], n[1-3], n4' | wc -l)" -ge 3 ]; do sleep 1; done
+  until [ "$(curl -sf http://127.0.0.1:7480/cluster.json | grep -oE "is on n[1-3], n[1-3], $1" | wc -l)" -ge 3 ]; do sleep 1; done
 }
 
 # The new JVM's start is measured apart: here it takes the others' cores, which it would not on a machine of its own.
-grow() {
+add_node() { # node
   "$halcyon" admin rebalance pause
+  under_load "join-$1" "$duration" cluster add-node
+  steady "quiet-$1" "$duration"
+  under_load "grow-$1" "$duration" take_share "$1"
+}
+
+# The first time the old nodes compile much of their code anew, for ways that it has never gone; the second is as in
+# a cluster that has run for a while.
+grow() {
   steady warm-up $((2 * duration)) >/dev/null
-  under_load join "$duration" cluster add-node
-  steady quiet "$duration"
-  under_load grow "$duration" take_share
+  add_node n4
+  "$halcyon" admin node decommission n4
+  cluster kill n4
+  add_node n5
   "$halcyon" admin cluster
 }
 
