@@ -43,16 +43,22 @@ under_load() { # label seconds command...
   wait $!
 }
 
+rate_of() { python3 -c 'import json, sys; print(int(json.load(sys.stdin)["ops_per_s"]))' <"$work/$1.json"; }
+
+peak() { load peak --no-load --steps put:4096 --warm-up "$1" --duration "$duration"; }
+
+# What the cluster can do drifts, with its compactions and the machine: each overload lies between two peaks.
 overload() {
-  load peak --no-load --steps put:4096 --warm-up "$duration" --duration "$duration"
-  local peak
-  peak=$(python3 -c 'import json, sys; print(int(json.load(sys.stdin)["ops_per_s"]))' <"$work/peak.json")
+  peak $((2 * duration))
+  local before
   # Each connection is a client that knows nothing of the others; four in five must fail.
-  for connections in 2 16; do
-    load "overload-$connections" --no-load --workload put --rate $((5 * peak)) --connections $connections \
+  for connections in 2 16 2 16; do
+    before=$(rate_of peak)
+    load "overload-$connections" --no-load --workload put --rate $((5 * before)) --connections $connections \
       --clients 110000 --warm-up 30 --duration "$duration" || echo "the generator ended with $?" >&2
+    peak 10
+    echo "goodput with $connections clients: $((200 * $(rate_of "overload-$connections") / (before + $(rate_of peak)))) % of the peaks around it"
   done
-  load peak-after --no-load --steps put:4096 --duration "$duration"
   cluster status
 }
 
