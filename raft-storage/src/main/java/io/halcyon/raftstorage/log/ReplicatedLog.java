@@ -48,6 +48,12 @@ public interface ReplicatedLog extends AutoCloseable {
     return status().ready();
   }
 
+  /// Returns the first entry that is appended here and not yet on this replica's disk; 0 if there
+  /// is none, or the replica has stopped. Looks at no file.
+  default long unsyncedIndex() {
+    return 0;
+  }
+
   /// Returns a moment of the process's monotonic clock at or after which no entry of another leader
   /// has arrived here, by append or by checkpoint; empty if that is not known.
   default OptionalLong lastArrivalNanos() {
@@ -62,6 +68,14 @@ public interface ReplicatedLog extends AutoCloseable {
   /// Moves the leadership to `target`; only the leader can. Completes once `target` leads, else
   /// exceptionally with a `HalcyonException`; the leadership may then be anywhere.
   CompletableFuture<Void> transferLeadership(NodeId target);
+
+  /// Asks `heir` to stand for election at once; for a leader that cannot commit. Unlike {@link
+  /// #transferLeadership} it needs nothing of this replica's disk: neither that it is ready, nor
+  /// that its membership is committed. Completes once `heir` stands, else exceptionally with a
+  /// `HalcyonException`, as when it misses an entry.
+  default CompletableFuture<Void> resign(NodeId heir) {
+    return transferLeadership(heir);
+  }
 
   /// Makes the membership exactly `members` as voters and `learners` without a vote; only the
   /// leader can. At most one voter may be added or removed in a call, and an added one must be a

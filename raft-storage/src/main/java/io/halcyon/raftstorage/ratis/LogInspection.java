@@ -54,6 +54,20 @@ final class LogInspection {
     return info.getLifeCycleState().isRunning() && info.isLeaderReady();
   }
 
+  static long unsyncedIndex(RaftServer.Division division) {
+    if (!division.getInfo().getLifeCycleState().isRunning()) {
+      return 0;
+    }
+    try {
+      var log = division.getRaftLog();
+      var last = log.getLastEntryTermIndex();
+      long synced = log.getFlushIndex();
+      return last != null && last.getIndex() > synced ? synced + 1 : 0;
+    } catch (IllegalStateException _) {
+      return 0; // closed meanwhile
+    }
+  }
+
   private static Role role(DivisionInfo info) {
     return switch (info.getCurrentRole()) {
       case LEADER -> Role.LEADER;

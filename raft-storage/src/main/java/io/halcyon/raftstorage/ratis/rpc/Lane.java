@@ -16,19 +16,25 @@ final class Lane {
   private final Executor executor;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean running;
-  private volatile RaftServer.@Nullable Division division;
+  private volatile @Nullable Confirmations replica;
 
   Lane(Executor executor) {
     this.executor = executor;
   }
 
-  /// Returns the group's division as last seen; it may have been closed since.
-  RaftServer.@Nullable Division division() {
-    return division;
+  /// Returns the group's replica as last seen; it may have been closed since.
+  @Nullable Confirmations replica() {
+    return replica;
   }
 
-  void division(RaftServer.@Nullable Division current) {
-    division = current;
+  /// Returns the replica of a division: another one once it has been opened anew. For the holder.
+  Confirmations replica(RaftServer.Division current) {
+    Confirmations known = replica;
+    if (known == null || !known.division().equals(current)) {
+      known = new Confirmations(current);
+      replica = known;
+    }
+    return known;
   }
 
   /// Takes the lane if it is free; then {@link #leave} must follow.

@@ -108,6 +108,10 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
     return counters;
   }
 
+  RaftInbound inbound() {
+    return inbound;
+  }
+
   /// Runs what may block.
   Executor blocking() {
     return blocking;

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -87,6 +88,13 @@ final class RaftInbound {
     services.forEach((call, service) -> transport.unserve(call.service, service));
   }
 
+  /// See {@link Confirmations#isWriting}.
+  boolean isWriting(RaftGroupId group) {
+    Lane lane = lanes.get(group.toByteString());
+    Confirmations replica = lane == null ? null : lane.replica();
+    return replica != null && replica.isWriting();
+  }
+
   private void append(Incarnation from, byte[] body, Answer answer) {
     AppendEntriesRequestProto request = parse(AppendEntriesRequestProto.parser(), body, answer);
     if (request == null || !isFrom(from, request.getServerRequest(), answer)) {
@@ -97,10 +105,11 @@ final class RaftInbound {
           request.getServerRequest().getRaftGroupId().getId(), clock.monotonicNanos());
     }
     Lane lane = lane(request.getServerRequest());
-    if (isSteady(lane, from, request) && lane.tryEnter()) {
+    Confirmations known = lane.replica();
+    if (known != null && isSteady(known.division(), from, request) && lane.tryEnter()) {
       try {
         counters.inlineAppends.increment();
-        handle(request, server::appendEntriesAsync, answer);
+        handle(request, known::append, answer);
       } finally {
         lane.leave();
       }
@@ -110,7 +119,7 @@ final class RaftInbound {
           lane,
           request.getServerRequest(),
           answer,
-          () -> handle(request, server::appendEntriesAsync, answer));
+          replica -> handle(request, replica::append, answer));
     }
   }
 
@@ -122,7 +131,7 @@ final class RaftInbound {
           lane,
           request.getServerRequest(),
           answer,
-          () ->
+          _ ->
               handle(
                   request,
                   r -> CompletableFuture.completedFuture(server.installSnapshot(r)),
@@ -144,7 +153,8 @@ final class RaftInbound {
     return lanes.computeIfAbsent(header.getRaftGroupId().getId(), _ -> new Lane(blocking));
   }
 
-  private void handOver(Lane lane, RaftRpcRequestProto header, Answer answer, Runnable task) {
+  private void handOver(
+      Lane lane, RaftRpcRequestProto header, Answer answer, Consumer<Confirmations> task) {
     ByteString group = header.getRaftGroupId().getId();
     lane.submit(() -> {
       RaftServer.Division division;
@@ -161,18 +171,14 @@ final class RaftInbound {
         answer.fail("the replica is still reading its log");
         return;
       }
-      lane.division(division);
-      task.run();
+      task.accept(lane.replica(division));
     });
   }
 
   /// Returns whether the replica follows the sender in the request's term, so that an append
   /// changes neither role nor term.
-  private static boolean isSteady(Lane lane, Incarnation from, AppendEntriesRequestProto request) {
-    RaftServer.Division division = lane.division();
-    if (division == null) {
-      return false;
-    }
+  private static boolean isSteady(
+      RaftServer.Division division, Incarnation from, AppendEntriesRequestProto request) {
     DivisionInfo info = division.getInfo();
     return info.getLifeCycleState() == LifeCycle.State.RUNNING
         && (info.isFollower() || info.isListener())

@@ -120,7 +120,8 @@ final class Succession {
   /// As if the leader had handed over; Ratis refuses that once the term of the last entry is past.
   private void stand(RaftServer.Division replica, TermIndex last) throws IOException {
     RaftPeerId leader = replica.getInfo().getLeaderId();
-    if (leader != null) {
+    // Nor does Ratis's timer let it stand then: as a leader it would count on a wrong flush index.
+    if (leader != null && !rpc.inbound().isWriting(replica.getMemberId().getGroupId())) {
       server.startLeaderElection(
           StartLeaderElectionRequestProto.newBuilder()
               .setServerRequest(header(replica, leader, server.getId()))

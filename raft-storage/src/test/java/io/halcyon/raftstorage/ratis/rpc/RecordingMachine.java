@@ -39,6 +39,9 @@ final class RecordingMachine extends BaseStateMachine {
   static final class Disk {
     volatile @Nullable Snapshot snapshot;
     final AtomicInteger installs = new AtomicInteger();
+
+    /// The log's writer waits for it before each sync.
+    volatile CompletableFuture<Void> working = CompletableFuture.completedFuture(null);
   }
 
   private final Disk disk;
@@ -60,6 +63,11 @@ final class RecordingMachine extends BaseStateMachine {
       throws java.io.IOException {
     super.initialize(server, group, storage);
     getLifeCycle().startAndTransition(this::load);
+  }
+
+  @Override
+  public CompletableFuture<Void> flush(long index) {
+    return disk.working;
   }
 
   @Override

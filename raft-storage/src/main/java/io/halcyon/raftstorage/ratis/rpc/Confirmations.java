@@ -1,0 +1,64 @@
+package io.halcyon.raftstorage.ratis.rpc;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/// Sees to it that a replica confirms only entries that are on its disk (docs/adr/0051).
+///
+/// Ratis waits for the disk only on behalf of entries that are new to its log. One that is sent
+/// again, because the first answer took too long, it would confirm from memory.
+///
+/// One for each time that a replica is opened. {@link #append} is called by the holder of its
+/// {@link Lane}, {@link #isWriting} by anybody.
+final class Confirmations {
+  private final RaftServer.Division division;
+
+  /// The answer to the last append that has changed the log. The log's writer keeps the order.
+  private volatile CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
+
+  Confirmations(RaftServer.Division division) {
+    this.division = division;
+  }
+
+  RaftServer.Division division() {
+    return division;
+  }
+
+  /// Returns whether something of a leader's is on its way to the disk. That may be a cut of the
+  /// log; until it is made, Ratis's flush index is that of the entries which are to go.
+  boolean isWriting() {
+    return !writing.isDone();
+  }
+
+  /// Hands an append to Ratis. The answer is a failure if it would confirm too much; the leader
+  /// tries again then.
+  CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+      throws IOException {
+    RaftServer server = division.getRaftServer();
+    if (request.getEntriesCount() == 0) {
+      return server.appendEntriesAsync(request);
+    }
+    RaftLog log = division.getRaftLog();
+    TermIndex last = TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
+    TermIndex before = log.getLastEntryTermIndex();
+    CompletableFuture<AppendEntriesReplyProto> answer = server.appendEntriesAsync(request);
+    boolean changed = !last.equals(before) && last.equals(log.getLastEntryTermIndex());
+    boolean overtakes = !changed && isWriting();
+    if (changed) {
+      writing = answer;
+    }
+    return answer.thenApply(reply -> {
+      if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+          && (overtakes || log.getFlushIndex() < reply.getMatchIndex())) {
+        throw new CompletionException(new IOException(last + " is not on the disk yet"));
+      }
+      return reply;
+    });
+  }
+}
