@@ -244,7 +244,7 @@ final class ActiveNode implements AutoCloseable {
   }
 
   private Pace.Reading reading() {
-    return pace.reading();
+    return pace.reading(duties.leadership().stalledFor());
   }
 
   private InetSocketAddress raftAddress(NodeId node) {
@@ -330,7 +330,7 @@ final class ActiveNode implements AutoCloseable {
 
   /// Moves leadership of every shard to others; returns how many were moved.
   int moveLeadersAway() {
-    return duties.moveLeadersAway();
+    return duties.leadership().moveLeadersAway();
   }
 
   /// Gives up the lease and says so, so that nobody waits for it to run out. The node serves no
@@ -449,7 +449,7 @@ final class ActiveNode implements AutoCloseable {
           systemLeader().gained();
           systemShard().orElseThrow().seed(resources.view().current());
         } else {
-          duties.installOwnership(shard);
+          duties.leadership().installOwnership(shard);
         }
       } catch (HalcyonException e) {
         log.atInfo()

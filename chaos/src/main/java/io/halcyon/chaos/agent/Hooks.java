@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// What the patched classes of a server call. Public because they are in other packages; not for
 /// anybody else. Thread-safe.
 public final class Hooks {
+  private static final long LOOK_NANOS = 50_000_000;
   private static final Map<FileChannel, Path> LOGS =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -60,15 +61,19 @@ public final class Hooks {
   public static void force(FileChannel channel, boolean metadata) throws IOException {
     Controls set = controls;
     if (set != null) {
-      long pause = set.forcePauseNanos();
-      if (pause > 0) {
-        LockSupport.parkNanos(pause);
-      }
+      pause(set);
     }
     if (forces) {
       long position = channel.position();
       channel.force(metadata);
       note(channel, position);
+    }
+  }
+
+  /// A pause ends early when the disk is well again.
+  private static void pause(Controls set) {
+    for (long paused = 0; paused < set.forcePauseNanos(); paused += LOOK_NANOS) {
+      LockSupport.parkNanos(Math.min(set.forcePauseNanos() - paused, LOOK_NANOS));
     }
   }
 

@@ -164,6 +164,8 @@ public sealed interface Fault {
                   f.ahead().toMillis() / 1e3,
                   f.times(),
                   seconds(f.period().multipliedBy(f.times())));
+      case SlowDisk f when f.each().equals(f.length()) ->
+          "disk of " + f.server() + " hangs for " + seconds(f.length());
       case SlowDisk f ->
           "disk of %s takes %d ms longer, for %s"
               .formatted(f.server(), f.each().toMillis(), seconds(f.length()));

@@ -70,6 +70,9 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   /// Long enough for the cluster to notice, and to show what it is like afterwards.
   private static final Duration LIMP_LENGTH = Duration.ofSeconds(30);
 
+  /// Long enough to tell whether the others go on without the node.
+  private static final Duration STALL_LENGTH = Duration.ofSeconds(15);
+
   private static final Duration LIMP_EACH = Duration.ofMillis(50);
 
   /// A fault that is to come.
@@ -159,6 +162,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
               any(nodes),
               Duration.ofMillis(random.nextInt(SLOW_MILLIS_MIN, SLOW_MILLIS_MAX)),
               cut());
+      case STALL -> new Fault.SlowDisk(any(nodes), STALL_LENGTH, STALL_LENGTH);
       case LIMP -> new Fault.SlowDisk(any(nodes), LIMP_EACH, LIMP_LENGTH);
       case FULL_DISK ->
           new Fault.FullDisk(

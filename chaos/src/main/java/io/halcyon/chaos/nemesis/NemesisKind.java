@@ -34,6 +34,7 @@ public enum NemesisKind {
   CLOCK_DRIFT("clock-drift", "clock", 2, "a node's clock goes up to 20 % too fast or too slow"),
   SLOW_DISK("slow-disk", "disk", 2, "a node needs 20 to 200 ms longer to force its log to disk"),
   LIMP("limp", "disk", 3, "a node needs 50 ms longer to force its log to disk, for half a minute"),
+  STALL("stall", "disk", 3, "a node's log is not forced to disk at all, for 15 s"),
   FULL_DISK("full-disk", "disk", 3, "a node's disk has no space left"),
   DAMAGE("damage", "disk", 3, "a byte flips in a table or log file of a node that was killed"),
   DRAIN("drain", "operation", 2, "a node is drained, ends gracefully, and starts again"),

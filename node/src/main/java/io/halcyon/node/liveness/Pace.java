@@ -29,7 +29,8 @@ public final class Pace implements PeerService {
   /// How often logs have been forced to disk, and how long that took in all.
   public record Syncs(long count, double nanos) {}
 
-  /// @param syncMicros mean time to force a log to disk since the last reading; 0: none was
+  /// @param syncMicros mean time to force a log to disk since the last reading, or that of a stall;
+  ///   0: none was
   /// @param peerMicros time of a message and its answer, for most of the other nodes; 0: not known
   public record Reading(int syncMicros, int peerMicros) {}
 
@@ -57,10 +58,14 @@ public final class Pace implements PeerService {
   }
 
   /// Returns what was measured since the last call, and begins to measure anew.
-  public synchronized Reading reading() {
+  ///
+  /// @param stalled for how long a log has been waiting for the disk: what does not end is in no
+  ///   mean
+  public synchronized Reading reading(Duration stalled) {
     Syncs now = syncs.get();
     long count = now.count() - last.count();
-    double micros = count == 0 ? 0 : (now.nanos() - last.nanos()) / count / 1e3;
+    double mean = count == 0 ? 0 : (now.nanos() - last.nanos()) / count;
+    double micros = Math.max(mean, stalled.toNanos()) / 1e3;
     last = now;
     int peer = peerMicros();
     peers.peers().forEach(this::measure);

@@ -289,6 +289,12 @@ public final class Replica {
     return log().status();
   }
 
+  /// See `ReplicatedLog.unsyncedIndex`.
+  public long unsyncedIndex() {
+    ReplicatedLog current = replicatedLog;
+    return current == null ? 0 : current.unsyncedIndex();
+  }
+
   /// Returns a moment after which no entry of another leader has arrived; empty if not known.
   public OptionalLong lastArrivalNanos() {
     return log().lastArrivalNanos();
@@ -296,6 +302,11 @@ public final class Replica {
 
   public CompletableFuture<Void> transferLeadership(NodeId target) {
     return log().transferLeadership(target);
+  }
+
+  /// See `ReplicatedLog.resign`.
+  public CompletableFuture<Void> resign(NodeId heir) {
+    return log().resign(heir);
   }
 
   /// Changes who takes part in the shard's group; see `ReplicatedLog.changeMembers`.

@@ -1,0 +1,279 @@
+package io.halcyon.node;
+
+import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.node.liveness.Stalls;
+import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.movement.TokenMover;
+import io.halcyon.node.replica.Replica;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.raftstorage.log.LogStatus;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Hands the shards that this node leads to others: for balance, before it ends, and when it is
+/// slow or its disk hangs. Thread-safe.
+final class Leadership {
+  private static final Logger log = LoggerFactory.getLogger(Leadership.class);
+
+  private static final long TRANSFER_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /// Balance is no reason to disturb a shard that has just got a leader.
+  private static final long SETTLED_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /// A follower that misses more entries than this would take too long to take over.
+  private static final long LAG_ENTRIES_MAX = 1_000;
+
+  /// Since when a shard has been seen to be led here, in one term.
+  private record Lead(long term, long sinceNanos) {}
+
+  private final ActiveNode node;
+  private final NodeResources resources;
+  private final Stalls stalls = new Stalls();
+  private final Map<ShardId, Long> lastTransfer = new ConcurrentHashMap<>();
+  private final Map<ShardId, Lead> leads = new ConcurrentHashMap<>();
+
+  Leadership(ActiveNode node, NodeResources resources) {
+    this.node = node;
+    this.resources = resources;
+  }
+
+  /// Installs the first ring's ownership in a shard that has none (rule R1). What a shard owns
+  /// later comes by movement only.
+  void installOwnership(ShardId shard) {
+    Replica replica = node.replicas().find(shard.value());
+    if (replica == null || !replica.leading() || replica.ownedEpoch() != 0) {
+      return;
+    }
+    ClusterState state = resources.view().current();
+    boolean first =
+        state.getRing().getShardsList().contains(shard.value())
+            && resources.view().shard(shard).filter(s -> s.getOwnedEpoch() == 0).isPresent();
+    if (first) {
+      // Others may have changed since. The next round sees whether it was committed.
+      var _ = replica.own().putOwnership(state.getRing().toBuilder().setEpoch(1).build());
+    }
+  }
+
+  /// Looks for logs that do not get to the disk, and hands their shards over (docs/adr/0051). Is
+  /// called every {@link Stalls#LOOK}.
+  void escapeStalls() {
+    Map<ShardId, Long> unsynced = new HashMap<>();
+    node.replicas()
+        .all()
+        .forEach(replica -> unsynced.put(replica.shard(), replica.unsyncedIndex()));
+    for (ShardId shard : stalls.look(unsynced, resources.clock().physical().monotonicNanos())) {
+      Replica replica = node.replicas().find(shard.value());
+      if (replica != null) {
+        Stalls.heir(replica.status().membership(), unsynced.getOrDefault(shard, Long.MAX_VALUE))
+            .ifPresent(heir -> escape(replica, heir));
+      }
+    }
+  }
+
+  /// Without success the next look tries again.
+  private static void escape(Replica replica, NodeId heir) {
+    var _ =
+        replica
+            .resign(heir)
+            .whenComplete((_, error) ->
+                (error == null ? log.atWarn() : log.atDebug().setCause(error))
+                    .addKeyValue("shard", replica.shard())
+                    .addKeyValue("to", heir)
+                    .log("the log does not get to the disk: handing the shard over"));
+  }
+
+  /// Returns for how long a log has been waiting for the disk; zero if none has.
+  Duration stalledFor() {
+    return stalls.longest();
+  }
+
+  /// Hands leadership to the preferred leader: the first replica whose node is up, not draining and
+  /// not slow.
+  void balance() {
+    for (Replica replica : node.replicas().all()) {
+      if (replica.distrusted()) {
+        // Only a new term makes its log certain again; whoever can take it over may.
+        otherHosts(replica.shard()).stream()
+            .filter(this::reachable)
+            .findAny()
+            .ifPresent(target -> transfer(replica, target));
+      } else if (replica.leading()) {
+        if (!replica.shard().equals(ShardId.SYSTEM)) {
+          installOwnership(replica.shard());
+        }
+        if (settled(replica)) {
+          preferred(replica.shard())
+              .filter(target -> !target.equals(node.identity().node()))
+              .filter(target -> reachable(target) && caughtUp(replica, target))
+              .ifPresent(target -> transfer(replica, target));
+        }
+      }
+    }
+  }
+
+  /// Returns whether the shard has been led here for a while and can be spared, or must be led
+  /// elsewhere.
+  private boolean settled(Replica replica) {
+    NodeId self = node.identity().node();
+    boolean leaves = resources.view().node(self).filter(n -> !shouldLead(n)).isPresent();
+    if (leaves || resources.view().shard(replica.shard()).filter(s -> loses(s, self)).isPresent()) {
+      return true;
+    }
+    // The system shard is no load, and all leases hang on it: not for a node that has just started.
+    if (replica.shard().equals(ShardId.SYSTEM)
+        || TokenMover.needsLeader(resources.view().current(), replica.shard())) {
+      return false;
+    }
+    long now = resources.clock().physical().monotonicNanos();
+    long term = replica.leaderTerm();
+    Lead lead =
+        leads.merge(
+            replica.shard(),
+            new Lead(term, now),
+            (before, fresh) -> before.term() == term ? before : fresh);
+    return now - lead.sinceNanos() >= SETTLED_NANOS;
+  }
+
+  /// Returns whether the process that is connected is the one that the cluster takes to be active:
+  /// handing a shard to a dead node, or to one that has yet to join, costs seconds without a
+  /// leader. A process that joined again is connected under its first incarnation, not a later one.
+  private boolean reachable(NodeId target) {
+    return node.transport()
+        .connected(target)
+        .flatMap(
+            peer -> resources.view().node(target).filter(n -> n.getIncarnation() >= peer.number()))
+        .isPresent();
+  }
+
+  /// One whose disk hangs may miss few entries, but has confirmed none in this term.
+  private static boolean caughtUp(Replica replica, NodeId target) {
+    LogStatus status = replica.status();
+    return status.membership().followers().stream()
+        .anyMatch(follower ->
+            follower.node().equals(target)
+                && follower.matchIndex() > 0
+                && follower.matchIndex() + LAG_ENTRIES_MAX >= status.commitIndex());
+  }
+
+  private Optional<NodeId> preferred(ShardId shard) {
+    ClusterView view = resources.view();
+    return view.shard(shard).stream()
+        .flatMap(record ->
+            record.getReplicasList().stream()
+                .map(replica -> new NodeId(replica.getNode()))
+                .filter(host -> !loses(record, host)))
+        .map(view::node)
+        .flatMap(Optional::stream)
+        .filter(Leadership::shouldLead)
+        .map(n -> new NodeId(n.getId()))
+        .findFirst();
+  }
+
+  private static boolean shouldLead(NodeRecord host) {
+    return mayLead(host) && host.getSlow().isEmpty();
+  }
+
+  private static boolean mayLead(NodeRecord host) {
+    return host.getLiveness() == NodeRecord.Liveness.ACTIVE
+        && !host.getDraining()
+        && !host.getDecommissioning();
+  }
+
+  /// Returns whether a replica is about to be taken away from a node, as its successor votes.
+  private static boolean loses(ShardRecord shard, NodeId host) {
+    return shard.hasMove()
+        && shard.getMove().getFrom() == host.value()
+        && (shard.getMove().getTo() == 0
+            || shard.getReplicasList().stream()
+                .anyMatch(replica -> replica.getNode() == shard.getMove().getTo()));
+  }
+
+  private void transfer(Replica replica, NodeId target) {
+    long now = resources.clock().physical().monotonicNanos();
+    Long last = lastTransfer.get(replica.shard());
+    if (last != null && now - last < TRANSFER_PAUSE_NANOS) {
+      return;
+    }
+    lastTransfer.put(replica.shard(), now);
+    var _ =
+        replica
+            .transferLeadership(target)
+            .whenComplete((_, error) ->
+                log.atInfo()
+                    .addKeyValue("shard", replica.shard())
+                    .addKeyValue("to", target)
+                    .addKeyValue("outcome", error == null ? "done" : error.getMessage())
+                    .log("leadership transferred"));
+  }
+
+  /// Moves leadership of every shard to some other replica's node and waits for it, bounded;
+  /// returns how many were moved.
+  int moveLeadersAway() {
+    List<Future<Boolean>> moves =
+        node.replicas().all().stream()
+            .filter(Replica::leading)
+            .map(replica -> resources.background().submit(() -> moveAway(replica)))
+            .toList();
+    int moved = 0;
+    for (Future<Boolean> move : moves) {
+      try {
+        moved += move.get() ? 1 : 0;
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return moved;
+      } catch (ExecutionException e) {
+        log.atWarn().setCause(e).log("leadership not transferred");
+      }
+    }
+    return moved;
+  }
+
+  private boolean moveAway(Replica replica) {
+    return otherHosts(replica.shard()).stream()
+        .anyMatch(target -> transferAndWait(replica, target));
+  }
+
+  private boolean transferAndWait(Replica replica, NodeId target) {
+    try {
+      replica.transferLeadership(target).get(3, TimeUnit.SECONDS);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (ExecutionException | TimeoutException e) {
+      log.atInfo()
+          .addKeyValue("shard", replica.shard())
+          .addKeyValue("to", target)
+          .addKeyValue("reason", e.toString())
+          .log("leadership not transferred");
+      return false;
+    }
+  }
+
+  private List<NodeId> otherHosts(ShardId shard) {
+    ClusterView view = resources.view();
+    return view.shard(shard).map(ShardRecord::getReplicasList).stream()
+        .flatMap(List::stream)
+        .map(replica -> view.node(new NodeId(replica.getNode())))
+        .flatMap(Optional::stream)
+        .filter(Leadership::mayLead)
+        .sorted(Comparator.comparing(n -> !n.getSlow().isEmpty()))
+        .map(n -> new NodeId(n.getId()))
+        .filter(id -> !id.equals(node.identity().node()))
+        .toList();
+  }
+}
