@@ -31,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -197,7 +198,10 @@ public final class Node implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | UncheckedIOException e) {
-      log.atError().setCause(e).log("the node cannot take part; correct this and start it again");
+      log.atError()
+          .addKeyValue("failure", Objects.requireNonNullElse(e.getCause(), e).toString())
+          .setCause(e)
+          .log("the node cannot take part; correct this and start it again");
       closedSignal.completeExceptionally(e);
     }
   }

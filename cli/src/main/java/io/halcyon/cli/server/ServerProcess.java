@@ -57,7 +57,10 @@ final class ServerProcess {
       ended.join();
       return 0;
     } catch (CompletionException e) {
-      log.atError().setCause(e.getCause()).log("the server cannot go on");
+      log.atError()
+          .addKeyValue("failure", origin(e).toString())
+          .setCause(e.getCause())
+          .log("the server cannot go on");
       boolean removed = false;
       try {
         removed = Runtime.getRuntime().removeShutdownHook(hook);
@@ -69,5 +72,10 @@ final class ServerProcess {
       }
       return FAILED;
     }
+  }
+
+  private static Throwable origin(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return cause == null ? failure : origin(cause);
   }
 }
