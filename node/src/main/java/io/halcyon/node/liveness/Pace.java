@@ -65,7 +65,7 @@ public final class Pace implements PeerService {
     Syncs now = syncs.get();
     long count = now.count() - last.count();
     double mean = count == 0 ? 0 : (now.nanos() - last.nanos()) / count;
-    double micros = Math.max(mean, stalled.toNanos()) / 1e3;
+    double micros = Math.max(mean, (double) stalled.toNanos()) / 1e3;
     last = now;
     int peer = peerMicros();
     peers.peers().forEach(this::measure);
