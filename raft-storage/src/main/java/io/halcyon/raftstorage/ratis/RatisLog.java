@@ -13,15 +13,12 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /// A replica's log by Ratis: one division of the process's {@link RatisHost}.
@@ -140,7 +137,6 @@ final class RatisLog implements ReplicatedLog {
     return CompletableFuture.runAsync(() -> urge(heir), Thread::startVirtualThread);
   }
 
-  /// Raft's TimeoutNow (Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 3.10).
   private void urge(NodeId heir) {
     try {
       var last = division.getRaftLog().getLastEntryTermIndex();
@@ -148,21 +144,9 @@ final class RatisLog implements ReplicatedLog {
         throw new HalcyonException(new Failure.NotLeader(shard, leaderHint()));
       }
       var request =
-          StartLeaderElectionRequestProto.newBuilder()
-              .setServerRequest(
-                  RaftRpcRequestProto.newBuilder()
-                      .setRequestorId(division.getId().toByteString())
-                      .setReplyId(GroupNames.peer(heir).toByteString())
-                      .setRaftGroupId(
-                          ProtoUtils.toRaftGroupIdProtoBuilder(
-                              division.getMemberId().getGroupId())))
-              .setLeaderLastEntry(last.toProto())
-              .build();
-      if (!host.server()
-          .getServerRpc()
-          .startLeaderElection(request)
-          .getServerReply()
-          .getSuccess()) {
+          ElectionRequests.timeoutNow(division, division.getId(), GroupNames.peer(heir), last);
+      var reply = host.server().getServerRpc().startLeaderElection(request);
+      if (!reply.getServerReply().getSuccess()) {
         throw new HalcyonException(new Failure.Unavailable(heir + " does not stand for " + shard));
       }
     } catch (IOException | IllegalStateException e) {

@@ -1,22 +1,20 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
 import io.halcyon.core.id.NodeId;
+import io.halcyon.raftstorage.ratis.ElectionRequests;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,7 +100,7 @@ final class Succession {
       RaftServer.Division replica, RaftPeerId voter, TermIndex last, AtomicInteger missing) {
     var preVote =
         RequestVoteRequestProto.newBuilder()
-            .setServerRequest(header(replica, server.getId(), voter))
+            .setServerRequest(ElectionRequests.header(replica, server.getId(), voter))
             .setCandidateTerm(last.getTerm())
             .setCandidateLastEntry(last.toProto())
             .setPreVote(true)
@@ -120,22 +118,11 @@ final class Succession {
   /// As if the leader had handed over; Ratis refuses that once the term of the last entry is past.
   private void stand(RaftServer.Division replica, TermIndex last) throws IOException {
     RaftPeerId leader = replica.getInfo().getLeaderId();
-    // Nor does Ratis's timer let it stand then: as a leader it would count on a wrong flush index.
+    // A replica whose log is still to be cut would, as a leader, count on a wrong flush index.
+    // Ratis's timer waits for that, too.
     if (leader != null && !rpc.inbound().isWriting(replica.getMemberId().getGroupId())) {
       server.startLeaderElection(
-          StartLeaderElectionRequestProto.newBuilder()
-              .setServerRequest(header(replica, leader, server.getId()))
-              .setLeaderLastEntry(last.toProto())
-              .build());
+          ElectionRequests.timeoutNow(replica, leader, server.getId(), last));
     }
-  }
-
-  private static RaftRpcRequestProto header(
-      RaftServer.Division replica, RaftPeerId from, RaftPeerId to) {
-    return RaftRpcRequestProto.newBuilder()
-        .setRequestorId(from.toByteString())
-        .setReplyId(to.toByteString())
-        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId()))
-        .build();
   }
 }

@@ -1,0 +1,33 @@
+package io.halcyon.raftstorage.ratis;
+
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.ProtoUtils;
+
+/// Makes the requests by which a replica brings an election about beside Ratis's timer.
+public final class ElectionRequests {
+  private ElectionRequests() {}
+
+  /// Returns Raft's TimeoutNow (Ongaro, "Consensus: Bridging Theory and Practice", 2014, section
+  /// 3.10): `heir` stands at once, if it follows `leader` and has the entry `last`.
+  public static StartLeaderElectionRequestProto timeoutNow(
+      RaftServer.Division replica, RaftPeerId leader, RaftPeerId heir, TermIndex last) {
+    return StartLeaderElectionRequestProto.newBuilder()
+        .setServerRequest(header(replica, leader, heir))
+        .setLeaderLastEntry(last.toProto())
+        .build();
+  }
+
+  /// Returns the head of a request within the group of a replica.
+  public static RaftRpcRequestProto header(
+      RaftServer.Division replica, RaftPeerId from, RaftPeerId to) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(from.toByteString())
+        .setReplyId(to.toByteString())
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId()))
+        .build();
+  }
+}
