@@ -8,6 +8,7 @@ import io.halcyon.chaos.cluster.LocalSpec;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.hlc.SystemClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,12 +53,14 @@ class StalledDiskIT {
 
   /// Each look is a request to every node.
   private static ServerId leader(LocalCluster cluster, int shard) {
-    while (true) {
+    long until = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
+    while (SystemClock.INSTANCE.monotonicNanos() < until) {
       ServerId leader = cluster.leaders().get(shard);
       if (leader != null) {
         return leader;
       }
     }
+    throw new AssertionError("nobody leads s" + shard);
   }
 
   private static void write(HalcyonClient client, String value) {

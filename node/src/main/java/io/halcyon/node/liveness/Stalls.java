@@ -18,7 +18,8 @@ public final class Stalls {
   /// How often {@link #look} is to be called.
   public static final Duration LOOK = Duration.ofMillis(250);
 
-  /// From then on another leader costs less than waiting does.
+  /// From then on another leader costs less than waiting does. Four looks, of which some may come
+  /// early.
   private static final Duration STALLED = Duration.ofMillis(900);
 
   /// An entry that was not on the disk at each look of some time.

@@ -25,7 +25,8 @@ public final class HalcyonRpcType implements RpcType {
   ///
   /// Also lets followers append on the calling thread: by default Ratis holds each append back
   /// until the one before it is on disk, over two thread hand-offs, which denies pipelined appends
-  /// a common fsync. The order that this is meant to protect is kept by {@link Lane}.
+  /// a common fsync. The order that this is meant to protect is kept by {@link Lane}, and that
+  /// nothing is confirmed before it is on disk by {@link Confirmations}.
   public static void select(
       RaftProperties properties,
       Parameters parameters,
