@@ -35,7 +35,6 @@ import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.txn.floor.Floor;
 import io.halcyon.txn.member.MemberTable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.Set;
@@ -151,7 +150,6 @@ final class ActiveNode implements AutoCloseable {
         state.getNodesList().stream()
             .anyMatch(
                 node -> node.getId() == identity.node().value() && !node.getSlow().isEmpty()));
-    resources.directory().saveState(state);
     resources.background().execute(() -> adapt(state));
     state.getNodesList().stream()
         .map(node -> new NodeId(node.getId()))
@@ -162,9 +160,8 @@ final class ActiveNode implements AutoCloseable {
 
   private void adapt(ClusterState state) {
     if (!closed) {
-      holdings.openNew(state);
-      holdings.dropUnwanted(state);
       duties.stateChanged();
+      holdings.follow(state, this::closed);
     }
   }
 
@@ -208,10 +205,9 @@ final class ActiveNode implements AutoCloseable {
         return;
       }
       active = false;
-      try {
-        identity = resources.directory().nextStart(identity);
-      } catch (IOException e) {
-        throw new UncheckedIOException("cannot count a new incarnation", e);
+      Refusals.Write count = () -> identity = resources.directory().nextStart(identity);
+      if (!resources.refusals().insist(this::closed, count)) {
+        return;
       }
       Incarnation self = identity.self();
       Floor floorSet = new Floor(self);

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,9 +91,26 @@ final class Holdings {
     return hosts.contains(self) ? hosts : List.of();
   }
 
+  /// Saves a state, and opens and deletes replicas as it says. Waits for a disk that refuses until
+  /// there is a later state.
+  void follow(ClusterState state, BooleanSupplier closed) {
+    var _ =
+        resources
+            .refusals()
+            .insist(
+                () ->
+                    closed.getAsBoolean()
+                        || resources.view().current().getVersion() > state.getVersion(),
+                () -> {
+                  resources.directory().saveState(state);
+                  openNew(state);
+                  dropUnwanted(state);
+                });
+  }
+
   /// Opens this node's replicas of shards that have been founded since; other nodes do the same,
   /// and the replicas elect a leader.
-  synchronized void openNew(ClusterState state) {
+  private synchronized void openNew(ClusterState state) {
     for (ShardRecord shard : state.getShardsList()) {
       ShardId id = new ShardId(shard.getId());
       if (shard.getFounded()
@@ -165,22 +183,32 @@ final class Holdings {
             around.listener());
     around.opening(replica);
     try {
-      replica.start(listener ->
-          raft.open(
-              shard,
-              hosts,
-              resources.directory().stores().resolve(shard.toString()),
-              resources.storage(),
-              listener));
+      start(replica, hosts);
     } catch (HalcyonException e) {
       around.repairs().failed(shard, e.failure());
       return;
+    } catch (UncheckedIOException e) {
+      around.repairs().failed(shard, new Failure.Unavailable(e.getMessage() + ": " + e.getCause()));
+      return;
     }
-    resources.directory().markHeld(shard);
     replicas.add(replica);
     metrics.watch(replica);
     resources.metrics().watch(shard, () -> raft.store(shard).orElse(null));
     around.opened(replica);
+  }
+
+  private void start(Replica replica, List<NodeId> hosts) {
+    ShardId shard = replica.shard();
+    // By an older state the next start would delete the replica, whatever it has confirmed.
+    resources.directory().saveState(resources.view().current());
+    Path store = resources.directory().stores().resolve(shard.toString());
+    replica.start(listener -> raft.open(shard, hosts, store, resources.storage(), listener));
+    try {
+      resources.directory().markHeld(shard);
+    } catch (UncheckedIOException e) {
+      replica.close();
+      throw e;
+    }
   }
 
   /// Deletes the replicas that the cluster's state has given to others. Their groups have changed
@@ -188,7 +216,7 @@ final class Holdings {
   ///
   /// @param saved a state that is on disk. With an older one the next start would open the replica
   ///   again, as a voter that has forgotten its log
-  synchronized void dropUnwanted(ClusterState saved) {
+  private synchronized void dropUnwanted(ClusterState saved) {
     for (ShardId shard : resources.directory().held()) {
       if (!wanted(saved, shard) && !wanted(shard)) {
         drop(shard);

@@ -58,6 +58,7 @@ public final class Node implements AutoCloseable {
   private final HlcClock clock;
   private final NodeMetrics metrics = new NodeMetrics();
   private final ClusterView view = new ClusterView();
+  private final Refusals refusals = new Refusals();
   private final @Nullable Tls tls;
   private final AddressBook book;
   private final EventLoops loops;
@@ -181,7 +182,26 @@ public final class Node implements AutoCloseable {
   }
 
   private void extendBound() {
-    pools.background().execute(() -> hlcBound.extend(clock.tick()));
+    pools.background().execute(this::keepBoundAhead);
+  }
+
+  /// Without its clock a node can send nothing, and whatever reads it fails half done.
+  private void keepBoundAhead() {
+    try {
+      hlcBound.extend(clock.tick());
+    } catch (UncheckedIOException e) {
+      cannotTakePart(e);
+    }
+  }
+
+  private void cannotTakePart(Exception e) {
+    if (!closed && !closedSignal.isDone()) {
+      log.atError()
+          .addKeyValue("failure", Objects.requireNonNullElse(e.getCause(), e).toString())
+          .setCause(e)
+          .log("the node cannot take part; correct this and start it again");
+      closedSignal.completeExceptionally(e);
+    }
   }
 
   /// Finds out who the node is, then begins to take part.
@@ -198,11 +218,7 @@ public final class Node implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | UncheckedIOException e) {
-      log.atError()
-          .addKeyValue("failure", Objects.requireNonNullElse(e.getCause(), e).toString())
-          .setCause(e)
-          .log("the node cannot take part; correct this and start it again");
-      closedSignal.completeExceptionally(e);
+      cannotTakePart(e);
     }
   }
 
@@ -233,6 +249,7 @@ public final class Node implements AutoCloseable {
     return new NodeResources(
         config,
         directory,
+        refusals,
         addresses,
         peerBind(),
         tls == null ? null : tls::peerEngine,
@@ -286,10 +303,17 @@ public final class Node implements AutoCloseable {
     return new InetSocketAddress(parsed.getHostString(), parsed.getPort());
   }
 
-  private Optional<String> unready() {
+  Optional<String> unready() {
+    if (closedSignal.isDone()) {
+      return Optional.of("the node is ending");
+    }
     ActiveNode node = current;
     if (node == null) {
       return Optional.of("the node has no cluster yet");
+    }
+    Optional<String> refused = refusals.any();
+    if (refused.isPresent()) {
+      return refused;
     }
     if (!node.active()) {
       return Optional.of("the node is joining its cluster");
@@ -367,7 +391,7 @@ public final class Node implements AutoCloseable {
     return clock;
   }
 
-  /// Completes when the node has been closed; exceptionally if it can never take part.
+  /// Completes when the node has been closed; exceptionally if it cannot take part (any more).
   public CompletableFuture<Void> whenClosed() {
     return closedSignal;
   }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 record NodeResources(
     NodeConfig config,
     NodeDirectory directory,
+    Refusals refusals,
     NodeAddresses addresses,
     InetSocketAddress peerBind,
     @Nullable PeerSecurity peerSecurity,

@@ -91,7 +91,8 @@ final class Repairs {
       while (!failures.remove(shard, TAKEN)) {
         if (failures.put(shard, TAKEN) instanceof Failure.Corrupted
             || resources.directory().isRepairing(shard)) {
-          replace(shard);
+          // The mark cannot be written to a full disk.
+          var _ = resources.refusals().insist(() -> unwanted(shard), () -> replace(shard));
         } else {
           reopen(shard);
         }

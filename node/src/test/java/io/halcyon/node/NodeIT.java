@@ -24,6 +24,7 @@ import io.halcyon.rpc.FreePorts;
 import io.halcyon.rpc.HlcExchange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// node, a fourth node.
 class NodeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final ShardId NEW = new ShardId(9);
   private static final AtomicLong SEQUENCE = new AtomicLong();
 
   @TempDir Path directory;
@@ -252,20 +254,83 @@ class NodeIT {
   /// Whoever restarts nodes in turn goes on when this one is ready.
   @Test
   void aNodeIsNotReadyBeforeItHasOpenedTheReplicaOfANewShard() throws Exception {
+    Node node = firstOfThree();
+    synchronized (node.current().orElseThrow().holdings()) { // as if opening took long
+      hearOfNewShard(node);
+      assertThat(node.ready()).isFalse();
+    }
+  }
+
+  private Node firstOfThree() throws IOException, InterruptedException {
     for (int number = 1; number <= 3; number++) {
       start(number);
     }
     awaitReady();
-    Node node = node(1);
-    synchronized (node.current().orElseThrow().holdings()) { // as if opening took long
-      ClusterState state = node.view().current();
-      node.view()
-          .offer(
-              state.toBuilder()
-                  .setVersion(state.getVersion() + 1_000)
-                  .addShards(state.getShards(1).toBuilder().setId(9).setFounded(true))
-                  .build());
-      assertThat(node.ready()).isFalse();
-    }
+    return node(1);
+  }
+
+  private static void hearOfNewShard(Node node) {
+    ClusterState state = node.view().current();
+    node.view()
+        .offer(
+            state.toBuilder()
+                .setVersion(state.getVersion() + 1_000)
+                .addShards(state.getShards(1).toBuilder().setId(NEW.value()).setFounded(true))
+                .build());
+  }
+
+  /// Takes the name under which the first node writes a file, as a full disk takes the space.
+  private Path refuse(String file) throws InterruptedException {
+    Path name = config(1).data().resolve(file + ".new");
+    await("the name to be free", () -> name.toFile().mkdirs());
+    return name;
+  }
+
+  private static void awaitUnready(Node node, String reason) throws InterruptedException {
+    await(reason, () -> node.unready().orElse("").contains(reason));
+  }
+
+  @Test
+  void aNodeWaitsForItsDiskToJoinAgainAndToReplaceAReplica() throws Exception {
+    Node node = firstOfThree();
+    ActiveNode active = node.current().orElseThrow();
+    Path inTheWay = refuse("identity.properties");
+    active.lease().lost();
+    awaitUnready(node, "cannot count a new incarnation");
+    Files.delete(inTheWay);
+    awaitReady();
+
+    ShardId damaged = new ShardId(1);
+    inTheWay = refuse("repairing/" + damaged);
+    active.repairs().failed(damaged, new Failure.Corrupted(damaged, "says the test"));
+    awaitUnready(node, "cannot note the repair");
+    Files.delete(inTheWay);
+    awaitReady();
+  }
+
+  /// With an older state the next start would delete the replica, and then open it as a voter.
+  @Test
+  void aReplicaIsOpenedWhenTheDiskHasTakenTheStateThatGivesItAndItsMark() throws Exception {
+    Node node = firstOfThree();
+    ActiveNode active = node.current().orElseThrow();
+    AtomicLong heard = new AtomicLong();
+    var _ = node.view().listen(state -> heard.set(state.getVersion()));
+    Path noState = refuse("cluster-state.pb");
+    Path noMark = refuse("held/" + NEW);
+
+    hearOfNewShard(node);
+    assertThat(heard).hasValue(node.view().current().getVersion());
+    awaitUnready(node, "cannot save the cluster state");
+    active.holdings().open(NEW, List.of());
+    assertThat(node.replica(NEW.value())).isEmpty();
+    assertThat(config(1).data().resolve("stores/" + NEW)).doesNotExist();
+
+    Files.delete(noState);
+    await("the log", () -> Files.exists(config(1).data().resolve("stores/" + NEW)));
+    active.holdings().open(NEW, List.of());
+    assertThat(node.replica(NEW.value())).isEmpty();
+
+    Files.delete(noMark);
+    await("the replica", () -> node.replica(NEW.value()).isPresent());
   }
 }

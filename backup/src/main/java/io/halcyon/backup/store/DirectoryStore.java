@@ -48,7 +48,7 @@ final class DirectoryStore implements Store {
   public FileDraft write(String name) throws IOException {
     Path file = directory.resolve(name);
     Path folder = parent(file);
-    Files.createDirectories(folder);
+    DurableFiles.createDirectories(folder);
     return new Draft(file, folder.resolve(file.getFileName() + DRAFT));
   }
 

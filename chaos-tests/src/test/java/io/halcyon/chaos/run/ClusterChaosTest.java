@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.halcyon.chaos.cluster.Backend;
-import io.halcyon.chaos.cluster.Disks;
+import io.halcyon.chaos.cluster.FileSystem;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
 import io.halcyon.chaos.nemesis.NemesisKind;
@@ -78,17 +78,37 @@ class ClusterChaosTest {
     run(Backend.CONTAINERS, List.of(NemesisKind.POWER_NODE, NemesisKind.ONE_WAY));
   }
 
+  /// On btrfs even what is written over needs space.
+  @Test
+  void promisesAreKeptWhileRealDisksFillAndLoseTheirPower()
+      throws IOException, InterruptedException {
+    Optional<String> obstacle = FileSystem.BTRFS.obstacle();
+    assumeTrue(obstacle.isEmpty(), () -> "no real disks are tested: " + obstacle.orElse(""));
+    run(
+        Backend.LOCAL,
+        List.of(NemesisKind.POWER_ALL, NemesisKind.FULL_DISK),
+        Optional.of(FileSystem.BTRFS));
+  }
+
   private void run(Backend backend, List<NemesisKind> brief)
       throws IOException, InterruptedException {
-    boolean ownDisks = seconds > 0 && Disks.obstacle().isEmpty();
+    run(
+        backend,
+        brief,
+        Optional.of(FileSystem.TMPFS).filter(type -> seconds > 0 && type.obstacle().isEmpty()));
+  }
+
+  private void run(Backend backend, List<NemesisKind> brief, Optional<FileSystem> disks)
+      throws IOException, InterruptedException {
     List<NemesisKind> full =
         NemesisKind.named("all").orElseThrow().stream()
             .filter(kind -> backend.disturbsNetwork() || !kind.needsNetwork())
             .filter(kind -> kind.nodesMin() <= NODES)
-            .filter(kind -> ownDisks || !kind.needsDisks())
+            .filter(kind -> disks.isPresent() || !kind.needsDisks())
             .toList();
+    String name = backend.title() + disks.map(type -> "-" + type.title()).orElse("");
     Path directory =
-        ThisBuild.FILES.resolve(backend.title() + "-" + seed + "-" + ProcessHandle.current().pid());
+        ThisBuild.FILES.resolve(name + "-" + seed + "-" + ProcessHandle.current().pid());
     RunSpec traffic =
         new RunSpec(
             seed,
@@ -107,8 +127,7 @@ class ClusterChaosTest {
             Duration.ofSeconds(1));
     String image = backend == Backend.CONTAINERS ? ThisBuild.image() : LocalSpec.IMAGE;
     LocalSpec cluster =
-        new LocalSpec(
-            backend, NODES, ROUTERS, SHARDS, directory, ThisBuild.launch(), image, ownDisks);
+        new LocalSpec(backend, NODES, ROUTERS, SHARDS, directory, ThisBuild.launch(), image, disks);
 
     ChaosReport report =
         new ChaosRun(spec, new LocalCluster(cluster, cluster.launch()), Watcher.NOBODY)

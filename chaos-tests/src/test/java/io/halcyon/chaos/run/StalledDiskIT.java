@@ -12,6 +12,7 @@ import io.halcyon.core.hlc.SystemClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,14 @@ class StalledDiskIT {
     Path directory = ThisBuild.FILES.resolve("stall-" + ProcessHandle.current().pid());
     LocalSpec spec =
         new LocalSpec(
-            Backend.LOCAL, 3, 1, 3, directory, ThisBuild.launch(), LocalSpec.IMAGE, false);
+            Backend.LOCAL,
+            3,
+            1,
+            3,
+            directory,
+            ThisBuild.launch(),
+            LocalSpec.IMAGE,
+            Optional.empty());
     try (LocalCluster cluster = new LocalCluster(spec, spec.launch())) {
       cluster.servers().forEach(cluster::start);
       cluster.awaitReady(Duration.ofMinutes(3));

@@ -1,8 +1,6 @@
 package io.halcyon.chaos.cluster;
 
-import java.util.Optional;
-
-/// A disk for each node of a cluster, which can be full.
+/// A disk for each node of a cluster, which can be full, and lose its power.
 public interface Disks {
   /// Leaves a node's disk without space, whatever the node has deleted meanwhile.
   void fill(ServerId node);
@@ -10,8 +8,7 @@ public interface Disks {
   /// Gives a node's disk space again.
   void free(ServerId node);
 
-  /// Returns why this machine cannot give nodes disks of their own; empty if it can.
-  static Optional<String> obstacle() {
-    return MemoryDisks.obstacle();
-  }
+  /// Takes what the file system has not put on a node's disk, if it [loses
+  /// power][FileSystem#losesPower]. The node must be down.
+  void cutPower(ServerId node);
 }

@@ -31,7 +31,8 @@ public final class LocalCluster implements ClusterDriver {
   private static final int REPLICATION = 3;
 
   /// Logs and stores that need new space every few moments: a full disk would not be felt for
-  /// minutes otherwise, because the space of a log is taken beforehand.
+  /// minutes otherwise, because the space of a log is taken beforehand, and the power would seldom
+  /// go just after files have come and gone.
   private static final List<String> HUNGRY =
       List.of("--node.raft.segment-bytes=32768", "--node.raft.flush-entries=50");
 
@@ -39,7 +40,7 @@ public final class LocalCluster implements ClusterDriver {
   private final Map<ServerId, Machine> machines = new HashMap<>();
   private final List<String> routerAddresses = new ArrayList<>();
   private final List<String> unexpectedExits = new ArrayList<>();
-  private final Optional<MemoryDisks> disks;
+  private final Optional<OwnDisks> disks;
   private final Hosts hosts;
   private final LocalSpec spec;
   private final Commands commands;
@@ -59,7 +60,7 @@ public final class LocalCluster implements ClusterDriver {
     List<ServerId> nodes = numbered(spec.nodes(), ServerId::node);
     List<ServerId> routers = numbered(spec.routers(), ServerId::router);
     hosts = spec.backend().hosts(Stream.concat(nodes.stream(), routers.stream()).toList(), spec);
-    disks = spec.ownDisks() ? Optional.of(new MemoryDisks()) : Optional.empty();
+    disks = spec.disks().map(OwnDisks::new);
     Runtime.getRuntime().addShutdownHook(endAtExit);
     String contacts =
         nodes.stream()
@@ -90,7 +91,7 @@ public final class LocalCluster implements ClusterDriver {
             "--node.membership.bootstrap-nodes=" + spec.nodes(),
             "--node.membership.shards=" + spec.shards(),
             "--node.membership.replication=" + REPLICATION));
-    if (spec.ownDisks()) {
+    if (spec.disks().isPresent()) {
       arguments.addAll(HUNGRY);
     }
     arguments.addAll(spec.nodeFlags());
@@ -304,7 +305,7 @@ public final class LocalCluster implements ClusterDriver {
   private void end() {
     servers.values().forEach(LocalServer::kill);
     hosts.close();
-    disks.ifPresent(MemoryDisks::close);
+    disks.ifPresent(OwnDisks::close);
   }
 
   private LocalServer server(ServerId id) {

@@ -1,5 +1,6 @@
 package io.halcyon.chaos.cluster;
 
+import io.halcyon.core.hlc.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -9,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class LocalServer {
   private static final int HTTP_MILLIS_MAX = 5_000;
   private static final int REASON_BYTES_MAX = 500;
+  private static final String NO_ANSWER = "no answer";
+  private static final Set<String> MAY_BE_ENDING = Set.of("the node is ending", NO_ANSWER);
+  private static final Duration ENDING_MAX = Duration.ofMinutes(1);
+  private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
   private static final Pattern LEADS =
       Pattern.compile("halcyon_replica_leader\\{.*shard=\"s?(\\d+)\".*} 1(\\.0)?");
 
@@ -74,8 +81,14 @@ final class LocalServer {
     }
   }
 
-  /// Starts it again if it has ended by itself.
+  /// Starts it again if it has ended by itself, or is about to.
   void revive() {
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + ENDING_MAX.toNanos();
+    while (state() == ClusterDriver.State.RUNNING
+        && unready().filter(MAY_BE_ENDING::contains).isPresent()
+        && SystemClock.INSTANCE.monotonicNanos() - deadline < 0) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
     if (unexpectedExit().isPresent()) {
       running = null;
       start();
@@ -139,7 +152,7 @@ final class LocalServer {
                 : new String(body.readNBytes(REASON_BYTES_MAX), StandardCharsets.UTF_8).strip());
       }
     } catch (IOException e) {
-      return Optional.of("no answer");
+      return Optional.of(NO_ANSWER);
     }
   }
 

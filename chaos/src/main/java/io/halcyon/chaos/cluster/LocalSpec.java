@@ -3,6 +3,7 @@ package io.halcyon.chaos.cluster;
 import io.halcyon.chaos.agent.Defect;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// A cluster of processes on this machine.
@@ -14,7 +15,7 @@ import java.util.Set;
 /// @param image runs the servers if they are containers
 /// @param nodeFlags more settings for each node, as `--node.KEY=VALUE`
 /// @param routerFlags more settings for each router
-/// @param ownDisks whether each node has a disk of its own, which can be full
+/// @param disks what is on the disk that each node has of its own; empty: they have none
 /// @param defects safeguards that the servers lack
 public record LocalSpec(
     Backend backend,
@@ -26,7 +27,7 @@ public record LocalSpec(
     String image,
     List<String> nodeFlags,
     List<String> routerFlags,
-    boolean ownDisks,
+    Optional<FileSystem> disks,
     Set<Defect> defects) {
   /// The name that the documents give the project's image.
   public static final String IMAGE = "halcyon";
@@ -43,6 +44,10 @@ public record LocalSpec(
               + ", "
               + shards);
     }
+    if (backend == Backend.CONTAINERS && disks.filter(FileSystem::losesPower).isPresent()) {
+      throw new IllegalArgumentException(
+          "a container cannot have its disk mounted anew: take the backend netns or local");
+    }
     nodeFlags = List.copyOf(nodeFlags);
     routerFlags = List.copyOf(routerFlags);
     defects = Set.copyOf(defects);
@@ -56,9 +61,9 @@ public record LocalSpec(
       Path directory,
       Launch launch,
       String image,
-      boolean ownDisks) {
+      Optional<FileSystem> disks) {
     this(
-        backend, nodes, routers, shards, directory, launch, image, List.of(), List.of(), ownDisks,
+        backend, nodes, routers, shards, directory, launch, image, List.of(), List.of(), disks,
         Set.of());
   }
 }

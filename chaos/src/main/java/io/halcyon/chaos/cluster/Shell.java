@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Runs the machine's own commands.
 final class Shell {
@@ -40,6 +41,7 @@ final class Shell {
         packages.entrySet().stream()
             .filter(each -> find(each.getKey()).isEmpty())
             .map(Map.Entry::getValue)
+            .distinct()
             .sorted()
             .collect(Collectors.joining(" "));
     if (!missing.isEmpty()) {
@@ -57,6 +59,13 @@ final class Shell {
   /// @throws IllegalStateException with what it printed, if it failed
   static String run(String... command) {
     return feed("", command);
+  }
+
+  /// Runs a command that may be outside the search path, as those for root are.
+  static String system(String command, String... arguments) {
+    return run(
+        Stream.concat(Stream.of(find(command).orElse(command)), Stream.of(arguments))
+            .toArray(String[]::new));
   }
 
   /// Runs a command that reads `input`.

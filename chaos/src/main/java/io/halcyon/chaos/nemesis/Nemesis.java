@@ -124,7 +124,7 @@ public final class Nemesis {
       }
       case Fault.PowerCut cut -> {
         cut.servers().forEach(cluster::kill);
-        cut.servers().forEach(server -> cluster.machine(server).loseUnforced());
+        cut.servers().forEach(this::cutPower);
         elapse(cut.down());
         cut.servers().forEach(cluster::start);
       }
@@ -225,6 +225,14 @@ public final class Nemesis {
             .forEach(node -> cluster.machine(node).slowNetwork(Duration.ZERO, Duration.ZERO));
       }
     }
+  }
+
+  /// The logs lose all that they may, also where a file system has kept some of it.
+  private void cutPower(ServerId server) {
+    if (server.isNode()) {
+      cluster.disks().ifPresent(disks -> disks.cutPower(server));
+    }
+    cluster.machine(server).loseUnforced();
   }
 
   /// Nothing is held up if nobody writes to the shard.

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// What the servers say of themselves.
 final class ServerLogs {
@@ -19,6 +18,9 @@ final class ServerLogs {
 
   /// What Ratis calls an error although it is none: a request that comes while a replica starts.
   private static final String HARMLESS = "Failed appendEntries";
+
+  /// Where an event ends: a stack trace, which names the cause, belongs to the line above it.
+  private static final Pattern EVENT = Pattern.compile("\\n(?=[0-9]{4}-)");
 
   private static final Pattern CLOCK_BEHIND = Pattern.compile("physical clock is too far behind");
 
@@ -37,6 +39,7 @@ final class ServerLogs {
           NemesisKind.FULL_DISK,
           Pattern.compile(
               "No space left on device|Log already failed|Failed to write log entry"
+                  + "|Failed to flush SegmentedRaftLogOutputStream|clock's bound durable"
                   + "|Failed writing configuration|StateMachineUpdater caught a Throwable"));
 
   private ServerLogs() {}
@@ -50,11 +53,13 @@ final class ServerLogs {
       if (!Files.exists(log)) {
         continue;
       }
-      try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-        lines
+      try {
+        EVENT
+            .splitAsStream(Files.readString(log, StandardCharsets.ISO_8859_1))
+            .filter(event -> kinds.stream().noneMatch(kind -> rightly(kind, event)))
+            .flatMap(String::lines)
             .filter(line -> line.contains(" ERROR ") || line.contains("InvariantViolation"))
             .filter(line -> !line.contains(HARMLESS))
-            .filter(line -> kinds.stream().noneMatch(kind -> rightly(kind, line)))
             .limit(LINES_MAX)
             .map(line -> line.substring(0, Math.min(line.length(), LINE_CHARS_MAX)))
             .forEach(line -> errors.add(log.getFileName() + ": " + line));
@@ -65,8 +70,10 @@ final class ServerLogs {
     return errors;
   }
 
-  private static boolean rightly(NemesisKind kind, String line) {
+  private static boolean rightly(NemesisKind kind, String event) {
     Pattern complaint = RIGHTLY.get(kind);
-    return complaint != null && complaint.matcher(line).find();
+    return complaint != null
+        && complaint.matcher(event).find()
+        && !event.contains("InvariantViolation");
   }
 }

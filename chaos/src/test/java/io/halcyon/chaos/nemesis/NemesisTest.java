@@ -197,6 +197,11 @@ class NemesisTest {
             public void free(ServerId node) {
               deeds.add("free " + node);
             }
+
+            @Override
+            public void cutPower(ServerId node) {
+              deeds.add("cut " + node);
+            }
           });
     }
 

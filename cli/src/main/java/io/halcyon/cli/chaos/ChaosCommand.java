@@ -3,7 +3,7 @@ package io.halcyon.cli.chaos;
 import io.halcyon.chaos.agent.Defect;
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.Commands;
-import io.halcyon.chaos.cluster.Disks;
+import io.halcyon.chaos.cluster.FileSystem;
 import io.halcyon.chaos.cluster.Launch;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
@@ -73,6 +73,7 @@ import picocli.CommandLine.Spec;
       "  halcyon chaos --time 10m --nemesis all --workload all --seed 7",
       "  halcyon chaos --nemesis partition --workload bank,register --nodes 5",
       "  halcyon chaos --nemesis isolate-leader,loss --time 90s",
+      "  halcyon chaos --nemesis power --disks btrfs",
       "  halcyon chaos --backend local --nemesis kill,pause --report /tmp/chaos"
     })
 public final class ChaosCommand implements Callable<Integer> {
@@ -170,6 +171,14 @@ public final class ChaosCommand implements Callable<Integer> {
 
   @Option(names = "--backend", paramLabel = "NAME", description = "containers, netns or local.")
   private @Nullable String backend;
+
+  @Option(
+      names = "--disks",
+      paramLabel = "NAME",
+      description =
+          "Gives each node a disk of its own, which needs root: tmpfs, or ext4, xfs or btrfs, which"
+              + " lose with the power what they have not written.")
+  private @Nullable String disks;
 
   @Option(
       names = "--image",
@@ -330,12 +339,30 @@ public final class ChaosCommand implements Callable<Integer> {
               image,
               List.of(),
               List.of(),
-              kinds.stream().anyMatch(NemesisKind::needsDisks),
+              disks(kinds),
               defects()),
           commands);
     } catch (IllegalArgumentException e) {
       throw wrong(String.valueOf(e.getMessage()));
     }
+  }
+
+  private Optional<FileSystem> disks(List<NemesisKind> kinds) {
+    if (disks == null) {
+      return Optional.of(FileSystem.TMPFS)
+          .filter(_ -> kinds.stream().anyMatch(NemesisKind::needsDisks));
+    }
+    FileSystem type =
+        FileSystem.named(disks)
+            .orElseThrow(() ->
+                wrong(
+                    "--disks: no %s; there are %s"
+                        .formatted(disks, String.join(", ", FileSystem.titles()))));
+    Optional<String> obstacle = type.obstacle();
+    if (obstacle.isPresent()) {
+      throw wrong("--disks: " + obstacle.get());
+    }
+    return Optional.of(type);
   }
 
   private Set<Defect> defects() {
@@ -403,7 +430,7 @@ public final class ChaosCommand implements Callable<Integer> {
     if (kind.needsNetwork() && !chosen.disturbsNetwork()) {
       return Optional.of("that needs the backend containers or netns");
     }
-    return kind.needsDisks() ? Disks.obstacle() : Optional.empty();
+    return kind.needsDisks() && disks == null ? FileSystem.TMPFS.obstacle() : Optional.empty();
   }
 
   private List<WorkloadKind> works() {

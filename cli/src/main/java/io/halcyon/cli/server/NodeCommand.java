@@ -62,6 +62,7 @@ public final class NodeCommand implements Callable<Integer> {
     Configured<ServerConfig> config = configuration.load(System.getenv(), flags);
     terminal.flush();
     Logs.forServer(logs.json());
+    ServerProcess.logUncaught();
     ServerProcess.forgetNamesSoon();
     ServerProcess.logSettings(config, "node");
     Node node = Node.start(config.value().node());

@@ -44,6 +44,7 @@ public final class RouterCommand implements Callable<Integer> {
     Configured<ServerConfig> config = configuration.load(System.getenv(), flags);
     terminal.flush();
     Logs.forServer(logs.json());
+    ServerProcess.logUncaught();
     ServerProcess.forgetNamesSoon();
     ServerProcess.logSettings(config, "router");
     Router router = Router.start(config.value().router());

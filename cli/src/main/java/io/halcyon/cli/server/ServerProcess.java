@@ -25,6 +25,16 @@ final class ServerProcess {
     Security.setProperty("networkaddress.cache.ttl", "5");
   }
 
+  /// Has what ends a thread logged as every other error, where those who watch the log find it.
+  static void logUncaught() {
+    Thread.setDefaultUncaughtExceptionHandler((thread, e) ->
+        log.atError()
+            .addKeyValue("thread", thread.getName())
+            .addKeyValue("failure", origin(e).toString())
+            .setCause(e)
+            .log("a task has failed unexpectedly"));
+  }
+
   /// Logs the settings that are not defaults, and where they come from.
   static void logSettings(Configured<?> config, String prefix) {
     List<String> changed =

@@ -19,6 +19,16 @@ public final class DurableFiles {
     }
   }
 
+  /// Makes a directory and those above it, as far as they are not there.
+  public static void createDirectories(Path directory) throws IOException {
+    Path above = directory.toAbsolutePath().getParent();
+    if (above != null && !Files.isDirectory(directory)) {
+      createDirectories(above);
+      Files.createDirectories(directory);
+      force(above);
+    }
+  }
+
   /// Gives a file or directory another name in a directory that exists; a file there is replaced.
   /// Its content has been forced to disk before.
   public static void move(Path from, Path to) throws IOException {

@@ -4,12 +4,12 @@ import io.halcyon.core.hlc.HlcBound;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /// The clock's bound in a file of two slots, written in turn, each `bound (8) | CRC-32C (4)`: a
 /// torn write leaves the other slot.
@@ -23,13 +23,16 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
 
   private static final int SLOT = 12;
 
-  private final FileChannel channel;
+  /// No channel: a thread that is interrupted while it reads the clock would close that for all.
+  private final RandomAccessFile slots;
+
   private final PhysicalClock physical;
   private volatile long bound;
+  private volatile @Nullable IOException refused;
   private int nextSlot;
 
-  private FileHlcBound(FileChannel channel, PhysicalClock physical, long bound, int nextSlot) {
-    this.channel = channel;
+  private FileHlcBound(RandomAccessFile slots, PhysicalClock physical, long bound, int nextSlot) {
+    this.slots = slots;
     this.physical = physical;
     this.bound = bound;
     this.nextSlot = nextSlot;
@@ -38,15 +41,13 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
   /// @param expected whether the file must be there, with a bound in it
   /// @throws IOException if it is damaged or missing: the clock could go back
   static FileHlcBound open(Path file, PhysicalClock physical, boolean expected) throws IOException {
-    FileChannel channel =
-        FileChannel.open(
-            file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-    long size = channel.size();
-    long first = readSlot(channel, 0);
-    long second = readSlot(channel, SLOT);
+    RandomAccessFile slots = new RandomAccessFile(file.toFile(), "rwd");
+    long size = slots.length();
+    long first = readSlot(slots, 0);
+    long second = readSlot(slots, SLOT);
     long bound = Math.max(first, second);
     if (bound < 0 && (size > 0 || expected)) {
-      channel.close();
+      slots.close();
       throw new IOException(
           "clock bound file "
               + file
@@ -55,18 +56,20 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
     }
     // The slot with the present bound stays until the other one has a greater one.
     FileHlcBound opened =
-        new FileHlcBound(channel, physical, Math.max(0, bound), first >= second ? 1 : 0);
+        new FileHlcBound(slots, physical, Math.max(0, bound), first >= second ? 1 : 0);
     if (bound < 0) {
       opened.raise(0);
     }
     return opened;
   }
 
-  private static long readSlot(FileChannel channel, int position) throws IOException {
-    ByteBuffer slot = ByteBuffer.allocate(SLOT);
-    if (channel.read(slot, position) < SLOT) {
+  private static long readSlot(RandomAccessFile slots, int position) throws IOException {
+    if (slots.length() < position + SLOT) {
       return -1;
     }
+    ByteBuffer slot = ByteBuffer.allocate(SLOT);
+    slots.seek(position);
+    slots.readFully(slot.array());
     return slot.getInt(8) == checksum(slot.getLong(0)) ? slot.getLong(0) : -1;
   }
 
@@ -89,7 +92,13 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
   }
 
   /// Raises the bound in advance when less than half of its lead over `packed` is left.
+  ///
+  /// @throws UncheckedIOException if the disk refuses, or ever has, to whichever thread
   public void extend(long packed) {
+    IOException earlier = refused;
+    if (earlier != null) {
+      throw refusal(earlier);
+    }
     if (packed + HlcTimestamp.packMillis(LEAD_MILLIS / 2) > bound) {
       raise(packed);
     }
@@ -102,21 +111,24 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
     if (raised <= bound) {
       return;
     }
-    ByteBuffer slot = ByteBuffer.allocate(SLOT).putLong(raised).putInt(checksum(raised)).flip();
+    ByteBuffer slot = ByteBuffer.allocate(SLOT).putLong(raised).putInt(checksum(raised));
     try {
-      while (slot.hasRemaining()) {
-        channel.write(slot, (long) nextSlot * SLOT + slot.position());
-      }
-      channel.force(false);
+      slots.seek((long) nextSlot * SLOT);
+      slots.write(slot.array());
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make the clock's bound durable", e);
+      refused = e;
+      throw refusal(e);
     }
     nextSlot = 1 - nextSlot;
     bound = raised;
   }
 
+  private static UncheckedIOException refusal(IOException cause) {
+    return new UncheckedIOException("cannot make the clock's bound durable", cause);
+  }
+
   @Override
-  public void close() throws IOException {
-    channel.close();
+  public synchronized void close() throws IOException {
+    slots.close();
   }
 }

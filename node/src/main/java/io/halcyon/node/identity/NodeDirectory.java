@@ -40,6 +40,7 @@ public final class NodeDirectory implements AutoCloseable {
   private final Path root;
   private final FileChannel lockChannel;
   private final FileLock lock;
+  private @Nullable ClusterState saved; // guarded by this
 
   private NodeDirectory(Path root, FileChannel lockChannel, FileLock lock) {
     this.root = root;
@@ -52,7 +53,7 @@ public final class NodeDirectory implements AutoCloseable {
   /// @throws IOException if it cannot be used, another process uses it, or it was written by a
   ///   release that this one does not understand; it is as it was then
   public static NodeDirectory open(Path root) throws IOException {
-    Files.createDirectories(root);
+    DurableFiles.createDirectories(root);
     FileChannel channel =
         FileChannel.open(root.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     FileLock lock = tryLock(channel);
@@ -131,9 +132,13 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /// Counts a new start of a node that has an identity and makes it durable.
-  public NodeIdentity nextStart(NodeIdentity identity) throws IOException {
+  public NodeIdentity nextStart(NodeIdentity identity) {
     NodeIdentity next = identity.nextStart();
-    save(next);
+    try {
+      save(next);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot count a new incarnation in " + root, e);
+    }
     return next;
   }
 
@@ -165,9 +170,14 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  public void saveState(ClusterState state) {
+  /// Makes a cluster state durable, unless a later one has been since the directory was opened.
+  public synchronized void saveState(ClusterState state) {
+    if (saved != null && (saved.getVersion() > state.getVersion() || saved.equals(state))) {
+      return;
+    }
     try {
       replace(STATE, state.toByteArray());
+      saved = state;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot save the cluster state in " + root, e);
     }
@@ -222,7 +232,9 @@ public final class NodeDirectory implements AutoCloseable {
   /// Forgets about a replacement that is finished.
   public void repaired(ShardId shard) {
     try {
-      Files.deleteIfExists(mark("repairing", shard));
+      if (Files.deleteIfExists(mark("repairing", shard))) {
+        DurableFiles.force(root.resolve("repairing"));
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot note the repair of " + shard + " in " + root, e);
     }
@@ -234,8 +246,7 @@ public final class NodeDirectory implements AutoCloseable {
       return false;
     }
     try {
-      Files.createDirectories(root.resolve(kind));
-      DurableFiles.force(root);
+      DurableFiles.createDirectories(root.resolve(kind));
       replace(kind + "/" + shard, new byte[0]);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot note " + what + " of " + shard + " in " + root, e);

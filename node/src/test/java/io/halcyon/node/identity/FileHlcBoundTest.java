@@ -146,6 +146,20 @@ class FileHlcBoundTest {
   }
 
   @Test
+  void aThreadThatIsInterruptedDoesNotEndTheBoundForAll() throws IOException {
+    try (FileHlcBound bound = open()) {
+      long wanted = bound.current() + 1;
+      Thread.currentThread().interrupt();
+      try {
+        bound.ensureAbove(wanted);
+      } finally {
+        assertThat(Thread.interrupted()).isTrue();
+      }
+      assertThat(bound.current()).isEqualTo(wanted);
+    }
+  }
+
+  @Test
   void aBoundThatCannotBeWrittenIsNotTakenForDurable() throws IOException {
     FileHlcBound bound = open();
     long before = bound.current();
@@ -153,5 +167,8 @@ class FileHlcBoundTest {
     assertThatThrownBy(() -> bound.ensureAbove(before + 1))
         .hasMessageContaining("cannot make the clock's bound durable");
     assertThat(bound.current()).isEqualTo(before);
+    assertThatThrownBy(() -> bound.extend(0))
+        .as("whoever looks after it learns of that")
+        .hasMessageContaining("cannot make the clock's bound durable");
   }
 }

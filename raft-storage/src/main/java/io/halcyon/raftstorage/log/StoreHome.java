@@ -66,7 +66,7 @@ public final class StoreHome implements AutoCloseable {
       home.swap();
     }
     deleteTree(home.retired);
-    Files.createDirectories(home.directory);
+    DurableFiles.createDirectories(home.directory);
     home.store = ShardStore.open(shard, home.directory, environment);
     return home;
   }

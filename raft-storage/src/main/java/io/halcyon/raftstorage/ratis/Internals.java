@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.ratis;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.function.Supplier;
 
 /// Reaches what Ratis does not make public (ADR-0040). Each method throws a `LinkageError` if its
 /// member is not there.
@@ -12,6 +13,22 @@ final class Internals {
     try {
       return field(owner, field).get(owner);
     } catch (ReflectiveOperationException e) {
+      throw foreign(e);
+    }
+  }
+
+  /// Returns what reads a field each time it is asked.
+  static Supplier<Object> watch(Object owner, String field) {
+    try {
+      Field found = field(owner, field);
+      return () -> {
+        try {
+          return found.get(owner);
+        } catch (IllegalAccessException e) {
+          throw foreign(e);
+        }
+      };
+    } catch (NoSuchFieldException e) {
       throw foreign(e);
     }
   }

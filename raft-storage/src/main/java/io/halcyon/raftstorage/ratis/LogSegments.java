@@ -62,22 +62,55 @@ final class LogSegments {
     return Optional.empty();
   }
 
+  /// Returns where a file of a log that nobody has open does not continue the one before it.
+  static Optional<String> gap(Path current) throws IOException {
+    List<Path> files =
+        files(current).stream().sorted(Comparator.comparingLong(LogSegments::firstIndex)).toList();
+    for (int i = 1; i < files.size(); i++) {
+      Matcher before = CLOSED.matcher(files.get(i - 1).getFileName().toString());
+      if (!before.matches() || Long.parseLong(before.group(2)) + 1 != firstIndex(files.get(i))) {
+        return Optional.of(
+            "log file %s does not follow %s"
+                .formatted(files.get(i).getFileName(), files.get(i - 1).getFileName()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static long firstIndex(Path file) {
+    return Long.parseLong(file.getFileName().toString().replaceAll("^[^0-9]+|-.*", ""));
+  }
+
   /// Makes the open log file in `current` what Ratis takes it for: durable as far as it reads.
   ///
   /// A torn end is removed. The rest is written again and forced to disk, as a process that was
   /// killed may not have forced it, and as pages that a disk has refused, since it was full for
   /// instance, count as written from then on (Rebello et al., "Can Applications Recover from fsync
-  /// Failures?", ATC 2020). A damaged file is left as it is.
+  /// Failures?", ATC 2020). A damaged file is left as it is. One that was complete, and has lost
+  /// its new name with the power, gets it again.
   static void settle(Path current) throws IOException {
-    for (Path file : files(current)) {
+    List<Path> files = files(current);
+    for (Path file : files) {
       if (file.getFileName().toString().startsWith(OPEN)) {
         byte[] bytes = Files.readAllBytes(file);
         Scan scan = scan(bytes);
         if (scan.clean() || scan.torn()) {
           settle(file, scan, ByteBuffer.wrap(bytes, 0, scan.goodBytes()));
         }
+        if (scan.clean() && isFollowed(file, files)) {
+          close(file);
+        }
       }
     }
+  }
+
+  private static boolean isFollowed(Path open, List<Path> files) throws IOException {
+    long first = firstIndex(open);
+    if (files.stream().allMatch(file -> firstIndex(file) <= first)) {
+      return false;
+    }
+    long next = first + entries(open).size();
+    return next > first && files.stream().anyMatch(file -> firstIndex(file) == next);
   }
 
   private static void settle(Path file, Scan scan, ByteBuffer good) throws IOException {

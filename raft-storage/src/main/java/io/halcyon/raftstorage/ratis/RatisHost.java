@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.ScrubPace;
@@ -84,7 +85,7 @@ public final class RatisHost implements AutoCloseable {
     this.names = GroupNames.of(setup.clusterId());
     this.groups = setup.directory().resolve(GROUPS);
     Path empty = setup.directory().resolve("empty");
-    Files.createDirectories(groups);
+    DurableFiles.createDirectories(groups);
     Files.createDirectories(empty);
     RaftProperties properties = RatisProperties.of(config, empty);
     var parameters = new Parameters();
@@ -264,7 +265,9 @@ public final class RatisHost implements AutoCloseable {
     var storage = machine.storage();
     if (storage != null) {
       try {
-        var damage = LogSegments.damage(storage.getStorageDir().getCurrentDir().toPath());
+        Path current = storage.getStorageDir().getCurrentDir().toPath();
+        Optional<String> gap = LogSegments.gap(current);
+        Optional<String> damage = LogSegments.damage(current).or(() -> gap);
         if (damage.isPresent()) {
           return new HalcyonException(new Failure.Corrupted(shard, damage.get()), e);
         }

@@ -11,6 +11,7 @@ import io.halcyon.raftstorage.entry.MalformedEntryException;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.StoreHome;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -63,6 +64,7 @@ final class ShardStateMachine extends BaseStateMachine {
   private volatile boolean member = true;
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable RaftStorage storage;
+  private volatile @Nullable SegmentNames names;
 
   /// Term of the last configuration entry applied; used on the apply thread only.
   private long configurationTerm;
@@ -89,6 +91,7 @@ final class ShardStateMachine extends BaseStateMachine {
       throws IOException {
     super.initialize(server, groupId, storage);
     this.storage = storage;
+    names = new SegmentNames(storage.getStorageDir().getCurrentDir().toPath(), this::division);
     TermFile.takeOver(
         storage,
         this::lastEntryTerm,
@@ -162,6 +165,17 @@ final class ShardStateMachine extends BaseStateMachine {
     }
     proposal.appending();
     return transaction;
+  }
+
+  /// Called before each force of the log, which fails if this does.
+  @Override
+  public CompletableFuture<Void> flush(long index) {
+    try {
+      Objects.requireNonNull(names).force();
+      return CompletableFuture.completedFuture(null);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   // ---- applying

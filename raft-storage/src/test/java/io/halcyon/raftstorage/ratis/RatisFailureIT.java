@@ -19,8 +19,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -109,6 +114,64 @@ class RatisFailureIT {
     assertThat(write(goodLog, goodListener, "after")).isInstanceOf(Outcome.Applied.class);
     assertThat(Files.readAllBytes(segment)).isEqualTo(evidence);
     assertThat(nodes.host(NODE).existing()).contains(bad, good);
+  }
+
+  /// Returns a closed log's files, the oldest first.
+  private List<Path> closedAfterThreeFiles(ShardId shard) throws IOException {
+    ReplicatedLog log = open(shard, badListener);
+    Path current = Objects.requireNonNull(openSegment(shard).getParent());
+    // Large, and too few for the log to be purged.
+    for (int i = 0; i < 3; i++) {
+      assertThat(write(log, badListener, i + "k".repeat(9_000)))
+          .isInstanceOf(Outcome.Applied.class);
+    }
+    log.close();
+    badListener = new RecordingListener();
+    assertThat(LogSegments.files(current)).hasSize(3);
+    return LogSegments.files(current);
+  }
+
+  @Test
+  void s1TheNameOfEachLogFileIsForcedBeforeItsEntriesAre() throws IOException {
+    Path recorded = directory.resolve(bad + ".jfr");
+    Path current;
+    try (var recording = new Recording()) {
+      recording.enable("jdk.FileForce").withoutThreshold();
+      recording.start();
+      current = Objects.requireNonNull(closedAfterThreeFiles(bad).getFirst().getParent());
+      recording.dump(recorded);
+    }
+    String forced =
+        RecordingFile.readAllEvents(recorded).stream()
+            .filter(force -> force.getThread().getJavaName().contains("SegmentedRaftLogWorker"))
+            .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+            .map(force -> Path.of(force.getString("path")))
+            .filter(path -> path.startsWith(current))
+            .map(path -> path.equals(current) ? "name " : "file ")
+            .collect(Collectors.joining());
+    assertThat(forced).as("header, name, entries").matches("(file name (file )+){3}");
+  }
+
+  @Test
+  void aLogFileThatHasLostItsNewNameWithThePowerGetsItAgain() throws IOException {
+    Path closed = closedAfterThreeFiles(bad).get(1);
+    String name = closed.getFileName().toString();
+    Files.move(closed, closed.resolveSibling(name.replaceAll("_([0-9]+)-.*", "_inprogress_$1")));
+
+    ReplicatedLog log = open(bad, badListener);
+
+    assertThat(closed).exists();
+    assertThat(write(log, badListener, "after")).isInstanceOf(Outcome.Applied.class);
+  }
+
+  @Test
+  void aLogFileThatIsMissingIsDamage() throws IOException {
+    Files.delete(closedAfterThreeFiles(bad).get(1));
+
+    assertThatThrownBy(() -> nodes.open(NODE, bad, ALONE, badListener))
+        .isInstanceOfSatisfying(
+            HalcyonException.class,
+            e -> assertThat(e.failure()).isInstanceOf(Failure.Corrupted.class));
   }
 
   private static void flip(Path file, long position) throws IOException {
