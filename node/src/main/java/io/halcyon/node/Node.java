@@ -443,10 +443,13 @@ public final class Node implements AutoCloseable {
     storage.close();
     loops.close();
     metrics.close();
-    try {
-      hlcBound.close();
-      directory.close();
-    } catch (IOException e) {
+    try (directory;
+        hlcBound) {
+      if (node != null) {
+        // The last state may still have been on its way to the disk.
+        directory.saveState(view.current());
+      }
+    } catch (IOException | UncheckedIOException e) {
       log.atWarn().setCause(e).log("the data directory was not closed cleanly");
     }
     closedSignal.complete(null);

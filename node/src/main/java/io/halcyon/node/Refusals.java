@@ -38,6 +38,9 @@ final class Refusals {
           write.run();
           return true;
         } catch (UncheckedIOException e) {
+          if (needless.getAsBoolean()) {
+            break;
+          }
           refused(e.getMessage() + ": " + e.getCause());
         }
         var _ = new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);

@@ -267,6 +267,9 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   private synchronized void replace(String name, byte[] content) throws IOException {
+    if (!lock.isValid()) {
+      throw new IOException("the directory is closed, and may be another node's by now");
+    }
     DurableFiles.write(root.resolve(name), content);
   }
 
@@ -279,7 +282,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     lock.release();
     lockChannel.close();
   }

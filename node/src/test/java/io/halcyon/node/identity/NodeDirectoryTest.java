@@ -108,6 +108,19 @@ class NodeDirectoryTest {
     }
   }
 
+  /// States are saved in the background, in any order, and up to any moment.
+  @Test
+  void neitherAnOlderStateNorOneAfterTheEndIsSaved() throws IOException {
+    NodeDirectory directory = NodeDirectory.open(parent);
+    try (directory) {
+      directory.saveState(ClusterState.newBuilder().setVersion(3).build());
+      directory.saveState(ClusterState.newBuilder().setVersion(2).build());
+    }
+    assertThatThrownBy(() -> directory.saveState(ClusterState.newBuilder().setVersion(4).build()))
+        .hasRootCauseMessage("the directory is closed, and may be another node's by now");
+    assertThat(directory.state().map(ClusterState::getVersion)).contains(3L);
+  }
+
   @Test
   void whatANewerReleaseHasWrittenIsNotTouched() throws IOException {
     try (NodeDirectory directory = NodeDirectory.open(parent)) {
