@@ -40,7 +40,8 @@ final class ServerLogs {
           Pattern.compile(
               "No space left on device|Log already failed|Failed to write log entry"
                   + "|Failed to flush SegmentedRaftLogOutputStream|clock's bound durable"
-                  + "|Failed writing configuration|StateMachineUpdater caught a Throwable"));
+                  // Ratis leaves that file empty, and finds the members in the log (ADR-0040).
+                  + "|Failed (writing|reading) configuration|StateMachineUpdater caught a Throwable"));
 
   private ServerLogs() {}
 
