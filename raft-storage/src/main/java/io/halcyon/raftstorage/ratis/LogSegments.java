@@ -62,10 +62,24 @@ final class LogSegments {
     return Optional.empty();
   }
 
-  /// Returns where a file of a log that nobody has open does not continue the one before it.
-  static Optional<String> gap(Path current) throws IOException {
+  /// Returns the {@link #damage} of a log that nobody has open, or else its {@link #gap}.
+  static Optional<String> damageOrGap(Path current, long storedIndex) throws IOException {
+    Optional<String> damage = damage(current);
+    return damage.isPresent() ? damage : gap(current, storedIndex);
+  }
+
+  /// Returns where a file of a log that nobody has open continues neither the one before it nor, if
+  /// it is the first, the store.
+  ///
+  /// @param storedIndex the last entry that the store has
+  static Optional<String> gap(Path current, long storedIndex) throws IOException {
     List<Path> files =
         files(current).stream().sorted(Comparator.comparingLong(LogSegments::firstIndex)).toList();
+    if (!files.isEmpty() && firstIndex(files.getFirst()) > storedIndex + 1) {
+      return Optional.of(
+          "the log starts at %d, the store ends at %d"
+              .formatted(firstIndex(files.getFirst()), storedIndex));
+    }
     for (int i = 1; i < files.size(); i++) {
       Matcher before = CLOSED.matcher(files.get(i - 1).getFileName().toString());
       if (!before.matches() || Long.parseLong(before.group(2)) + 1 != firstIndex(files.get(i))) {

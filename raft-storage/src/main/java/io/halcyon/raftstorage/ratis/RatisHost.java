@@ -265,9 +265,9 @@ public final class RatisHost implements AutoCloseable {
     var storage = machine.storage();
     if (storage != null) {
       try {
-        Path current = storage.getStorageDir().getCurrentDir().toPath();
-        Optional<String> gap = LogSegments.gap(current);
-        Optional<String> damage = LogSegments.damage(current).or(() -> gap);
+        Optional<String> damage =
+            LogSegments.damageOrGap(
+                storage.getStorageDir().getCurrentDir().toPath(), machine.home().durable().index());
         if (damage.isPresent()) {
           return new HalcyonException(new Failure.Corrupted(shard, damage.get()), e);
         }

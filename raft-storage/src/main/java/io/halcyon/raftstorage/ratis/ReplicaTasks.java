@@ -2,7 +2,6 @@ package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
@@ -11,15 +10,13 @@ import io.halcyon.raftstorage.log.CheckpointSource;
 import io.halcyon.raftstorage.log.StoreHome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -68,14 +65,16 @@ final class ReplicaTasks {
       if (applied == trimmedAt) {
         return;
       }
-      Path files = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
+      Path files = files(division);
       List<LogRetention.Segment> closed = LogSegments.closed(files);
       long last = retention.purgeable(closed, applied, LogInspection.neededIndex(division));
       if (store.durableIndex() < last
           || applied - store.durableIndex() >= retention.flushEntries()) {
         store.flush();
       }
-      if (last != LogRetention.NOTHING && membersAreSaved(division, files, applied)) {
+      RaftConfiguration members = division.getRaftConf();
+      if (last != LogRetention.NOTHING && members.getLogEntryIndex() <= applied) {
+        MembersFile.save(files, members);
         // Ratis reports a failure itself.
         var _ = division.getRaftLog().purge(Math.min(last, store.durableIndex()));
       }
@@ -91,39 +90,34 @@ final class ReplicaTasks {
     }
   }
 
-  /// Ratis saves the last entry that names the members when it applies that, and goes on if the
-  /// disk refuses. The log must not be purged of the only copy.
-  private static boolean membersAreSaved(RaftServer.Division division, Path files, long applied)
-      throws IOException {
-    long index = division.getRaftConf().getLogEntryIndex();
-    if (index > applied) {
-      return false;
-    }
-    LogEntryProto entry = index < 0 ? null : division.getRaftLog().get(index);
-    Path file = files.resolve("raft-meta.conf");
-    if (entry != null
-        && !(Files.exists(file) && Arrays.equals(Files.readAllBytes(file), entry.toByteArray()))) {
-      DurableFiles.write(file, entry.toByteArray());
-    }
-    return true;
+  private static Path files(RaftServer.Division division) {
+    return division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
   }
 
   /// Fetches a checkpoint that covers the log up to `minIndex`. The result is its position, or null
   /// if there is nothing to fetch from an empty leader; an exceptional one makes the leader ask
   /// again.
-  CompletableFuture<@Nullable TermIndex> fetch(StoreHome home, NodeId from, long minIndex) {
+  CompletableFuture<@Nullable TermIndex> fetch(
+      RaftServer.Division division, StoreHome home, NodeId from, long minIndex) {
     if (!fetching.compareAndSet(false, true)) {
       return CompletableFuture.<@Nullable TermIndex>failedFuture(
           new IOException("a checkpoint is being fetched"));
     }
+    CheckpointSource withMembers =
+        (shard, node, index, into) -> {
+          checkpoints.fetch(shard, node, index, into);
+          // Ratis has taken them from the leader's notice meanwhile.
+          MembersFile.save(files(division), division.getRaftConf());
+        };
     return CompletableFuture.<@Nullable TermIndex>supplyAsync(
-            () -> receive(home, from, minIndex), threads.fetch())
+            () -> receive(withMembers, home, from, minIndex), threads.fetch())
         .whenComplete((_, _) -> fetching.set(false));
   }
 
-  private @Nullable TermIndex receive(StoreHome home, NodeId from, long minIndex) {
+  private @Nullable TermIndex receive(
+      CheckpointSource source, StoreHome home, NodeId from, long minIndex) {
     try {
-      AppliedPosition position = home.receive(checkpoints, from, minIndex);
+      AppliedPosition position = home.receive(source, from, minIndex);
       fetched.run();
       return position.term() == 0 ? null : TermIndex.valueOf(position.term(), position.index());
     } catch (IOException e) {

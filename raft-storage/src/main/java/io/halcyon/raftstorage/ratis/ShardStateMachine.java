@@ -370,7 +370,10 @@ final class ShardStateMachine extends BaseStateMachine {
     var leader = RaftPeerId.valueOf(role.getFollowerInfo().getLeaderInfo().getId().getId());
     long applied = getLastAppliedTermIndex().getIndex();
     long minIndex = Math.max(firstInLog.getIndex() - 1, applied);
-    return tasks.fetch(home, GroupNames.node(leader), Math.max(minIndex, 0));
+    RaftServer.Division own = division();
+    return own == null
+        ? CompletableFuture.failedFuture(new IOException("the replica is not open"))
+        : tasks.fetch(own, home, GroupNames.node(leader), Math.max(minIndex, 0));
   }
 
   @Override

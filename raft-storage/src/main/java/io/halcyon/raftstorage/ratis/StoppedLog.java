@@ -51,7 +51,7 @@ public final class StoppedLog {
   /// @param directory that of {@link RatisHost.Setup}
   /// @param stored what the replica's store has applied
   /// @param entries is shown each entry that takes effect if it is committed, in no order
-  /// @throws HalcyonException with `Corrupted` if the log is missing or damaged
+  /// @throws HalcyonException with `Corrupted` if the log is missing or damaged, or lacks a file
   public static StoppedLog read(
       Path directory,
       String clusterId,
@@ -68,12 +68,14 @@ public final class StoppedLog {
     if (damage.isPresent()) {
       throw new HalcyonException(new Failure.Corrupted(shard, damage.get()));
     }
-    Path applied = log.current.resolve("raft-meta.conf");
-    if (Files.exists(applied)) {
-      log.configuration = LogEntryProto.parseFrom(Files.readAllBytes(applied));
-    }
+    MembersFile.read(log.current).ifPresent(saved -> log.configuration = saved);
     for (Path file : LogSegments.files(log.current)) {
       LogSegments.entries(file).forEach(entry -> log.note(entry, entries));
+    }
+    Optional<String> gap =
+        log.overtaken ? Optional.empty() : LogSegments.gap(log.current, stored.index());
+    if (gap.isPresent()) {
+      throw new HalcyonException(new Failure.Corrupted(shard, gap.get()));
     }
     return log;
   }

@@ -8,6 +8,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.log.LogStatus.Role;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
@@ -172,6 +173,23 @@ class RatisFailureIT {
         .isInstanceOfSatisfying(
             HalcyonException.class,
             e -> assertThat(e.failure()).isInstanceOf(Failure.Corrupted.class));
+  }
+
+  @Test
+  void aLogThatLacksAFileIsNotTakenForASurvivor() throws IOException {
+    List<Path> closed = closedAfterThreeFiles(bad);
+    Path root = nodes.nodeDirectory(NODE);
+    var nothing = new AppliedPosition(0, 0);
+    assertThat(StoppedLog.read(root, "test", bad, nothing, _ -> {}).voters()).isEqualTo(ALONE);
+
+    // First one in the middle, then all before it.
+    for (Path missing : List.of(closed.get(1), closed.get(0))) {
+      Files.delete(missing);
+      assertThatThrownBy(() -> StoppedLog.read(root, "test", bad, nothing, _ -> {}))
+          .isInstanceOfSatisfying(
+              HalcyonException.class,
+              e -> assertThat(e.failure()).isInstanceOf(Failure.Corrupted.class));
+    }
   }
 
   private static void flip(Path file, long position) throws IOException {
@@ -396,7 +414,6 @@ class RatisFailureIT {
   void theLogIsNotPurgedOfTheOnlyCopyOfItsMembers() throws IOException {
     ReplicatedLog log = open(bad, badListener);
     Path file = openSegment(bad).resolveSibling("raft-meta.conf");
-    byte[] members = Files.readAllBytes(file);
     Files.writeString(file, "");
     var entries = Objects.requireNonNull(nodes.host(NODE).division(bad)).getRaftLog();
 
@@ -406,6 +423,42 @@ class RatisFailureIT {
             write(log, badListener, "k".repeat(1_000)) instanceof Outcome.Applied
                 && entries.getStartIndex() > 0);
 
-    assertThat(file).hasBinaryContent(members);
+    log.close();
+    assertThat(nodes.open(NODE, bad, List.of(), goodListener).status().membership().members())
+        .isEqualTo(ALONE);
+  }
+
+  @Test
+  void aCheckpointDoesNotTakeThePlaceOfTheOnlyCopyOfTheMembers() throws IOException {
+    List<NodeId> all = List.of(NODE, new NodeId(2), new NodeId(3));
+    List<RecordingListener> others = List.of(new RecordingListener(), new RecordingListener());
+    List<ReplicatedLog> logs =
+        List.of(
+            nodes.open(all.get(1), bad, all, others.get(0)),
+            nodes.open(all.get(2), bad, all, others.get(1)));
+    RatisNodes.until("a leader", () -> others.stream().anyMatch(other -> other.ledTerm > 0));
+    int leader = others.getFirst().ledTerm > 0 ? 0 : 1;
+    Runnable write = () -> write(logs.get(leader), others.get(leader), "k".repeat(1_000));
+    ReplicatedLog behind = nodes.open(NODE, bad, all, badListener);
+    write.run();
+    RatisNodes.until("the entry", () -> !badListener.applied.isEmpty());
+    long last = behind.status().progress().lastIndex();
+    behind.close();
+    // What a full disk leaves, and Ratis cannot mend.
+    Files.writeString(openSegment(bad).resolveSibling("raft-meta.conf"), "");
+    Files.createDirectories(openSegment(bad).resolveSibling("raft-meta.conf.tmp/in-the-way"));
+    var entries =
+        Objects.requireNonNull(nodes.host(all.get(leader + 1)).division(bad)).getRaftLog();
+    while (entries.getStartIndex() <= last + 1) {
+      write.run();
+    }
+
+    behind = nodes.open(NODE, bad, List.of(), goodListener);
+    RatisNodes.until("the checkpoint", () -> goodListener.restored.get() > 1);
+    behind.close();
+    logs.forEach(ReplicatedLog::close);
+
+    behind = nodes.open(NODE, bad, List.of(), badListener);
+    assertThat(behind.status().membership().members()).containsExactlyInAnyOrderElementsOf(all);
   }
 }
