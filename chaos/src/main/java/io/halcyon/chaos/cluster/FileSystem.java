@@ -2,6 +2,7 @@ package io.halcyon.chaos.cluster;
 
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,7 +14,6 @@ public enum FileSystem {
   TMPFS(Map.of()),
   EXT4(Map.of("mkfs.ext4", "e2fsprogs", "xfs_io", "xfsprogs")),
   XFS(Map.of("mkfs.xfs", "xfsprogs")),
-  /// Keeps the least of what was not forced: a file that is forced takes no other's name along.
   BTRFS(Map.of("mkfs.btrfs", "btrfs-progs", "xfs_io", "xfsprogs"));
 
   @SuppressWarnings("ImmutableEnumChecker") // Map.of
@@ -44,7 +44,9 @@ public enum FileSystem {
 
   /// Returns why this machine cannot give nodes such disks, and what to do; empty if it can.
   public Optional<String> obstacle() {
-    return Shell.obstacle("disks of their own", packages).or(() -> OwnDisks.obstacle(this));
+    Map<String, String> needed = new HashMap<>(packages);
+    needed.putAll(Map.of("mount", "mount", "umount", "mount"));
+    return Shell.obstacle("disks of their own", needed).or(() -> OwnDisks.obstacle(this));
   }
 
   /// Makes an empty disk and mounts it.

@@ -35,11 +35,6 @@ final class OwnDisks implements Disks, AutoCloseable {
 
   /// Tries one such disk.
   static Optional<String> obstacle(FileSystem type) {
-    Optional<String> missing =
-        Shell.obstacle("disks of their own", Map.of("mount", "mount", "umount", "mount"));
-    if (missing.isPresent()) {
-      return missing;
-    }
     try {
       Path probe = Files.createTempDirectory(NAME);
       try {
