@@ -1,6 +1,8 @@
 package io.halcyon.node.replica;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.RequestId;
@@ -232,7 +234,13 @@ sealed interface Command {
     }
     Call call;
     try {
-      call = Call.parser().parseFrom(request.buffer(), request.bodyOffset(), request.bodyLength());
+      // Values stay in the request's buffer, as that of a put does.
+      CodedInputStream body =
+          UnsafeByteOperations.unsafeWrap(
+                  request.buffer(), request.bodyOffset(), request.bodyLength())
+              .newCodedInput();
+      body.enableAliasing(true);
+      call = Call.parser().parseFrom(body);
     } catch (InvalidProtocolBufferException e) {
       throw invalid("malformed call: " + e.getMessage());
     }

@@ -16,10 +16,12 @@ import io.halcyon.proto.v1.Write;
 import io.halcyon.raftstorage.engine.Version;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.txn.record.Key;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Evaluates commands at the leader: checks conditions, and turns each command into effects at one
@@ -228,7 +230,10 @@ final class Evaluator {
   /// The writes of one command, visible to its later parts, and dropped whole if one is refused.
   private final class Scratch {
     private final long timestamp;
-    private final List<Effect> effects = new ArrayList<>();
+
+    /// The last one of each key: an entry has one effect per key and timestamp.
+    private final Map<Key, Effect> effects = new LinkedHashMap<>();
+
     private long lastIncrement;
     private int resultBytes;
 
@@ -253,7 +258,7 @@ final class Evaluator {
     @Nullable Failure write(byte[] key, Write write, OperationResult.@Nullable Builder result) {
       return switch (write.getKindCase()) {
         case PUT -> {
-          effects.add(
+          add(
               new Effect(
                   key,
                   Expiry.at(timestamp, write.getPut().getTtlMillis()),
@@ -263,7 +268,7 @@ final class Evaluator {
         case DELETE -> {
           boolean existed = see(key) != null;
           if (existed) {
-            effects.add(new Effect(key, 0, null));
+            add(new Effect(key, 0, null));
           }
           if (result != null) {
             result.setExisted(existed);
@@ -299,26 +304,26 @@ final class Evaluator {
       }
       lastIncrement = after;
       long expiresAt = version == null ? 0 : version.expiresAtMillis();
-      effects.add(new Effect(key, expiresAt, decimal(after)));
+      add(new Effect(key, expiresAt, decimal(after)));
       return null;
     }
 
     private @Nullable Version see(byte[] key) {
-      for (int i = effects.size() - 1; i >= 0; i--) {
-        Effect effect = effects.get(i);
-        if (Arrays.equals(effect.key(), key)) {
-          byte[] value = effect.value();
-          return value == null ? null : new Version(timestamp, effect.expiresAtMillis(), value);
-        }
+      Effect effect = effects.get(new Key(key));
+      if (effect == null) {
+        return current(key, timestamp);
       }
-      return current(key, timestamp);
+      byte[] value = effect.value();
+      return value == null ? null : new Version(timestamp, effect.expiresAtMillis(), value);
     }
 
-    /// Puts the final state of each written key into the entry: one effect per key and timestamp.
+    private void add(Effect effect) {
+      effects.put(new Key(effect.key()), effect);
+    }
+
+    /// Puts the final state of each written key into the entry.
     void commit() {
-      var last = new java.util.LinkedHashMap<java.nio.ByteBuffer, Effect>();
-      effects.forEach(effect -> last.put(java.nio.ByteBuffer.wrap(effect.key()), effect));
-      for (Effect effect : last.values()) {
+      for (Effect effect : effects.values()) {
         byte[] value = effect.value();
         if (value == null) {
           if (current(effect.key(), timestamp) != null) {
