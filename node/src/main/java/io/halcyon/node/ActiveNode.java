@@ -124,7 +124,9 @@ final class ActiveNode implements AutoCloseable {
             resources.timer());
     this.holdings = new Holdings(self.node(), resources, raft, replicas, new Around());
     this.repairs = new Repairs(this, resources, raft);
-    this.tokenSteps = new TokenSteps(resources.peers(), resources.addresses().rpc());
+    this.tokenSteps =
+        new TokenSteps(
+            resources.peers(), resources.addresses().rpc(), resources.clock().physical());
     this.scrubber = new Scrubber(resources.config().scrub(), raft::scrub);
     this.duties = new Duties(this, resources);
     this.unsubscribe = view.listen(this::learn);

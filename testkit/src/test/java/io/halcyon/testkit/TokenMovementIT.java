@@ -6,6 +6,7 @@ import io.halcyon.client.AsyncClient;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
 import io.halcyon.client.Write;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
@@ -18,6 +19,8 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.MoveVnode;
 import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.proto.v1.SetRebalanceRequest;
+import io.halcyon.proto.v1.TokenMove;
+import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.proto.v1.UndoRingChange;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -81,6 +84,81 @@ class TokenMovementIT {
       assertThat(state(cluster).getShardsList()).noneMatch(shard -> shard.getId() == 3);
       counting.goesOn();
       complete(cluster.client());
+    }
+  }
+
+  /// A shard that is to end does not delete what it has given away.
+  @Test
+  void whatChangedDuringARemovalThatIsUndoneStaysChanged() throws Exception {
+    try (var cluster =
+        Halcyon.cluster(1).shards(3).directory(directory).readyWithin(PATIENCE).start()) {
+      HalcyonClient client = cluster.client().withTimeout(PATIENCE);
+      fill(client);
+      List<Integer> before = state(cluster).getRing().getShardsList();
+      long all = vnodes(state(cluster), 1);
+      // So slow that the change is under way still when it is paused.
+      change(
+          cluster,
+          ChangeRingRequest.newBuilder()
+              .setRemoveShard(RemoveShard.newBuilder().setShard(1))
+              .setBytesPerSecond(10_000));
+      await(cluster, state -> vnodes(state, 1) < all);
+      cluster.admin().rebalance(SetRebalanceRequest.newBuilder().setPaused(true).build(), PATIENCE);
+      List<Write> changes = new ArrayList<>();
+      for (int i = 0; i < KEYS; i++) {
+        String key = "key%05d".formatted(i);
+        changes.add(i % 2 == 0 ? Write.delete(key) : Write.put(key, "changed"));
+      }
+      client.batch(changes);
+
+      change(cluster, ChangeRingRequest.newBuilder().setUndo(UndoRingChange.getDefaultInstance()));
+      cluster
+          .admin()
+          .rebalance(
+              SetRebalanceRequest.newBuilder().setPaused(false).setBytesPerSecond(0).build(),
+              PATIENCE);
+      await(cluster, state -> settled(state) && state.getRing().getShardsList().equals(before));
+      assertThat(client.scan(Scan.prefix("key")).toList())
+          .hasSize(KEYS / 2)
+          .allMatch(entry -> entry.text().equals("changed"));
+    }
+  }
+
+  @Test
+  void aCopyGoesOnWhenTheTargetGetsAnotherLeader() throws Exception {
+    try (var cluster =
+            Halcyon.cluster(3).shards(2).directory(directory).readyWithin(PATIENCE).start();
+        var counting = Traffic.counting(cluster.client(), PATIENCE)) {
+      HalcyonClient client = cluster.client().withTimeout(PATIENCE);
+      fill(client);
+      for (int i = 0; i < 40; i++) {
+        client.put("ballast" + i, "b".repeat(300_000));
+      }
+      change(
+          cluster,
+          ChangeRingRequest.newBuilder()
+              .setRemoveShard(RemoveShard.newBuilder().setShard(1))
+              .setBytesPerSecond(500_000));
+      await(cluster, state -> state.getTokenMove().getBytes() > 2_000_000);
+      throttle(cluster, 1);
+      TokenMove before = state(cluster).getTokenMove();
+      // Between two slices a change of leader does no harm anyway.
+      for (int turn = 0;
+          state(cluster).getTokenMove().getAttempt() == before.getAttempt();
+          turn++) {
+        assertThat(turn).isLessThan(5_000);
+        handOver(cluster, 2, 1 + turn % 3);
+      }
+      counting.goesOn();
+      long taken = state(cluster).getTokenMove().getBytes();
+      await(cluster, state -> state.getTokenMove().getBytes() != taken);
+      assertThat(state(cluster).getTokenMove().getBytes()).isGreaterThan(before.getBytes());
+
+      throttle(cluster, 0);
+      await(cluster, TokenMovementIT::settled);
+      counting.goesOn();
+      complete(client);
+      assertThat(client.scan(Scan.prefix("ballast")).toList()).hasSize(40);
     }
   }
 
@@ -151,6 +229,26 @@ class TokenMovementIT {
       await(cluster, TokenMovementIT::settled);
       complete(cluster.client());
     }
+  }
+
+  private static void handOver(EmbeddedCluster cluster, int shard, int node) {
+    try {
+      cluster
+          .admin()
+          .transfer(
+              TransferLeaderRequest.newBuilder().setShard(shard).setTargetNode(node).build(),
+              PATIENCE);
+    } catch (HalcyonException e) {
+      // The last one is not over yet.
+      assertThat(e.failure()).isInstanceOfAny(Failure.Unavailable.class, Failure.NotLeader.class);
+    }
+  }
+
+  private static void throttle(EmbeddedCluster cluster, long bytesPerSecond) {
+    cluster
+        .admin()
+        .rebalance(
+            SetRebalanceRequest.newBuilder().setBytesPerSecond(bytesPerSecond).build(), PATIENCE);
   }
 
   private static long token(String key) {

@@ -1,5 +1,6 @@
 package io.halcyon.node.movement;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -12,6 +13,7 @@ import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.TouchedRecords;
 import io.halcyon.txn.movement.Session;
 import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// A replica of the source whose records are being copied. Any replica will do, leader or not: what
 /// it has applied after it has given the tokens up is complete.
@@ -20,13 +22,23 @@ import java.time.Duration;
 final class Followed {
   private static final int PAGE_BYTES = 512 << 10;
 
-  private final Session session;
+  private final Session begun;
   private final Replica replica;
   private final ShardStore store;
   private final TouchedRecords touched;
   private volatile boolean read = true;
 
+  /// Keeps a reader of a session that is over from taking what the next one needs.
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private Session session;
+
+  @GuardedBy("lock")
+  private long slice;
+
   private Followed(Session session, Replica replica, ShardStore store, TouchedRecords touched) {
+    this.begun = session;
     this.session = session;
     this.replica = replica;
     this.store = store;
@@ -49,15 +61,48 @@ final class Followed {
     store.unfollow(touched);
   }
 
+  /// Goes on in a later session, if this is what was begun in an attempt of the same movement and
+  /// has missed nothing; returns whether it does.
+  boolean resume(Session later, int since) {
+    lock.lock();
+    try {
+      if (!begun.equals(new Session(later.move(), since))
+          || later.compareTo(session) <= 0
+          || replica.store() != store
+          || touched.incomplete()) {
+        return false;
+      }
+      read = true;
+      session = later;
+      touched.mayBeLost();
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Returns a page of all records, or of those written since they were read.
   ///
   /// @throws HalcyonException with `Unavailable` if the replica is not as far as asked, or if what
   ///   was written has been lost track of: then everything has to be copied anew
   MoveTokensResponse read(MoveTokensRequest request, Session asked) {
     read = true;
-    if (!session.equals(asked) || replica.store() != store) {
-      throw lost();
+    lock.lock();
+    try {
+      if (!session.equals(asked) || replica.store() != store || touched.incomplete()) {
+        throw lost();
+      }
+      if (request.getSlice() > slice || request.getSlice() == 0) {
+        slice = request.getSlice();
+        touched.arrived();
+      }
+      return page(request);
+    } finally {
+      lock.unlock();
     }
+  }
+
+  private MoveTokensResponse page(MoveTokensRequest request) {
     if (replica.ownedEpoch() < request.getEpoch()) {
       throw new HalcyonException(
           new Failure.Overloaded(
@@ -66,7 +111,7 @@ final class Followed {
     RecordPage page =
         request.getTouched()
             ? store.records(touched, PAGE_BYTES)
-            : store.records(touched.tokens(), request.getCursor().toByteArray(), PAGE_BYTES, false);
+            : store.walk(touched, request.getCursor().toByteArray(), PAGE_BYTES);
     byte[] next = page.next();
     MoveTokensResponse.Builder response =
         MoveTokensResponse.newBuilder()

@@ -66,6 +66,11 @@ final class MoveCalls {
     throw last == null ? nobody(shard) : last;
   }
 
+  /// Asks the replica of a shard at one node.
+  MoveTokensResponse at(String address, int shard, MoveTokensRequest.Builder request) {
+    return peers.moveTokens(address, request.setShard(shard).build());
+  }
+
   private static HalcyonException nobody(int shard) {
     return new HalcyonException(
         new Failure.Unavailable("no active node has a replica of shard " + shard));

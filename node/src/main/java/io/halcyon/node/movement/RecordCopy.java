@@ -19,13 +19,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /// Copies records from a replica of the source into the log of the target's leader, a part of them
 /// at a time. The next page is read while earlier ones are replicated; there are never more on
 /// their way than the log takes.
 ///
-/// Every page that was read is written, or the copy fails: the source forgets what was touched once
-/// it has told it.
+/// Every page that was read is written, or the copy fails: the next slice tells the source to
+/// forget what it has told of touched records.
 final class RecordCopy {
   private static final int WRITES_MAX = 3;
   private static final int TIMEOUT_SECONDS = 10;
@@ -54,12 +55,13 @@ final class RecordCopy {
     this.tokens = tokens;
   }
 
-  MoveTokensResponse run() {
+  /// @param over says when to end with the page that has been read, as if enough was copied
+  MoveTokensResponse run(BooleanSupplier over) {
     long bytes = 0;
     MoveTokensResponse page = read(request.getCursor());
     while (true) {
       bytes += page.getEffects().size();
-      boolean last = !page.getMore() || bytes >= request.getBytesMax();
+      boolean last = !page.getMore() || bytes >= request.getBytesMax() || over.getAsBoolean();
       ByteString from = page.getCursor();
       CompletableFuture<MoveTokensResponse> next =
           last ? null : CompletableFuture.supplyAsync(() -> read(from), READER);

@@ -18,8 +18,10 @@ import io.halcyon.txn.movement.Movement;
 import io.halcyon.txn.movement.Session;
 import io.halcyon.txn.movement.Step;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,17 +32,6 @@ import org.slf4j.LoggerFactory;
 /// failed; the next call goes on.
 public final class TokenMover {
   private static final Logger log = LoggerFactory.getLogger(TokenMover.class);
-
-  /// What the target copies between two looks at the operator's wishes.
-  private static final long SLICE_BYTES = 16 << 20;
-
-  /// So few records are copied in no time while nobody serves their tokens.
-  private static final int TOUCHED_FEW = 500;
-
-  /// If writers are faster than the copy, more are put up with, by and by up to this many.
-  private static final int TOUCHED_MAX = 50_000;
-
-  private static final int ROUNDS_PATIENT = 4;
 
   private static final Duration PROGRESS = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -56,6 +47,12 @@ public final class TokenMover {
   private final Records records;
   private final MoveCalls calls;
   private final PhysicalClock clock;
+
+  /// What the target has of the movement under way, as long as nobody else has driven it since.
+  private @Nullable CopyProgress progress;
+
+  /// The last session that was begun here.
+  private Session own = Session.NONE;
 
   public TokenMover(Records records, Peers peers, PhysicalClock clock) {
     this.records = records;
@@ -96,7 +93,7 @@ public final class TokenMover {
         log.atInfo()
             .addKeyValue("move", state.getTokenMove().getId())
             .addKeyValue("failure", e.failure().message())
-            .log("movement of tokens begins again");
+            .log("movement of tokens is taken over");
         boolean deposed =
             e.failure() instanceof Failure.NotLeader f && f.shard().equals(ShardId.SYSTEM);
         if (deposed || tries == TRIES) {
@@ -119,11 +116,6 @@ public final class TokenMover {
     /// The address of the target's leader: if its node has the source, too, it reads there.
     private String copier = "";
 
-    private String source = "";
-    private ByteString cursor = ByteString.EMPTY;
-    private boolean scanned;
-    private int rounds;
-    private long bytes;
     private long saidNanos;
     private MoveTerms terms = MoveTerms.getDefaultInstance();
 
@@ -149,10 +141,6 @@ public final class TokenMover {
       return switch (step) {
         case Step.Write write -> write(write.record(), after -> after);
         case Step.Admit admit -> {
-          cursor = ByteString.EMPTY;
-          scanned = false;
-          rounds = 0;
-          bytes = 0;
           MoveCalls.Answer admitted =
               calls.findLeader(
                   state,
@@ -161,14 +149,19 @@ public final class TokenMover {
           copier = admitted.address();
           yield admitted.response().getOwned();
         }
-        case Step.ClearTarget clear -> clear(state.getTokenMove().getTo(), clear.session());
+        case Step.ClearTarget clear ->
+            resume(clear.session()) || clear(state.getTokenMove().getTo(), clear.session());
         case Step.Follow _ -> {
-          source =
-              calls.anybody(
-                  state,
-                  state.getTokenMove().getFrom(),
-                  copier,
-                  request(MoveTokensRequest.Step.FOLLOW, movement.record().session()));
+          if (progress == null) {
+            Session session = movement.record().session();
+            String source =
+                calls.anybody(
+                    state,
+                    state.getTokenMove().getFrom(),
+                    copier,
+                    request(MoveTokensRequest.Step.FOLLOW, session));
+            progress = new CopyProgress(source, session.attempt());
+          }
           yield true;
         }
         case Step.Copy copy -> copy(copy.session());
@@ -181,7 +174,9 @@ public final class TokenMover {
           MoveTokensResponse part;
           do {
             // Nobody writes these records any more.
-            part = copied(drain.session(), drain.epoch());
+            MoveTokensRequest.Builder slice = slice(drain.session(), 0).setEpoch(drain.epoch());
+            part = calls.leader(state, state.getTokenMove().getTo(), slice);
+            var _ = progress().copied(slice, part, clock.monotonicNanos(), 0);
           } while (part.getMore());
           terms =
               terms.toBuilder()
@@ -206,7 +201,8 @@ public final class TokenMover {
         case Step.Reopen reopen -> write(reopen.record(), after -> reopened(after, reopen.epoch()));
         case Step.Publish publish -> write(publish.record(), after -> published(after, publish));
         case Step.ClearSource _ ->
-            clear(state.getTokenMove().getFrom(), new Session(movement.record().id(), 0));
+            TokenMoves.sourceEnds(state)
+                || clear(state.getTokenMove().getFrom(), new Session(movement.record().id(), 0));
         case Step.Finish finish -> {
           MoveRecord record = movement.record();
           log(finish, finish.moved() ? "tokens moved" : "movement of tokens undone");
@@ -223,7 +219,7 @@ public final class TokenMover {
           .addKeyValue("from", "s" + move.getFrom())
           .addKeyValue("to", "s" + move.getTo())
           .addKeyValue("vnodes", move.getTokensCount())
-          .addKeyValue("bytes", bytes)
+          .addKeyValue("bytes", progress == null ? move.getBytes() : progress.bytes())
           .addKeyValue("step", step.getClass().getSimpleName())
           .log(event);
     }
@@ -251,6 +247,10 @@ public final class TokenMover {
                   .orElseThrow(() ->
                       new HalcyonException(
                           new Failure.Unavailable("somebody else has taken the movement over"))));
+      if (!before.session().equals(own)) {
+        progress = null;
+      }
+      own = after.session();
       return true;
     }
 
@@ -289,52 +289,62 @@ public final class TokenMover {
       return true;
     }
 
+    /// Returns whether this session goes on with what earlier ones have copied. If not, that is
+    /// forgotten.
+    private boolean resume(Session session) {
+      CopyProgress before = progress;
+      boolean resumed =
+          before != null
+              && !movement.givenUp()
+              && before.resumes()
+              && calls
+                  .at(
+                      before.source(),
+                      state.getTokenMove().getFrom(),
+                      request(MoveTokensRequest.Step.FOLLOW, session)
+                          .setResumes(before.followedSince()))
+                  .getResumed();
+      if (before != null && !movement.givenUp()) {
+        log.atInfo()
+            .addKeyValue("move", session.move())
+            .addKeyValue("bytes", before.bytes())
+            .log(resumed ? "the copy goes on" : "the copy starts over");
+      }
+      progress = resumed ? before : null;
+      return resumed;
+    }
+
+    private CopyProgress progress() {
+      return Objects.requireNonNull(progress, "no replica of the source is followed");
+    }
+
     /// Copies for a while; returns whether little is left.
     private boolean copy(Session session) {
-      long begun = clock.monotonicNanos();
-      MoveTokensResponse part = copied(session, 0);
       long limit = state.getRingChange().getBytesPerSecond();
-      if (limit > 0) {
-        long nanos = (long) (part.getBytes() * 1e9 / limit) - (clock.monotonicNanos() - begun);
-        RecordCopy.pause(Duration.ofNanos(Math.max(0, nanos)));
-      }
+      long idle = progress().idleNanos(clock.monotonicNanos(), limit);
+      RecordCopy.pause(Duration.ofNanos(Math.min(idle, PROGRESS.toNanos())));
+      long begun = clock.monotonicNanos();
+      MoveTokensRequest.Builder slice = slice(session, limit);
+      MoveTokensResponse part = calls.leader(state, state.getTokenMove().getTo(), slice);
+      boolean little = progress().copied(slice, part, begun, limit);
       MoveRecord record = movement.record();
+      long bytes = progress().bytes();
       if (clock.monotonicNanos() - saidNanos > PROGRESS.toNanos()) {
         saidNanos = clock.monotonicNanos();
         state = records.change(before -> TokenMoves.progressed(before, record, bytes));
       }
       while (TokenMoves.paused(state) && TokenMoves.wanted(state)) {
+        little = false;
         RecordCopy.pause(PROGRESS);
         state = records.change(before -> before);
       }
-      if (!scanned) {
-        scanned = !part.getMore();
-        cursor = scanned ? ByteString.EMPTY : part.getCursor();
-        return false;
-      }
-      rounds++;
-      long few = (long) TOUCHED_FEW << Math.min(rounds / ROUNDS_PATIENT, 8);
-      return part.getTouched() <= Math.min(few, TOUCHED_MAX);
+      return little;
     }
 
-    /// @param epoch with which the source has given the tokens up; 0 if it still owns them
-    private MoveTokensResponse copied(Session session, long epoch) {
-      long limit = state.getRingChange().getBytesPerSecond();
-      TokenMove move = state.getTokenMove();
-      MoveTokensResponse part =
-          calls.leader(
-              state,
-              move.getTo(),
-              request(MoveTokensRequest.Step.COPY, session)
-                  .setSource(move.getFrom())
-                  .setSourceAddress(source)
-                  .setCursor(cursor)
-                  .setTouched(scanned)
-                  .setEpoch(epoch)
-                  .setBytesMax(
-                      limit > 0 && epoch == 0 ? Math.min(limit, SLICE_BYTES) : SLICE_BYTES));
-      bytes += part.getBytes();
-      return part;
+    private MoveTokensRequest.Builder slice(Session session, long limit) {
+      MoveTokensRequest.Builder copy =
+          request(MoveTokensRequest.Step.COPY, session).setSource(state.getTokenMove().getFrom());
+      return progress().next(copy, clock.monotonicNanos(), limit);
     }
   }
 }

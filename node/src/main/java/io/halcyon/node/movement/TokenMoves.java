@@ -92,6 +92,12 @@ final class TokenMoves {
         .allMatch(token -> goal.ownerOf(token).value() == move.getTo());
   }
 
+  /// Returns whether the source of the movement under way is to end, with all that it stores. If
+  /// that is undone its tokens come back, and a target is cleared before it takes any.
+  static boolean sourceEnds(ClusterState state) {
+    return state.getRingChange().getLeaving() == state.getTokenMove().getFrom();
+  }
+
   static MoveRecord record(TokenMove move) {
     Phase phase =
         switch (move.getPhase()) {

@@ -3,6 +3,7 @@ package io.halcyon.node.movement;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.membership.Peers;
@@ -13,22 +14,26 @@ import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
 import io.halcyon.raftstorage.engine.RecordPage;
 import io.halcyon.txn.movement.Session;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /// Does the steps of movements of tokens at the replicas that this node holds.
 ///
 /// Thread-safe; calls block.
 public final class TokenSteps {
   private static final int CLEAR_BYTES = 256 << 10;
-  private static final int CLEAR_PAGES = 64;
+  private static final Duration SLICE = Duration.ofSeconds(1);
 
   private final Peers peers;
   private final String address;
+  private final PhysicalClock clock;
   private final Map<ShardId, Followed> followed = new ConcurrentHashMap<>();
 
   /// @param address at which others call this node
-  public TokenSteps(Peers peers, String address) {
+  public TokenSteps(Peers peers, String address, PhysicalClock clock) {
+    this.clock = clock;
     this.address = address;
     this.peers = peers;
   }
@@ -40,10 +45,7 @@ public final class TokenSteps {
     Session session = new Session(request.getMove(), request.getAttempt());
     TokenSet tokens = tokens(request);
     return switch (request.getStep()) {
-      case FOLLOW -> {
-        followed.put(replica.shard(), Followed.begin(session, replica, tokens));
-        yield MoveTokensResponse.getDefaultInstance();
-      }
+      case FOLLOW -> follow(replica, session, tokens, request.getResumes());
       case READ -> {
         Followed source = followed.get(replica.shard());
         if (source == null) {
@@ -55,7 +57,7 @@ public final class TokenSteps {
       case CLEAR -> clear(leading(replica), request, session, tokens);
       case COPY ->
           new RecordCopy(leading(replica), source(request, session), request, session, tokens)
-              .run();
+              .run(slice());
       case OWN -> {
         Tenancy.Terms terms = leading(replica).tenancy().own(request.getRing());
         yield MoveTokensResponse.newBuilder()
@@ -80,6 +82,24 @@ public final class TokenSteps {
       case STEP_UNSPECIFIED, UNRECOGNIZED ->
           throw new HalcyonException(new Failure.Invalid("no step of a movement"));
     };
+  }
+
+  private MoveTokensResponse follow(Replica replica, Session session, TokenSet tokens, int since) {
+    if (since == 0) {
+      followed.put(replica.shard(), Followed.begin(session, replica, tokens));
+      return MoveTokensResponse.getDefaultInstance();
+    }
+    Followed before = followed.get(replica.shard());
+    return MoveTokensResponse.newBuilder()
+        .setResumed(before != null && before.resume(session, since))
+        .build();
+  }
+
+  /// Returns what tells when a step has lasted long enough. Few of a store's records may be the
+  /// ones that move, so no number of them does.
+  private BooleanSupplier slice() {
+    long begun = clock.monotonicNanos();
+    return () -> clock.monotonicNanos() - begun > SLICE.toNanos();
   }
 
   /// Ends to follow what nobody has read since the last call; whoever moves tokens may have gone.
@@ -125,14 +145,14 @@ public final class TokenSteps {
       Replica leader, MoveTokensRequest request, Session session, TokenSet tokens) {
     boolean source = request.getAttempt() == 0;
     if (source) {
-      Followed over = followed.remove(leader.shard());
-      if (over != null) {
-        over.end();
+      Followed ended = followed.remove(leader.shard());
+      if (ended != null) {
+        ended.end();
       }
     }
     byte[] cursor = request.getCursor().toByteArray();
     long bytes = 0;
-    for (int pages = 0; pages < CLEAR_PAGES; pages++) {
+    for (BooleanSupplier over = slice(); !over.getAsBoolean(); ) {
       RecordPage page = leader.store().records(tokens, cursor, CLEAR_BYTES, true);
       if (page.count() > 0) {
         RecordCopy.await(

@@ -331,10 +331,12 @@ public final class ShardStore implements AutoCloseable {
   }
 
   /// Begins to take note of every record that is written to some tokens; replaces whoever did so
-  /// before. What is written by then is found by {@link #records}.
+  /// before. What is written by then is found by {@link #walk}.
   public TouchedRecords follow(TokenSet tokens) {
     TouchedRecords touched = new TouchedRecords(tokens);
     writer.follow(touched);
+    // In this order: whatever lies outside the bounds is noted.
+    touched.before(guarded(() -> WalkBounds.of(database, writer.maxTimestamp())));
     return touched;
   }
 
@@ -349,7 +351,13 @@ public final class ShardStore implements AutoCloseable {
   /// @param cursor where the last page has ended; empty for the first
   /// @param removing whether the effects are to remove the records
   public RecordPage records(TokenSet tokens, byte[] cursor, int limitBytes, boolean removing) {
-    return guarded(() -> byToken.page(tokens, cursor, limitBytes, removing));
+    return guarded(() -> byToken.page(tokens, WalkBounds.NONE, cursor, limitBytes, removing));
+  }
+
+  /// The same of the tokens that are followed, but for most of what has been touched since.
+  public RecordPage walk(TouchedRecords touched, byte[] cursor, int limitBytes) {
+    return guarded(
+        () -> byToken.page(touched.tokens(), touched.before(), cursor, limitBytes, false));
   }
 
   /// Takes records out of those that were touched, and returns what they are now.

@@ -27,8 +27,11 @@ final class TokenRecords {
           ColumnFamily.REMEMBERED,
           ColumnFamily.OUTCOMES);
 
-  /// A page ends after passing over this many records, too: nobody waits long for one.
-  private static final int STEPS_MAX = 200_000;
+  /// A page ends after passing over this much, too: nobody waits long for one.
+  private static final long PASSED_BYTES_MAX = 32 << 20;
+
+  /// A step costs about as much as so many bytes.
+  private static final int STEP_BYTES = 128;
 
   private static final byte[] NONE = {};
 
@@ -38,20 +41,26 @@ final class TokenRecords {
     this.database = database;
   }
 
-  RecordPage page(TokenSet tokens, byte[] cursor, int limitBytes, boolean removing) {
+  RecordPage page(
+      TokenSet tokens, WalkBounds bounds, byte[] cursor, int limitBytes, boolean removing) {
+    byte[] head = new byte[Long.BYTES];
     EntryWriter effects = new EntryWriter().begin(0);
     int at = cursor.length == 0 ? 0 : WALK.indexOf(MovedRecord.family(cursor[0]));
     byte[] from = cursor.length == 0 ? cursor : Arrays.copyOfRange(cursor, 1, cursor.length);
-    int steps = 0;
+    long passed = 0;
     for (; at < WALK.size(); at++) {
       ColumnFamily family = WALK.get(at);
       try (BoundedIterator iterator =
-          new BoundedIterator(database, family, null, from, null, BoundedIterator.Caching.PASS)) {
+          new BoundedIterator(
+              database, family, null, from, bounds.end(family), BoundedIterator.Caching.PASS)) {
         for (boolean valid = iterator.seekToFirst(); valid; valid = iterator.next()) {
-          if (effects.bytes() >= limitBytes || steps++ >= STEPS_MAX) {
+          if (effects.bytes() >= limitBytes || passed >= PASSED_BYTES_MAX) {
             return page(effects, cursor(family, iterator));
           }
-          add(effects, tokens, family, iterator, removing);
+          passed += STEP_BYTES + iterator.keyLength() + iterator.value(head);
+          if (!bounds.isLater(family, iterator.keyBuffer(), iterator.keyLength(), head)) {
+            add(effects, tokens, family, iterator, removing);
+          }
         }
       }
       from = NONE;

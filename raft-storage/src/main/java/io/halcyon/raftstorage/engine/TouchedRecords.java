@@ -3,7 +3,9 @@ package io.halcyon.raftstorage.engine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.txn.record.Key;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +23,34 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
   @GuardedBy("this")
   private final SequencedSet<Key> records = new LinkedHashSet<>();
 
+  /// Those that were taken, and may not have arrived at the target.
+  @GuardedBy("this")
+  private final List<Key> underWay = new ArrayList<>();
+
+  /// Of both.
   @GuardedBy("this")
   private long bytes;
 
   @GuardedBy("this")
   private boolean incomplete;
 
+  private volatile WalkBounds before = WalkBounds.NONE;
+
   TouchedRecords(TokenSet tokens) {
     this.tokens = tokens;
   }
 
-  public TokenSet tokens() {
+  TokenSet tokens() {
     return tokens;
+  }
+
+  /// Returns bounds of what the store had before anything was noted here.
+  WalkBounds before() {
+    return before;
+  }
+
+  void before(WalkBounds bounds) {
+    before = bounds;
   }
 
   @Override
@@ -61,6 +79,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
   synchronized void end() {
     incomplete = true;
     records.clear();
+    underWay.clear();
   }
 
   /// Removes and returns the record that was touched first; null if there is none.
@@ -68,9 +87,23 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
     if (records.isEmpty()) {
       return null;
     }
-    byte[] name = records.removeFirst().bytes();
-    bytes -= name.length + RECORD_OVERHEAD;
-    return name;
+    underWay.add(records.removeFirst());
+    return underWay.getLast().bytes();
+  }
+
+  /// Forgets the records that were taken: the target has them.
+  public synchronized void arrived() {
+    for (Key name : underWay) {
+      bytes -= name.bytes().length + RECORD_OVERHEAD;
+    }
+    underWay.clear();
+  }
+
+  /// Has the records that were taken since the last {@link #arrived} wait again.
+  public synchronized void mayBeLost() {
+    List<Key> again = List.copyOf(underWay);
+    arrived();
+    again.forEach(name -> add(name.bytes()));
   }
 
   /// Returns how many records wait to be copied again.
@@ -79,7 +112,7 @@ public final class TouchedRecords implements BatchBuffer.Visitor {
   }
 
   /// Returns whether more may have been written than was noted: everything must be copied anew.
-  synchronized boolean incomplete() {
+  public synchronized boolean incomplete() {
     return incomplete;
   }
 }

@@ -37,7 +37,7 @@ class TokenRecordsPropertyTest {
       TouchedRecords touched = source.store.follow(HALF);
       byte[] cursor = {};
       while (cursor != null) {
-        RecordPage page = source.store.records(HALF, cursor, 512, false);
+        RecordPage page = source.store.walk(touched, cursor, 512);
         writes(source, random, random.nextInt(4));
         apply(target, page);
         cursor = page.next();
@@ -53,6 +53,64 @@ class TokenRecordsPropertyTest {
       remove(source);
       assertThat(records(source, HALF)).isEmpty();
       assertThat(records(source, ALL)).isNotEmpty();
+    }
+  }
+
+  /// What was on its way when a session failed is written or not, page by page.
+  @SeededTest(runs = 8)
+  void aCopyThatCatchesUpOnItsWayAndLosesPagesGivesTheSameRecords(
+      RandomGenerator random, @TempDir Path directory) {
+    try (StoreFixture source = new StoreFixture(directory.resolve("source"));
+        StoreFixture target = new StoreFixture(directory.resolve("target"))) {
+      writes(source, random, 300);
+      TouchedRecords touched = source.store.follow(HALF);
+      byte[] cursor = {};
+      while (cursor != null) {
+        boolean walks = random.nextBoolean();
+        RecordPage page =
+            walks ? source.store.walk(touched, cursor, 256) : source.store.records(touched, 256);
+        writes(source, random, random.nextInt(6));
+        boolean fails = random.nextInt(3) == 0;
+        if (!fails || random.nextBoolean()) {
+          apply(target, page);
+        }
+        if (fails) {
+          touched.mayBeLost();
+        } else {
+          touched.arrived();
+          cursor = walks ? page.next() : cursor;
+        }
+      }
+      drain(source, target, touched);
+
+      assertThat(records(target, ALL)).isNotEmpty().isEqualTo(records(source, HALF));
+    }
+  }
+
+  @SeededTest(runs = 2)
+  void aWalkEndsThoughTheStoreGrowsFaster(RandomGenerator random, @TempDir Path directory) {
+    try (StoreFixture source = new StoreFixture(directory)) {
+      writes(source, random, 100);
+      TouchedRecords touched = source.store.follow(ALL);
+      byte[] cursor = {};
+      for (int pages = 0; cursor != null; pages++) {
+        assertThat(pages).isLessThan(200);
+        cursor = source.store.walk(touched, cursor, 512).next();
+        writes(source, random, 50);
+      }
+    }
+  }
+
+  @Test
+  void aPageEndsThoughNoneOfTheLargeRecordsThatItPassesMoves(@TempDir Path directory) {
+    try (StoreFixture source = new StoreFixture(directory)) {
+      byte[] value = new byte[1 << 20];
+      for (int i = 0; i < KEYS; i++) {
+        byte[] key = bytes("\1k" + i);
+        source.apply(entry -> entry.put(key, ++clock, 0, value, 0, value.length));
+      }
+      TokenSet none = TokenSet.of(new long[] {0}, new long[] {0});
+      assertThat(source.store.records(none, new byte[0], 512, false).next()).isNotNull();
     }
   }
 

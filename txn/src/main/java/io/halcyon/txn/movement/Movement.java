@@ -51,6 +51,11 @@ public final class Movement {
     return next;
   }
 
+  /// Returns whether it is to end without effect.
+  public boolean givenUp() {
+    return givenUp;
+  }
+
   /// Ends the movement without effect, unless the tokens are being handed over already.
   public void giveUp() {
     if (!givenUp && record.phase() == Phase.COPYING) {
