@@ -61,15 +61,6 @@ public final class RecordFileReader implements AutoCloseable {
     }
   }
 
-  /// Compares a file with its checksum in the manifest, without a look at what is in it.
-  ///
-  /// @throws BackupException if it is missing, or not what was written
-  public static void check(BackupDirectory directory, DataFile expected) throws IOException {
-    try (RecordFileReader reader = open(directory, expected)) {
-      reader.requireChecksum();
-    }
-  }
-
   /// Returns the next block's records, in a new array; an empty one at the end.
   ///
   /// @throws BackupException if the block, or at the end the file, is not what was written
@@ -152,10 +143,6 @@ public final class RecordFileReader implements AutoCloseable {
     if (records != expected.records()) {
       throw damaged("it has %d records instead of %d".formatted(records, expected.records()));
     }
-    requireChecksum();
-  }
-
-  private void requireChecksum() throws IOException {
     // What decrypts need not have read to the end.
     var _ = stored.transferTo(OutputStream.nullOutputStream());
     String found = HexFormat.of().formatHex(stored.getMessageDigest().digest());

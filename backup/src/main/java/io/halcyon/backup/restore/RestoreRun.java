@@ -92,7 +92,7 @@ public final class RestoreRun {
   }
 
   private void load(Chain chain, Wanted wanted) throws IOException, InterruptedException {
-    new Verification(chain, wanted::meets, watcher).checkFiles();
+    var _ = new Verification(chain, wanted::meets, watcher).run();
     double all = Math.max(1, chain.records());
     // What a later backup has of a key replaces what an earlier one has.
     for (Chain.Link link : chain.links()) {

@@ -31,31 +31,12 @@ public final class Verification {
   ///
   /// @throws io.halcyon.backup.BackupException if anything is damaged or missing; names the file
   public long run() throws IOException, InterruptedException {
-    return run(this::read);
-  }
-
-  /// Only sees that the files are the ones that were written, for whoever reads them afterwards.
-  ///
-  /// @throws io.halcyon.backup.BackupException as {@link #run()}
-  void checkFiles() throws IOException, InterruptedException {
-    var _ =
-        run((link, file) -> {
-          RecordFileReader.check(link.directory(), file);
-          records.addAndGet(file.records());
-        });
-  }
-
-  private interface Look {
-    void at(Chain.Link link, DataFile file) throws IOException;
-  }
-
-  private long run(Look look) throws IOException, InterruptedException {
     double all = Math.max(1, chain.records());
     List<Callable<Boolean>> reads = new ArrayList<>();
     for (Chain.Link link : chain.links()) {
       for (DataFile file : link.manifest().files().stream().filter(needed).toList()) {
         reads.add(() -> {
-          look.at(link, file);
+          read(link, file);
           return true;
         });
       }
