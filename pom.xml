@@ -89,7 +89,8 @@
     <halcyon.seed/>
     <halcyon.excludedGroups>long</halcyon.excludedGroups>
     <halcyon.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</halcyon.jvm.flags>
-    <!-- CPU heavy tests share two cores; one forked JVM a module at a time. -->
+    <!-- Test classes that run side by side: most wait for elections and disks, or use one core. -->
+    <halcyon.forks>2</halcyon.forks>
     <surefire.argLine>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${halcyon.jvm.flags}</surefire.argLine>
   </properties>
 
@@ -277,6 +278,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${surefire.argLine}</argLine>
+            <forkCount>${halcyon.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <includes>
               <include>**/*Test.java</include>

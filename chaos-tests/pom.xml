@@ -37,6 +37,8 @@
   <properties>
     <!-- How long the crash tests go on with faults; the default is one of each kind. -->
     <halcyon.chaos.seconds/>
+    <!-- Each test has many processes, and the machine's network or engine, to itself. -->
+    <halcyon.forks>1</halcyon.forks>
     <!-- What the servers' image is built on; deploy/docker/prepare-debian.sh makes it. -->
     <halcyon.chaos.base-image>halcyon-base</halcyon.chaos.base-image>
   </properties>
