@@ -4,50 +4,86 @@ import io.halcyon.core.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/// Ratis's copy of the last entry that names a group's members (ADR-0040).
+/// A second copy of Ratis's file with the last entry that names a group's members (ADR-0040).
 ///
-/// Ratis goes on if the disk refuses that file, which is empty or old then. So it is looked at
-/// before the log, which has the other copy, is purged or gives way to a checkpoint.
+/// When the disk is full Ratis leaves its own file empty or old, and goes on. Once the log is
+/// purged, or has given way to a checkpoint, the replica would not know its members any more.
+///
+/// Thread-safe.
 final class MembersFile {
-  private static final String NAME = "raft-meta.conf";
+  private static final String RATIS = "raft-meta.conf";
+  private static final String OWN = "members";
 
-  private MembersFile() {}
+  private final Path file;
+  private LogEntryProto written;
 
-  /// Returns the entry that is saved in a log's directory, if one is.
+  /// @param current the log's directory
+  MembersFile(Path current) throws IOException {
+    this.file = current.resolve(OWN);
+    this.written = entry(file).orElse(LogEntryProto.newBuilder().setIndex(-1).build());
+  }
+
+  /// Returns the later of the two copies in a log's directory, if there is one.
   static Optional<LogEntryProto> read(Path current) throws IOException {
-    Path file = current.resolve(NAME);
-    return Files.exists(file)
-        ? Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)))
-            .filter(LogEntryProto::hasConfigurationEntry)
-        : Optional.empty();
+    return Stream.of(entry(current.resolve(RATIS)), entry(current.resolve(OWN)))
+        .flatMap(Optional::stream)
+        .reduce(BinaryOperator.maxBy(Comparator.comparingLong(LogEntryProto::getIndex)));
   }
 
-  /// Sees to it that these members are on the disk, unless no entry has named them yet.
-  static void save(Path current, RaftConfiguration members) throws IOException {
-    long index = members.getLogEntryIndex();
-    if (index < 0) {
-      return;
-    }
-    if (holds(current, members)) {
-      // Ratis does not force the file's name.
-      DurableFiles.force(current);
-    } else {
-      DurableFiles.write(
-          current.resolve(NAME), LogProtoUtils.toLogEntryProto(members, null, index).toByteArray());
+  /// Mends Ratis's file of a log that nobody has open.
+  static void settle(Path current) throws IOException {
+    Optional<LogEntryProto> latest = read(current);
+    if (latest.isPresent() && !latest.equals(entry(current.resolve(RATIS)))) {
+      DurableFiles.write(current.resolve(RATIS), latest.get().toByteArray());
     }
   }
 
-  private static boolean holds(Path current, RaftConfiguration members) throws IOException {
+  /// Deletes both copies of a log that nobody has open, and that has a later word on its members.
+  static void delete(Path current) throws IOException {
+    Files.deleteIfExists(current.resolve(RATIS));
+    Files.deleteIfExists(current.resolve(OWN));
+    DurableFiles.force(current);
+  }
+
+  private static Optional<LogEntryProto> entry(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
     try {
-      return read(current).map(LogProtoUtils::toRaftConfiguration).equals(Optional.of(members));
+      return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)))
+          .filter(LogEntryProto::hasConfigurationEntry);
     } catch (InvalidProtocolBufferException cutOff) {
-      return false;
+      return Optional.empty();
+    }
+  }
+
+  /// Saves what Ratis has just tried to.
+  synchronized void save(long index, RaftConfigurationProto members) throws IOException {
+    LogEntryProto entry =
+        LogEntryProto.newBuilder().setIndex(index).setConfigurationEntry(members).build();
+    if (!entry.equals(written)) {
+      DurableFiles.write(file, entry.toByteArray());
+      written = entry;
+    }
+  }
+
+  /// Saves members that were applied, unless they or later ones are: that may have failed before
+  /// the replica was last opened.
+  synchronized void catchUp(RaftConfiguration members) throws IOException {
+    if (members.getLogEntryIndex() > written.getIndex()) {
+      save(
+          members.getLogEntryIndex(),
+          LogProtoUtils.toRaftConfigurationProtoBuilder(members).build());
     }
   }
 }

@@ -193,6 +193,7 @@ public final class RatisHost implements AutoCloseable {
             new Failure.Corrupted(shard, "the file of term and vote is damaged"));
       }
       LogSegments.settle(current);
+      MembersFile.settle(current);
       return StoreHome.open(shard, storeDirectory, environment);
     } catch (IOException e) {
       throw new HalcyonException(

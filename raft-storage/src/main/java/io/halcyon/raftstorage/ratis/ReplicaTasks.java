@@ -52,20 +52,22 @@ final class ReplicaTasks {
   }
 
   /// Has the store flushed and the log purged in the background, if either is due.
-  void trim(RaftServer.Division division, StoreHome home, LogRetention retention) {
+  void trim(
+      RaftServer.Division division, StoreHome home, MembersFile saved, LogRetention retention) {
     if (flushing.compareAndSet(false, true)) {
-      threads.disk().execute(() -> trimNow(division, home, retention));
+      threads.disk().execute(() -> trimNow(division, home, saved, retention));
     }
   }
 
-  private void trimNow(RaftServer.Division division, StoreHome home, LogRetention retention) {
+  private void trimNow(
+      RaftServer.Division division, StoreHome home, MembersFile saved, LogRetention retention) {
     try {
       ShardStore store = home.store();
       long applied = store.appliedIndex();
       if (applied == trimmedAt) {
         return;
       }
-      Path files = files(division);
+      Path files = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
       List<LogRetention.Segment> closed = LogSegments.closed(files);
       long last = retention.purgeable(closed, applied, LogInspection.neededIndex(division));
       if (store.durableIndex() < last
@@ -74,7 +76,7 @@ final class ReplicaTasks {
       }
       RaftConfiguration members = division.getRaftConf();
       if (last != LogRetention.NOTHING && members.getLogEntryIndex() <= applied) {
-        MembersFile.save(files, members);
+        saved.catchUp(members);
         // Ratis reports a failure itself.
         var _ = division.getRaftLog().purge(Math.min(last, store.durableIndex()));
       }
@@ -90,34 +92,22 @@ final class ReplicaTasks {
     }
   }
 
-  private static Path files(RaftServer.Division division) {
-    return division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
-  }
-
   /// Fetches a checkpoint that covers the log up to `minIndex`. The result is its position, or null
   /// if there is nothing to fetch from an empty leader; an exceptional one makes the leader ask
   /// again.
-  CompletableFuture<@Nullable TermIndex> fetch(
-      RaftServer.Division division, StoreHome home, NodeId from, long minIndex) {
+  CompletableFuture<@Nullable TermIndex> fetch(StoreHome home, NodeId from, long minIndex) {
     if (!fetching.compareAndSet(false, true)) {
       return CompletableFuture.<@Nullable TermIndex>failedFuture(
           new IOException("a checkpoint is being fetched"));
     }
-    CheckpointSource withMembers =
-        (shard, node, index, into) -> {
-          checkpoints.fetch(shard, node, index, into);
-          // Ratis has taken them from the leader's notice meanwhile.
-          MembersFile.save(files(division), division.getRaftConf());
-        };
     return CompletableFuture.<@Nullable TermIndex>supplyAsync(
-            () -> receive(withMembers, home, from, minIndex), threads.fetch())
+            () -> receive(home, from, minIndex), threads.fetch())
         .whenComplete((_, _) -> fetching.set(false));
   }
 
-  private @Nullable TermIndex receive(
-      CheckpointSource source, StoreHome home, NodeId from, long minIndex) {
+  private @Nullable TermIndex receive(StoreHome home, NodeId from, long minIndex) {
     try {
-      AppliedPosition position = home.receive(source, from, minIndex);
+      AppliedPosition position = home.receive(checkpoints, from, minIndex);
       fetched.run();
       return position.term() == 0 ? null : TermIndex.valueOf(position.term(), position.index());
     } catch (IOException e) {

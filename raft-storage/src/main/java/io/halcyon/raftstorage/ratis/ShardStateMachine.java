@@ -11,6 +11,7 @@ import io.halcyon.raftstorage.entry.MalformedEntryException;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.StoreHome;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -65,6 +66,7 @@ final class ShardStateMachine extends BaseStateMachine {
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable RaftStorage storage;
   private volatile @Nullable SegmentNames names;
+  private volatile @Nullable MembersFile membersFile;
 
   /// Term of the last configuration entry applied; used on the apply thread only.
   private long configurationTerm;
@@ -91,7 +93,9 @@ final class ShardStateMachine extends BaseStateMachine {
       throws IOException {
     super.initialize(server, groupId, storage);
     this.storage = storage;
-    names = new SegmentNames(storage.getStorageDir().getCurrentDir().toPath(), this::division);
+    Path current = storage.getStorageDir().getCurrentDir().toPath();
+    names = new SegmentNames(current, this::division);
+    membersFile = new MembersFile(current);
     TermFile.takeOver(
         storage,
         this::lastEntryTerm,
@@ -317,6 +321,11 @@ final class ShardStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+    try {
+      Objects.requireNonNull(membersFile).save(index, members);
+    } catch (IOException e) {
+      failAndClose(new Failure.Unavailable("the members cannot be written: " + e));
+    }
     configurationTerm = term;
     var own = getId();
     member =
@@ -358,7 +367,7 @@ final class ShardStateMachine extends BaseStateMachine {
   void trim(LogRetention retention) {
     RaftServer.Division own = division();
     if (own != null && !closing && !failed.get()) {
-      tasks.trim(own, home, retention);
+      tasks.trim(own, home, Objects.requireNonNull(membersFile), retention);
     }
   }
 
@@ -370,10 +379,7 @@ final class ShardStateMachine extends BaseStateMachine {
     var leader = RaftPeerId.valueOf(role.getFollowerInfo().getLeaderInfo().getId().getId());
     long applied = getLastAppliedTermIndex().getIndex();
     long minIndex = Math.max(firstInLog.getIndex() - 1, applied);
-    RaftServer.Division own = division();
-    return own == null
-        ? CompletableFuture.failedFuture(new IOException("the replica is not open"))
-        : tasks.fetch(own, home, GroupNames.node(leader), Math.max(minIndex, 0));
+    return tasks.fetch(home, GroupNames.node(leader), Math.max(minIndex, 0));
   }
 
   @Override

@@ -141,6 +141,8 @@ public final class StoppedLog {
                 .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(voter))
                 .build(),
             after(2, term).setStateMachineLogEntry(effects).build()));
+    // The notice of a checkpoint may have left members of a greater index than these.
+    MembersFile.delete(current);
   }
 
   private LogEntryProto.Builder after(int count, long term) {

@@ -192,6 +192,24 @@ class RatisFailureIT {
     }
   }
 
+  /// The notice of a checkpoint names members whose entry the replica has never got.
+  @Test
+  void aSurvivorThatKnowsOfLaterMembersThanItsLogBecomesTheOnlyVoter() throws IOException {
+    open(bad, badListener).close();
+    Path current = Objects.requireNonNull(openSegment(bad).getParent());
+    var members = MembersFile.read(current).orElseThrow().getConfigurationEntry().toBuilder();
+    var lost = GroupNames.peer(new NodeId(2)).toByteString();
+    new MembersFile(current)
+        .save(1_000, members.addPeers(members.getPeers(0).toBuilder().setId(lost)).build());
+    String address = members.getPeers(0).getAddress();
+
+    StoppedLog.read(nodes.nodeDirectory(NODE), "test", bad, new AppliedPosition(0, 0), _ -> {})
+        .makeOnlyVoter(NODE, address, term -> TestEntries.put(term, "k", "v"));
+
+    ReplicatedLog log = nodes.open(NODE, bad, List.of(), goodListener);
+    assertThat(log.status().membership().members()).isEqualTo(ALONE);
+  }
+
   private static void flip(Path file, long position) throws IOException {
     try (var access = new RandomAccessFile(file.toFile(), "rw")) {
       access.seek(position);
@@ -444,9 +462,7 @@ class RatisFailureIT {
     RatisNodes.until("the entry", () -> !badListener.applied.isEmpty());
     long last = behind.status().progress().lastIndex();
     behind.close();
-    // What a full disk leaves, and Ratis cannot mend.
-    Files.writeString(openSegment(bad).resolveSibling("raft-meta.conf"), "");
-    Files.createDirectories(openSegment(bad).resolveSibling("raft-meta.conf.tmp/in-the-way"));
+    Path file = openSegment(bad).resolveSibling("raft-meta.conf");
     var entries =
         Objects.requireNonNull(nodes.host(all.get(leader + 1)).division(bad)).getRaftLog();
     while (entries.getStartIndex() <= last + 1) {
@@ -457,6 +473,9 @@ class RatisFailureIT {
     RatisNodes.until("the checkpoint", () -> goodListener.restored.get() > 1);
     behind.close();
     logs.forEach(ReplicatedLog::close);
+    // Ratis writes it with each notice of a checkpoint, also with the last; a full disk leaves
+    // this.
+    Files.writeString(file, "");
 
     behind = nodes.open(NODE, bad, List.of(), badListener);
     assertThat(behind.status().membership().members()).containsExactlyInAnyOrderElementsOf(all);
