@@ -224,7 +224,7 @@ final class Duties implements AutoCloseable {
   }
 
   private void collect() {
-    node.tokenSteps().tidy();
+    node.tokenSteps().tidy(resources.view().current());
     ReplicaConfig config = resources.config().replica();
     long now = resources.clock().physical().millis();
     for (Replica replica : node.replicas().all()) {

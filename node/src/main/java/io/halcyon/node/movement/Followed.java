@@ -50,10 +50,16 @@ final class Followed {
     return new Followed(session, replica, store, store.follow(tokens));
   }
 
+  long move() {
+    return begun.move();
+  }
+
   /// Returns whether anybody has read since this was asked last.
-  boolean needed() {
-    boolean needed = read;
-    read = false;
+  ///
+  /// @param waits whether nobody is to read at the moment, which counts as a read
+  boolean needed(boolean waits) {
+    boolean needed = read || waits;
+    read = waits;
     return needed;
   }
 

@@ -12,6 +12,7 @@ import io.halcyon.node.replica.Tenancy;
 import io.halcyon.proto.internal.v1.MoveTerms;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.engine.RecordPage;
 import io.halcyon.txn.movement.Session;
 import java.time.Duration;
@@ -102,10 +103,12 @@ public final class TokenSteps {
     return () -> clock.monotonicNanos() - begun > SLICE.toNanos();
   }
 
-  /// Ends to follow what nobody has read since the last call; whoever moves tokens may have gone.
-  public void tidy() {
+  /// Ends to follow what nobody has read since the last call, unless it is paused; whoever moves
+  /// tokens may have gone.
+  public void tidy(ClusterState state) {
     followed.forEach((shard, source) -> {
-      if (!source.needed() && followed.remove(shard, source)) {
+      boolean waits = TokenMoves.paused(state) && source.move() == state.getTokenMove().getId();
+      if (!source.needed(waits) && followed.remove(shard, source)) {
         source.end();
       }
     });
