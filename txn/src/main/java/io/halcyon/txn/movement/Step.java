@@ -8,7 +8,8 @@ public sealed interface Step {
   /// The target admits a session, or says that it owns the tokens already.
   record Admit(Session session) implements Step {}
 
-  /// The target deletes what an earlier attempt has left.
+  /// The target deletes what an earlier attempt has left, unless the driver knows that all of it is
+  /// still followed; then {@link Follow} goes on with that (ADR-0053).
   record ClearTarget(Session session) implements Step {}
 
   /// A replica of the source begins to note which records are written.
@@ -35,7 +36,7 @@ public sealed interface Step {
   /// Replicate the ring in which the target owns the tokens, with the record.
   record Publish(MoveRecord record) implements Step {}
 
-  /// The source deletes what it has left.
+  /// The source deletes what it has left, unless it is to end.
   record ClearSource() implements Step {}
 
   /// Remove the record: the movement is over.
