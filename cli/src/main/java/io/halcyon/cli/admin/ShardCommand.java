@@ -125,7 +125,8 @@ final class ShardCommand implements Runnable {
     @Option(
         names = "--throttle",
         paramLabel = "SIZE",
-        description = "Copy at most this much in a second, for instance 20MiB.")
+        description =
+            "Copy at most this much in a second, for instance 20MiB, beside what clients write.")
     private @Nullable String throttle;
 
     @Option(

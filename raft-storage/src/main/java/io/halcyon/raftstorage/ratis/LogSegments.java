@@ -75,10 +75,10 @@ final class LogSegments {
   static Optional<String> gap(Path current, long storedIndex) throws IOException {
     List<Path> files =
         files(current).stream().sorted(Comparator.comparingLong(LogSegments::firstIndex)).toList();
-    if (!files.isEmpty() && firstIndex(files.getFirst()) > storedIndex + 1) {
-      return Optional.of(
-          "the log starts at %d, the store ends at %d"
-              .formatted(firstIndex(files.getFirst()), storedIndex));
+    Optional<String> atStart =
+        files.stream().findFirst().flatMap(first -> gapAfterStore(firstIndex(first), storedIndex));
+    if (atStart.isPresent()) {
+      return atStart;
     }
     for (int i = 1; i < files.size(); i++) {
       Matcher before = CLOSED.matcher(files.get(i - 1).getFileName().toString());
@@ -89,6 +89,13 @@ final class LogSegments {
       }
     }
     return Optional.empty();
+  }
+
+  /// Returns what is missing between the last entry of a store and the first of its log.
+  static Optional<String> gapAfterStore(long startIndex, long storedIndex) {
+    return startIndex > storedIndex + 1
+        ? Optional.of("the log starts at " + startIndex + ", the store ends at " + storedIndex)
+        : Optional.empty();
   }
 
   private static long firstIndex(Path file) {

@@ -234,12 +234,11 @@ public final class RatisHost implements AutoCloseable {
   private void refuseGap(ShardId shard, ShardStateMachine machine) {
     RaftServer.Division division = machine.division();
     if (division != null) {
-      long start = division.getRaftLog().getStartIndex();
-      long durable = machine.home().durable().index();
-      if (start > durable + 1) {
-        throw new HalcyonException(
-            new Failure.Corrupted(
-                shard, "the log starts at " + start + ", the store ends at " + durable));
+      Optional<String> gap =
+          LogSegments.gapAfterStore(
+              division.getRaftLog().getStartIndex(), machine.home().durable().index());
+      if (gap.isPresent()) {
+        throw new HalcyonException(new Failure.Corrupted(shard, gap.get()));
       }
     }
   }
