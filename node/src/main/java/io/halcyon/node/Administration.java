@@ -18,6 +18,7 @@ import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.raftstorage.log.LogStatus;
+import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.release.Levels;
 import java.util.List;
 import java.util.Optional;
@@ -62,13 +63,15 @@ final class Administration implements AdminService.Host {
     return response.build();
   }
 
-  private static ReplicaStatus status(ActiveNode active, Replica replica, Optional<Ring> ring) {
+  private ReplicaStatus status(ActiveNode active, Replica replica, Optional<Ring> ring) {
     LogStatus status = replica.status();
     Failure problem = replica.problem();
     NodeId leader = status.leader();
     ReplicaStatus.Builder answer = ReplicaStatus.newBuilder();
     ring.ifPresent(known -> answer.setLoad(replica.load(known)));
+    node.checkpoints().progress(replica.shard()).ifPresent(answer::setCopy);
     return answer
+        .setBehind(replica.behind())
         .setShard(replica.shard().value())
         .setNode(active.identity().node().value())
         .setRole(status.role().name())
@@ -177,9 +180,14 @@ final class Administration implements AdminService.Host {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new HalcyonException(new Failure.Unavailable("interrupted"));
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException e) {
+      Failure failure = Failures.fromException(e);
       throw new HalcyonException(
-          new Failure.Unavailable("leadership was not transferred: " + e.getMessage()));
+          failure instanceof Failure.NotLeader
+              ? failure
+              : new Failure.Unavailable("leadership was not transferred: " + failure.message()));
+    } catch (TimeoutException e) {
+      throw new HalcyonException(new Failure.Unavailable("leadership was not transferred in time"));
     }
   }
 }

@@ -5,12 +5,14 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.node.liveness.Stalls;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.movement.TokenMover;
+import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.raftstorage.log.LogStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +44,7 @@ final class Leadership {
 
   private final ActiveNode node;
   private final NodeResources resources;
+  private final ReplicaSteps steps;
   private final Stalls stalls = new Stalls();
   private final Map<ShardId, Long> lastTransfer = new ConcurrentHashMap<>();
   private final Map<ShardId, Lead> leads = new ConcurrentHashMap<>();
@@ -49,6 +52,7 @@ final class Leadership {
   Leadership(ActiveNode node, NodeResources resources) {
     this.node = node;
     this.resources = resources;
+    this.steps = new ReplicaSteps(resources.view(), resources.peers());
   }
 
   /// Installs the first ring's ownership in a shard that has none (rule R1). What a shard owns
@@ -119,6 +123,7 @@ final class Leadership {
           preferred(replica.shard())
               .filter(target -> !target.equals(node.identity().node()))
               .filter(target -> reachable(target) && caughtUp(replica, target))
+              .filter(target -> !steps.behind(replica.shard(), target))
               .ifPresent(target -> transfer(replica, target));
         }
       }
@@ -243,8 +248,15 @@ final class Leadership {
   }
 
   private boolean moveAway(Replica replica) {
-    return otherHosts(replica.shard()).stream()
-        .anyMatch(target -> transferAndWait(replica, target));
+    List<NodeId> behind = new ArrayList<>();
+    for (NodeId target : otherHosts(replica.shard())) {
+      if (steps.behind(replica.shard(), target)) {
+        behind.add(target);
+      } else if (transferAndWait(replica, target)) {
+        return true;
+      }
+    }
+    return behind.stream().anyMatch(target -> transferAndWait(replica, target));
   }
 
   private boolean transferAndWait(Replica replica, NodeId target) {

@@ -63,6 +63,7 @@ public final class Node implements AutoCloseable {
   private final AddressBook book;
   private final EventLoops loops;
   private final GrpcPeers peers;
+  private final GrpcCheckpoints checkpoints;
   private final Pools pools = Pools.start();
   private final StorageEnvironment storage;
   private final Watches watches;
@@ -73,6 +74,7 @@ public final class Node implements AutoCloseable {
   private final CompletableFuture<Void> closedSignal = new CompletableFuture<>();
   private volatile @Nullable ActiveNode current;
   private volatile boolean closed;
+  private volatile boolean hasBeenReady;
 
   /// Threads of the node that are not event loops.
   private record Pools(
@@ -124,6 +126,8 @@ public final class Node implements AutoCloseable {
     var _ = view.listen(book::learn);
     this.loops = EventLoops.ofServer(tls, book);
     this.peers = new GrpcPeers(loops);
+    this.checkpoints =
+        new GrpcCheckpoints(peers, view, new Bandwidth(config.placement(), physical), physical);
     this.storage = StorageEnvironment.open(config.storage());
     this.watches = new Watches(pools.background());
     NodeServices services = new NodeServices(this, directory);
@@ -260,7 +264,7 @@ public final class Node implements AutoCloseable {
         book,
         peers,
         bootstrap,
-        new GrpcCheckpoints(peers, view, new Bandwidth(config.placement(), clock.physical())),
+        checkpoints,
         watches,
         pools.evaluation(),
         pools.background(),
@@ -325,24 +329,33 @@ public final class Node implements AutoCloseable {
     if (repairing.isPresent()) {
       return repairing.map(shard -> "the replica of shard " + shard + " is being brought back");
     }
-    return view.current().getShardsList().stream()
-        .map(shard -> new ShardId(shard.getId()))
-        .filter(shard -> view.hosts(node.identity().node(), shard))
-        .flatMap(shard -> unready(shard, node.replicas().find(shard.value())).stream())
-        .findFirst();
+    Optional<String> reason =
+        view.current().getShardsList().stream()
+            .map(shard -> new ShardId(shard.getId()))
+            .filter(shard -> view.hosts(node.identity().node(), shard))
+            .flatMap(shard -> unready(shard, node.replicas().find(shard.value())).stream())
+            .findFirst();
+    if (reason.isEmpty()) {
+      hasBeenReady = true;
+    }
+    return reason;
   }
 
   /// Whoever restarts nodes in turn stops the next one when this one is ready, and from then on its
-  /// replicas are needed for a majority.
-  private static Optional<String> unready(ShardId shard, @Nullable Replica replica) {
+  /// replicas are needed for a majority. Falling behind later, in a burst of writes, does not
+  /// count.
+  private Optional<String> unready(ShardId shard, @Nullable Replica replica) {
     if (replica == null) {
       return Optional.of("the replica of shard " + shard + " is not open yet");
     }
     if (replica.leaderHint() == null) {
       return Optional.of("shard " + shard + " has no leader");
     }
-    return replica.status().progress().lastIndex() == 0
-        ? Optional.of("the replica of shard " + shard + " has yet to get its log")
+    if (replica.status().progress().lastIndex() == 0) {
+      return Optional.of("the replica of shard " + shard + " has yet to get its log");
+    }
+    return !hasBeenReady && replica.behind()
+        ? Optional.of("the replica of shard " + shard + " is catching up")
         : Optional.empty();
   }
 
@@ -377,6 +390,10 @@ public final class Node implements AutoCloseable {
 
   Optional<ActiveNode> current() {
     return Optional.ofNullable(current);
+  }
+
+  GrpcCheckpoints checkpoints() {
+    return checkpoints;
   }
 
   Bootstrap bootstrap() {

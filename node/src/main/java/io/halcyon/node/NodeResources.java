@@ -7,9 +7,9 @@ import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.membership.Bootstrap;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.membership.Peers;
+import io.halcyon.node.rpc.GrpcCheckpoints;
 import io.halcyon.node.watch.Watches;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
-import io.halcyon.raftstorage.log.CheckpointSource;
 import io.halcyon.raftstorage.transport.PeerSecurity;
 import io.halcyon.rpc.AddressBook;
 import java.net.InetSocketAddress;
@@ -40,7 +40,7 @@ record NodeResources(
     AddressBook book,
     Peers peers,
     Bootstrap bootstrap,
-    CheckpointSource checkpoints,
+    GrpcCheckpoints checkpoints,
     Watches watches,
     Executor evaluation,
     ExecutorService background,

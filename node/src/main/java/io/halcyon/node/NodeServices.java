@@ -144,7 +144,7 @@ final class NodeServices {
 
     @Override
     public Path checkpointDirectory(ShardId shard) throws IOException {
-      Path outgoing = directory.root().resolve("outgoing");
+      Path outgoing = directory.outgoing();
       Files.createDirectories(outgoing);
       Path unique = Files.createTempDirectory(outgoing, shard + "-");
       // The store creates the directory itself.

@@ -2,11 +2,14 @@ package io.halcyon.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.node.placement.PlacementConfig;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaRecord;
+import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.proto.v1.TransferLeaderRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,6 +99,51 @@ class PlacementIT {
   private static boolean settled(ClusterState state) {
     return state.getShardsList().stream()
         .allMatch(shard -> !shard.hasMove() && shard.getReplicasCount() == 3);
+  }
+
+  /// With so few entries every learner is within a few of the leader, and an empty one, too.
+  @Test
+  void noReplicaIsGivenUpBeforeItsSuccessorHasTheDataAndItsLeaderCanLeaveMeanwhile()
+      throws Exception {
+    PlacementConfig crawling = new PlacementConfig(Duration.ZERO, 1, true, Duration.ZERO, 1, 1);
+    try (var cluster =
+            Halcyon.cluster(3)
+                .shards(3)
+                .nodeSettings(config -> config.withPlacement(crawling))
+                .directory(directory)
+                .start();
+        var counting = Traffic.counting(cluster.client(), PATIENCE)) {
+      cluster.addNode();
+      await(cluster, _ -> reports(cluster).anyMatch(ReplicaStatus::hasCopy));
+      int shard =
+          reports(cluster).filter(ReplicaStatus::hasCopy).findAny().orElseThrow().getShard();
+
+      for (long node = 1; node <= 3; node++) {
+        var request =
+            TransferLeaderRequest.newBuilder().setShard(shard).setTargetNode(node).build();
+        await(cluster, _ -> transferred(cluster, request));
+        counting.goesOn();
+      }
+
+      assertThat(load(state(cluster))).doesNotContainKey(4L);
+      assertThat(reports(cluster).filter(replica -> replica.getNode() == 4))
+          .singleElement()
+          .matches(replica -> replica.getBehind() && replica.getRole().equals("LEARNER"));
+    }
+  }
+
+  private static Stream<ReplicaStatus> reports(EmbeddedCluster cluster) {
+    return cluster.admin().cluster().getReplicasList().stream();
+  }
+
+  private static boolean transferred(EmbeddedCluster cluster, TransferLeaderRequest request) {
+    try {
+      cluster.admin().transfer(request, PATIENCE);
+      return true;
+    } catch (HalcyonException e) {
+      assertThat(e.failure().safeToRetry()).as("while members or leaders change").isTrue();
+      return false;
+    }
   }
 
   private static Map<Long, Integer> load(ClusterState state) {

@@ -6,6 +6,7 @@ import io.halcyon.cli.output.Terminal;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.ReplicaRecord;
 import java.time.Duration;
 import java.util.Set;
@@ -30,11 +31,20 @@ final class Emptying {
   /// @param before how many they have now
   long await(AdminConnection admin, Set<Long> nodes, long before, Terminal terminal) {
     long left = before;
+    double done = 0;
     try (var progress = new Progress(terminal, "replicas moved")) {
       while (left > 0 && progress.elapsed().compareTo(patience) < 0) {
         new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
-        left = replicas(admin.cluster().getState(), nodes);
-        progress.at(before - left, (double) (before - left) / before);
+        GetClusterResponse cluster = admin.cluster();
+        left = replicas(cluster.getState(), nodes);
+        double copied =
+            cluster.getState().getShardsList().stream()
+                .filter(shard -> nodes.contains(shard.getMove().getFrom()))
+                .mapToDouble(shard -> MoveReport.of(shard, cluster).copied())
+                .sum();
+        // Between the end of a copy and that of its move neither counts.
+        done = Math.max(done, (before - left + copied) / before);
+        progress.at(before - left, done);
       }
       progress.clear();
     } catch (InterruptedException e) {

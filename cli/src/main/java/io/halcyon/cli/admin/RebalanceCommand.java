@@ -8,6 +8,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.EvenShares;
+import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.UndoRingChange;
 import java.util.List;
@@ -70,17 +71,18 @@ final class RebalanceCommand implements Runnable {
     @Override
     public Integer call() {
       try (var admin = options.connect()) {
-        ClusterState state = admin.cluster().getState();
+        GetClusterResponse cluster = admin.cluster();
+        ClusterState state = cluster.getState();
         boolean paused =
             ClusterSettings.PAUSED.equals(
                 state.getSettingsOrDefault(ClusterSettings.REBALANCE, ""));
+        Printer printer = new Printer(terminal, options.format());
         List<Row> moves =
             state.getShardsList().stream()
                 .filter(ShardRecord::hasMove)
-                .map(RebalanceCommand::move)
+                .map(shard -> MoveReport.of(shard, cluster).row(printer.isJson()))
                 .toList();
         RingReport tokens = RingReport.of(state, SystemClock.INSTANCE.millis());
-        Printer printer = new Printer(terminal, options.format());
         if (printer.isJson()) {
           printer.single(
               Row.of("paused", paused).with("moves", moves).with("tokens", tokens.row()), "");
@@ -95,17 +97,6 @@ final class RebalanceCommand implements Runnable {
         return 0;
       }
     }
-  }
-
-  /// Returns a line on the move of a shard.
-  static Row move(ShardRecord shard) {
-    long to = shard.getMove().getTo();
-    long from = shard.getMove().getFrom();
-    boolean gained = shard.getReplicasList().stream().anyMatch(replica -> replica.getNode() == to);
-    return Row.of("shard", "s" + shard.getId())
-        .with("from", from == 0 ? null : "n" + from)
-        .with("to", to == 0 ? null : "n" + to)
-        .with("now", gained ? "the old replica is taken out" : "the new replica catches up");
   }
 
   @Command(name = "pause", header = "Begins no more moves for balance.")
@@ -138,7 +129,10 @@ final class RebalanceCommand implements Runnable {
     }
   }
 
-  @Command(name = "throttle", header = "Limits what is copied in a second while data moves.")
+  @Command(
+      name = "throttle",
+      header = "Limits what is copied in a second while data moves between shards.",
+      description = "For replicas there is the setting node.placement.move-bytes-per-second.")
   static final class Throttle implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;

@@ -6,6 +6,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.release.Release;
 import java.io.IOException;
@@ -65,6 +66,7 @@ public final class NodeDirectory implements AutoCloseable {
     NodeDirectory directory = new NodeDirectory(root, channel, lock);
     try {
       directory.requireReadable();
+      StoreHome.deleteTree(directory.outgoing());
     } catch (IOException e) {
       directory.close();
       throw e;
@@ -94,6 +96,11 @@ public final class NodeDirectory implements AutoCloseable {
 
   public Path stores() {
     return root.resolve("stores");
+  }
+
+  /// Returns where checkpoints lie while they are sent; emptied at each start.
+  public Path outgoing() {
+    return root.resolve("outgoing");
   }
 
   public Path root() {

@@ -13,13 +13,17 @@ import java.util.concurrent.TimeUnit;
 /// Paces what a node fetches of other nodes' replicas. A replica that only changes places is in no
 /// hurry; one that its shard lacks is. Fetches of a kind share its limit, and time in which nothing
 /// is fetched is not saved up. Those that only change places take turns: together they would be no
-/// sooner done, and all their stores would be flushed at one moment, and opened at another.
+/// sooner done, and all their stores would be flushed at one moment, and opened at another. Of the
+/// others four are fetched at a time.
 ///
 /// Thread-safe.
 public final class Bandwidth {
+  private static final int REPAIRS_MAX = 4;
+
   private final Limit moves;
   private final Limit repairs;
   private final Semaphore moving = new Semaphore(1, true);
+  private final Semaphore repairing = new Semaphore(REPAIRS_MAX, true);
 
   public Bandwidth(PlacementConfig config, PhysicalClock clock) {
     this.moves = new Limit(config.moveBytesPerSecond(), clock);
@@ -35,11 +39,9 @@ public final class Bandwidth {
   /// Waits for a shard's turn; empty if it has not come. Ask again with the state as it is then.
   public Optional<Turn> turn(ClusterState state, ShardId shard, Duration patience)
       throws InterruptedException {
-    if (moves.bytesPerSecond == 0 || !onlyMoves(state, shard)) {
-      return Optional.of(() -> {});
-    }
-    return moving.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS)
-        ? Optional.of(moving::release)
+    Semaphore turns = moves.bytesPerSecond > 0 && onlyMoves(state, shard) ? moving : repairing;
+    return turns.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS)
+        ? Optional.of(turns::release)
         : Optional.empty();
   }
 

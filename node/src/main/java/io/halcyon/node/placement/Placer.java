@@ -159,6 +159,7 @@ public final class Placer {
     }
     if (steps.opened(id, to)
         && steps.done(id, to, Step.ADD_LEARNER, false)
+        && !steps.behind(id, to)
         && steps.done(id, to, Step.PROMOTE, false)) {
       records.change(state -> MoveRecords.gained(state, shard.getId(), move));
       log.atInfo().addKeyValue("shard", id).addKeyValue("node", to).log("replica gained");

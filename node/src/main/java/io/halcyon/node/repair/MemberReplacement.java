@@ -7,6 +7,7 @@ import io.halcyon.node.replica.Replica;
 import io.halcyon.proto.internal.v1.ReplaceReplicaRequest;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.rpc.Failures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /// The leader's side of replacing a damaged replica, or of moving one: one membership change per
 /// step, learner first.
@@ -24,8 +26,11 @@ import java.util.concurrent.TimeoutException;
 public final class MemberReplacement {
   private static final int CHANGE_SECONDS = 10;
 
-  /// Entries that a learner may lag behind the leader's commit index when it is promoted.
-  private static final long LAG_MAX = 1_000;
+  /// A learner is promoted if it gets within so many looks what was committed before the first
+  /// (Ongaro's thesis, section 4.2.1).
+  private static final int LOOKS = 50;
+
+  private static final Duration LOOK = Duration.ofMillis(20);
 
   private MemberReplacement() {}
 
@@ -45,11 +50,17 @@ public final class MemberReplacement {
           case REMOVE -> remove(leader, status, node, members, learners);
           case ADD_LEARNER ->
               !members.contains(node) && !learners.contains(node) && learners.add(node);
-          case PROMOTE -> promote(status, node, members, learners);
+          case PROMOTE -> promote(leader, status, node, members, learners);
           case OPEN, STEP_UNSPECIFIED, UNRECOGNIZED ->
               throw new HalcyonException(new Failure.Invalid("not a step for a shard's leader"));
         };
     if (changed) {
+      // Others may have changed the members while a learner was waited for.
+      LogStatus.Membership now = leader.status().membership();
+      if (!now.members().equals(status.membership().members())
+          || !now.learners().equals(status.membership().learners())) {
+        throw new HalcyonException(new Failure.Unavailable("the members have changed meanwhile"));
+      }
       change(leader, members, learners);
     }
   }
@@ -73,22 +84,31 @@ public final class MemberReplacement {
   }
 
   private static boolean promote(
-      LogStatus status, NodeId node, List<NodeId> members, List<NodeId> learners) {
+      Replica leader, LogStatus status, NodeId node, List<NodeId> members, List<NodeId> learners) {
     if (members.contains(node)) {
       return false;
     }
-    long match =
-        status.membership().followers().stream()
-            .filter(follower -> follower.node().equals(node))
-            .mapToLong(LogStatus.FollowerProgress::matchIndex)
-            .findFirst()
-            .orElse(-1);
-    if (!learners.remove(node) || match < status.commitIndex() - LAG_MAX) {
+    if (!learners.remove(node) || !reaches(leader, node, status.commitIndex())) {
       throw new HalcyonException(
-          new Failure.Unavailable(
-              "the new replica on node " + node + " is still catching up, at entry " + match));
+          new Failure.Unavailable("the new replica on node " + node + " is still catching up"));
     }
     return members.add(node);
+  }
+
+  private static boolean reaches(Replica leader, NodeId node, long index) {
+    for (int look = 0; look < LOOKS; look++) {
+      long match =
+          leader.status().membership().followers().stream()
+              .filter(follower -> follower.node().equals(node))
+              .mapToLong(LogStatus.FollowerProgress::matchIndex)
+              .findFirst()
+              .orElse(0);
+      if (match == 0 || match >= index) {
+        return match > 0;
+      }
+      LockSupport.parkNanos(LOOK.toNanos());
+    }
+    return false;
   }
 
   private static void change(Replica leader, List<NodeId> members, List<NodeId> learners) {

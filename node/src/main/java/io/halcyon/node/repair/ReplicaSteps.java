@@ -69,6 +69,19 @@ public final class ReplicaSteps {
     return failure == null;
   }
 
+  /// Returns whether a node says that its replica has much left to apply: as a leader it would
+  /// serve nothing until it has. False if it does not answer.
+  public boolean behind(ShardId shard, NodeId node) {
+    try {
+      return view.node(node).stream()
+          .flatMap(host -> peers.cluster(host.getRpcAddress()).getReplicasList().stream())
+          .anyMatch(replica -> replica.getShard() == shard.value() && replica.getBehind());
+    } catch (HalcyonException e) {
+      log.atDebug().addKeyValue("node", node).setCause(e).log("a node does not tell how far it is");
+      return false;
+    }
+  }
+
   private static void waits(ShardId shard, NodeId node, Step step, Failure failure) {
     log.atInfo()
         .addKeyValue("shard", shard)

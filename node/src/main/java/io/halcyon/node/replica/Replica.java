@@ -295,6 +295,11 @@ public final class Replica {
     return current == null ? 0 : current.unsyncedIndex();
   }
 
+  /// See `ReplicatedLog.behind`.
+  public boolean behind() {
+    return log().behind();
+  }
+
   /// Returns a moment after which no entry of another leader has arrived; empty if not known.
   public OptionalLong lastArrivalNanos() {
     return log().lastArrivalNanos();

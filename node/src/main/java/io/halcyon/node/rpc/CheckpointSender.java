@@ -5,17 +5,21 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
+import io.halcyon.proto.internal.v1.HeldTable;
 import io.halcyon.raftstorage.engine.Checkpoint;
+import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.rpc.Failures;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /// Streams the files of a checkpoint with flow control: never more in memory than the stream wants.
@@ -28,7 +32,10 @@ final class CheckpointSender {
 
   private final ServerCallStreamObserver<CheckpointChunk> stream;
   private final Semaphore ready = new Semaphore(0);
-  private boolean first = true;
+  private final Map<String, HeldTable> held = new HashMap<>();
+
+  /// What the next chunk says beside its data.
+  private CheckpointChunk.Builder next = CheckpointChunk.newBuilder();
 
   /// Where checkpoints come from; calls may throw `HalcyonException`.
   interface Source {
@@ -39,8 +46,12 @@ final class CheckpointSender {
   }
 
   /// Begins to answer a call, and returns.
-  static void serve(ServerCallStreamObserver<CheckpointChunk> stream, Source source) {
+  ///
+  /// @param held what the receiver has
+  static void serve(
+      ServerCallStreamObserver<CheckpointChunk> stream, List<HeldTable> held, Source source) {
     CheckpointSender sender = new CheckpointSender(stream);
+    held.forEach(table -> sender.held.put(table.getFile(), table));
     var _ = Thread.ofVirtual().name("halcyon-checkpoint").start(() -> sender.run(source));
   }
 
@@ -50,7 +61,7 @@ final class CheckpointSender {
       try {
         send(directory, source.checkpoint(directory));
       } finally {
-        delete(directory);
+        StoreHome.deleteTree(directory);
       }
     } catch (HalcyonException e) {
       stream.onError(Failures.exception(e.failure()));
@@ -69,22 +80,30 @@ final class CheckpointSender {
 
   /// Sends everything and completes the stream; returns early if the receiver went away.
   private void send(Path directory, Checkpoint checkpoint) throws IOException {
+    next.setTerm(checkpoint.term()).setIndex(checkpoint.index());
+    List<Path> missing = new ArrayList<>();
     for (Path file : checkpoint.files()) {
-      if (!sendFile(directory, file, checkpoint)) {
-        return;
+      HeldTable table = held.get(file.toString());
+      if (table != null && table.equals(HeldTables.describe(directory.resolve(file)))) {
+        next.addKept(table.getFile());
+      } else {
+        missing.add(file);
+        next.setBytes(next.getBytes() + Files.size(directory.resolve(file)));
       }
     }
-    stream.onNext(header(checkpoint).setLast(true).build());
+    for (Path file : missing) {
+      if (!sendFile(directory, file)) {
+        return;
+      }
+      // The link may be the last one by now.
+      Files.delete(directory.resolve(file));
+    }
+    stream.onNext(next.setLast(true).build());
     stream.onCompleted();
   }
 
-  private CheckpointChunk.Builder header(Checkpoint checkpoint) {
-    return CheckpointChunk.newBuilder().setTerm(checkpoint.term()).setIndex(checkpoint.index());
-  }
-
-  private boolean sendFile(Path directory, Path file, Checkpoint checkpoint) throws IOException {
+  private boolean sendFile(Path directory, Path file) throws IOException {
     CRC32C crc = new CRC32C();
-
     try (var in = new DataInputStream(Files.newInputStream(directory.resolve(file)))) {
       long left = Files.size(directory.resolve(file));
       do {
@@ -93,8 +112,8 @@ final class CheckpointSender {
         in.readFully(buffer);
         left -= buffer.length;
         crc.update(buffer);
-        CheckpointChunk.Builder chunk = first ? header(checkpoint) : CheckpointChunk.newBuilder();
-        first = false;
+        CheckpointChunk.Builder chunk = next;
+        next = CheckpointChunk.newBuilder();
         chunk.setFile(file.toString()).setData(UnsafeByteOperations.unsafeWrap(buffer));
         if (left == 0) {
           chunk.setCrc32C((int) crc.getValue());
@@ -120,19 +139,5 @@ final class CheckpointSender {
       return false;
     }
     return !stream.isCancelled();
-  }
-
-  /// Deletes a directory with all it holds; nothing happens if it is not there.
-  private static void delete(Path directory) {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -1,8 +1,10 @@
 package io.halcyon.node.rpc;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.membership.ClusterView;
@@ -10,7 +12,9 @@ import io.halcyon.node.placement.Bandwidth;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.FetchCheckpointRequest;
 import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaCopy;
 import io.halcyon.raftstorage.log.CheckpointSource;
+import io.halcyon.raftstorage.log.StoreHome;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -20,12 +24,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
 import java.util.zip.CRC32C;
 
 /// Fetches checkpoints from other nodes by gRPC. Every file's checksum is verified and everything
-/// is forced to disk before it returns.
+/// is forced to disk before it returns. Thread-safe.
 public final class GrpcCheckpoints implements CheckpointSource {
   /// A shard that waits for its turn may have lost a replica meanwhile, and be in a hurry.
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
@@ -33,8 +41,12 @@ public final class GrpcCheckpoints implements CheckpointSource {
   private final GrpcPeers peers;
   private final ClusterView view;
   private final Bandwidth bandwidth;
+  private final PhysicalClock clock;
+  private final Map<ShardId, ReplicaCopy> copies = new ConcurrentHashMap<>();
 
-  public GrpcCheckpoints(GrpcPeers peers, ClusterView view, Bandwidth bandwidth) {
+  public GrpcCheckpoints(
+      GrpcPeers peers, ClusterView view, Bandwidth bandwidth, PhysicalClock clock) {
+    this.clock = clock;
     this.peers = peers;
     this.view = view;
     this.bandwidth = bandwidth;
@@ -42,9 +54,24 @@ public final class GrpcCheckpoints implements CheckpointSource {
 
   @Override
   public void fetch(ShardId shard, NodeId from, long minIndex, Path into) throws IOException {
-    try (var _ = turn(shard)) {
-      fetchNow(shard, from, minIndex, into);
+    copies.put(shard, ReplicaCopy.getDefaultInstance());
+    // The sender holds on to the checkpoint's files until the call ends.
+    try (var _ = turn(shard);
+        Context.CancellableContext call = Context.ROOT.withCancellation()) {
+      Context before = call.attach();
+      try {
+        fetchNow(shard, from, minIndex, into);
+      } finally {
+        call.detach(before);
+      }
+    } finally {
+      copies.remove(shard);
     }
+  }
+
+  /// Returns how far the fetch of a shard is, if there is one.
+  public Optional<ReplicaCopy> progress(ShardId shard) {
+    return Optional.ofNullable(copies.get(shard));
   }
 
   private Bandwidth.Turn turn(ShardId shard) throws InterruptedIOException {
@@ -65,6 +92,7 @@ public final class GrpcCheckpoints implements CheckpointSource {
         view.node(from)
             .map(NodeRecord::getRpcAddress)
             .orElseThrow(() -> new IOException("the address of node " + from + " is unknown"));
+    copies.put(shard, ReplicaCopy.newBuilder().setElapsedMillis(0).build());
     try {
       Iterator<CheckpointChunk> chunks =
           peers.fetchCheckpoint(
@@ -72,6 +100,7 @@ public final class GrpcCheckpoints implements CheckpointSource {
               FetchCheckpointRequest.newBuilder()
                   .setShard(shard.value())
                   .setMinIndex(minIndex)
+                  .addAllHeld(HeldTables.in(into))
                   .build());
       receive(shard, chunks, into.toAbsolutePath().normalize());
     } catch (StatusRuntimeException e) {
@@ -81,19 +110,49 @@ public final class GrpcCheckpoints implements CheckpointSource {
 
   private void receive(ShardId shard, Iterator<CheckpointChunk> chunks, Path into)
       throws IOException {
-    while (chunks.hasNext()) {
-      CheckpointChunk chunk = chunks.next();
-      if (chunk.getLast()) {
-        DurableFiles.force(into);
-        return;
-      }
-      receiveFile(shard, chunk, chunks, into);
+    CheckpointChunk first = next(chunks);
+    keepOnly(Set.copyOf(first.getKeptList()), into);
+    long began = clock.monotonicNanos();
+    IntConsumer arrived = bytes -> arrived(shard, bytes, first.getBytes(), began);
+    for (CheckpointChunk chunk = first; !chunk.getLast(); chunk = next(chunks)) {
+      receiveFile(chunk, chunks, into, arrived);
     }
-    throw new IOException("the checkpoint ended early");
+    DurableFiles.force(into);
   }
 
-  private void receiveFile(
-      ShardId shard, CheckpointChunk first, Iterator<CheckpointChunk> chunks, Path into)
+  private static CheckpointChunk next(Iterator<CheckpointChunk> chunks) throws IOException {
+    if (!chunks.hasNext()) {
+      throw new IOException("the checkpoint ended early");
+    }
+    return chunks.next();
+  }
+
+  private static void keepOnly(Set<String> kept, Path directory) throws IOException {
+    try (var files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        if (!kept.contains(file.getFileName().toString())) {
+          StoreHome.deleteTree(file);
+        }
+      }
+    }
+  }
+
+  private void arrived(ShardId shard, int bytes, long ofBytes, long beganNanos) {
+    // The stream's flow control passes the pause on to the sender.
+    LockSupport.parkNanos(bandwidth.pause(view.current(), shard, bytes).toNanos());
+    long elapsed = Duration.ofNanos(clock.monotonicNanos() - beganNanos).toMillis();
+    copies.computeIfPresent(
+        shard,
+        (_, copy) ->
+            ReplicaCopy.newBuilder()
+                .setBytes(ofBytes)
+                .setBytesCopied(copy.getBytesCopied() + bytes)
+                .setElapsedMillis(elapsed)
+                .build());
+  }
+
+  private static void receiveFile(
+      CheckpointChunk first, Iterator<CheckpointChunk> chunks, Path into, IntConsumer arrived)
       throws IOException {
     Path file = into.resolve(first.getFile()).normalize();
     if (!file.startsWith(into) || file.equals(into)) {
@@ -112,18 +171,18 @@ public final class GrpcCheckpoints implements CheckpointSource {
         }
         // Piece by piece: the logs of the same disk would wait behind a whole file.
         channel.force(false);
-        // The stream's flow control passes the pause on to the sender.
-        LockSupport.parkNanos(bandwidth.pause(view.current(), shard, data.size()).toNanos());
+        arrived.accept(data.size());
         if (chunk.hasCrc32C()) {
           break;
         }
-        chunk = chunks.next();
+        chunk = next(chunks);
         if (!chunk.getFile().equals(first.getFile())) {
           throw new IOException("file " + first.getFile() + " of the checkpoint is cut off");
         }
       }
     }
     if ((int) crc.getValue() != chunk.getCrc32C()) {
+      Files.delete(file);
       throw new IOException("file " + first.getFile() + " of the checkpoint is damaged");
     }
   }

@@ -135,6 +135,7 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
       FetchCheckpointRequest request, StreamObserver<CheckpointChunk> responses) {
     CheckpointSender.serve(
         (ServerCallStreamObserver<CheckpointChunk>) responses,
+        request.getHeldList(),
         new CheckpointSender.Source() {
           @Override
           public Path directory() throws IOException {

@@ -37,6 +37,18 @@ class NodeDirectoryTest {
   }
 
   @Test
+  void checkpointsThatWereBeingSentAtACrashDoNotStay() throws IOException {
+    Path table;
+    try (NodeDirectory directory = NodeDirectory.open(parent)) {
+      Path checkpoint = Files.createDirectories(directory.outgoing().resolve("s1-1"));
+      table = Files.createFile(checkpoint.resolve("1.sst"));
+    }
+    NodeDirectory.open(parent).close();
+
+    assertThat(table).doesNotExist();
+  }
+
+  @Test
   void anyDamageToTheIdentityIsRefused() throws IOException {
     try (NodeDirectory directory = NodeDirectory.open(parent)) {
       directory.save(IDENTITY);

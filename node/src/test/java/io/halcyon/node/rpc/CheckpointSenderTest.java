@@ -28,9 +28,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +50,7 @@ class CheckpointSenderTest {
 
   @TempDir Path directory;
 
+  private final ClusterView view = new ClusterView();
   private EventLoops loops;
   private RpcServer server;
   private GrpcPeers peers;
@@ -61,7 +67,6 @@ class CheckpointSenderTest {
             .blocking(new Service().bindService())
             .start();
     peers = new GrpcPeers(loops);
-    ClusterView view = new ClusterView();
     view.offer(
         ClusterState.newBuilder()
             .setVersion(1)
@@ -69,7 +74,10 @@ class CheckpointSenderTest {
             .build());
     checkpoints =
         new GrpcCheckpoints(
-            peers, view, new Bandwidth(PlacementConfig.DEFAULT, SystemClock.INSTANCE));
+            peers,
+            view,
+            new Bandwidth(PlacementConfig.DEFAULT, SystemClock.INSTANCE),
+            SystemClock.INSTANCE);
   }
 
   @AfterEach
@@ -85,6 +93,7 @@ class CheckpointSenderTest {
         FetchCheckpointRequest request, StreamObserver<CheckpointChunk> responses) {
       CheckpointSender.serve(
           (ServerCallStreamObserver<CheckpointChunk>) responses,
+          request.getHeldList(),
           new CheckpointSender.Source() {
             @Override
             public Path directory() {
@@ -107,10 +116,14 @@ class CheckpointSenderTest {
       Files.createDirectories(into);
       Files.write(into.resolve("large"), content());
       Files.write(into.resolve("empty"), new byte[0]);
+      for (String table : List.of("1.sst", "2.sst", "3.sst")) {
+        Files.writeString(into.resolve(table), "table " + table);
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Checkpoint(1, 7, List.of(Path.of("large"), Path.of("empty")));
+    return new Checkpoint(
+        1, 7, Stream.of("1.sst", "2.sst", "3.sst", "large", "empty").map(Path::of).toList());
   }
 
   private static byte[] content() {
@@ -128,6 +141,56 @@ class CheckpointSenderTest {
     assertThat(into.resolve("large")).hasBinaryContent(content());
     assertThat(into.resolve("empty")).isEmptyFile();
     assertThat(directory.resolve("outgoing")).doesNotExist();
+  }
+
+  @Test
+  void tablesThatAreThereAreNotSentAgainAndAllElseIsReplaced() throws IOException {
+    Path into = Files.createDirectory(directory.resolve("incoming"));
+    Path same = Files.writeString(directory.resolve("same"), "table 1.sst");
+    Path other = Files.writeString(directory.resolve("other"), "other 2.sst");
+    Files.createLink(into.resolve("1.sst"), same);
+    Files.createLink(into.resolve("2.sst"), other);
+    Files.writeString(into.resolve("3.sst"), "tab");
+    Files.writeString(into.resolve("4.sst"), "compacted since");
+    Files.writeString(into.resolve("large"), "cut off");
+
+    checkpoints.fetch(SHARD, new NodeId(1), 7, into);
+
+    assertThat(Files.isSameFile(into.resolve("1.sst"), same)).isTrue();
+    assertThat(into.resolve("2.sst")).hasContent("table 2.sst");
+    assertThat(other).as("the store's own table").hasContent("other 2.sst");
+    assertThat(into.resolve("3.sst")).hasContent("table 3.sst");
+    assertThat(into.resolve("4.sst")).doesNotExist();
+    assertThat(into.resolve("large")).hasBinaryContent(content());
+  }
+
+  @Test
+  void aFetchTellsHowFarItIsAndOneThatIsGivenUpEndsAtTheSenderToo() throws Exception {
+    Path into = Files.createDirectory(directory.resolve("incoming"));
+    var crawling = new PlacementConfig(Duration.ZERO, 1, true, Duration.ZERO, 1_000, 1_000);
+    var slow =
+        new GrpcCheckpoints(
+            peers, view, new Bandwidth(crawling, SystemClock.INSTANCE), SystemClock.INSTANCE);
+    var fetch =
+        new FutureTask<>(() -> {
+          slow.fetch(SHARD, new NodeId(1), 7, into);
+          return true;
+        });
+    Thread thread = Thread.ofPlatform().start(fetch);
+    until(() -> slow.progress(SHARD).filter(copy -> copy.getBytesCopied() > 1 << 20).isPresent());
+    assertThat(slow.progress(SHARD).orElseThrow().getBytes()).isEqualTo(BYTES + 3 * 11);
+
+    thread.interrupt();
+
+    assertThatThrownBy(fetch::get).hasCauseInstanceOf(IOException.class);
+    assertThat(slow.progress(SHARD)).isEmpty();
+    until(() -> Files.notExists(directory.resolve("outgoing")));
+  }
+
+  private static void until(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      new CountDownLatch(1).await(5, TimeUnit.MILLISECONDS);
+    }
   }
 
   @Test

@@ -60,6 +60,12 @@ public interface ReplicatedLog extends AutoCloseable {
     return OptionalLong.empty();
   }
 
+  /// Returns whether this replica has yet to apply what, as its leader has told it, was committed
+  /// one or two seconds ago. False if that is not known.
+  default boolean behind() {
+    return false;
+  }
+
   /// Returns the store as of now. A snapshot install replaces it: fetch it anew for every
   /// operation, and expect a `HalcyonException` with `Unavailable` in between and after {@link
   /// #close}.

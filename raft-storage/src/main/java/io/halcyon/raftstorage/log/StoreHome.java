@@ -9,12 +9,15 @@ import io.halcyon.raftstorage.engine.AppliedPosition;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Where a replica's store lives, and how a fetched checkpoint takes its place.
@@ -24,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// DIR            the store
-/// DIR.fetching   a checkpoint that is not whole yet: deleted at the next occasion
+/// DIR.fetching   a checkpoint that is not whole yet: the next attempt goes on with it
 /// DIR.ready      a verified checkpoint that is to replace the store
 /// DIR.retired    the store that was replaced: deleted at the next occasion
 /// ```
 ///
 /// {@link #store} may be called by any thread; the other methods by one thread at a time, except
-/// that {@link #receive} may run beside reads.
+/// that {@link #receive} may run beside reads, {@link #discardUnneeded} and {@link #close}.
 public final class StoreHome implements AutoCloseable {
   private static final String FETCHING = ".fetching";
   private static final String READY = ".ready";
@@ -43,6 +46,17 @@ public final class StoreHome implements AutoCloseable {
   private final Path retired;
   private final StorageEnvironment environment;
   private volatile @Nullable ShardStore store;
+  private final ReentrantLock receiving = new ReentrantLock();
+
+  /// What the store had when a checkpoint was last wanted.
+  private volatile long stuckAt;
+
+  private @Nullable Thread receiver; // guarded by this
+  private volatile boolean closed;
+
+  /// Whether a checkpoint has been damaged: one of the store's own tables may be to blame.
+  private volatile boolean distrusted;
+
   private volatile long readyIndex;
   private volatile AppliedPosition durable = new AppliedPosition(0, 0);
 
@@ -61,13 +75,13 @@ public final class StoreHome implements AutoCloseable {
   public static StoreHome open(ShardId shard, Path directory, StorageEnvironment environment)
       throws IOException {
     var home = new StoreHome(shard, directory, environment);
-    deleteTree(home.fetching);
     if (Files.isDirectory(home.ready)) {
       home.swap();
     }
     deleteTree(home.retired);
     DurableFiles.createDirectories(home.directory);
     home.store = ShardStore.open(shard, home.directory, environment);
+    home.stuckAt = home.store().appliedIndex();
     return home;
   }
 
@@ -103,9 +117,32 @@ public final class StoreHome implements AutoCloseable {
   /// @throws IOException if the checkpoint could not be fetched whole, is damaged or too old
   public AppliedPosition receive(CheckpointSource source, NodeId from, long minIndex)
       throws IOException {
-    deleteTree(fetching);
+    receiving.lock();
+    try {
+      receivedBy(Thread.currentThread());
+      if (closed) {
+        throw new IOException("the store of " + shard + " is closed");
+      }
+      return receiveNow(source, from, minIndex);
+    } finally {
+      receivedBy(null);
+      receiving.unlock();
+    }
+  }
+
+  private synchronized void receivedBy(@Nullable Thread thread) {
+    receiver = thread;
+  }
+
+  private AppliedPosition receiveNow(CheckpointSource source, NodeId from, long minIndex)
+      throws IOException {
+    ShardStore current = store;
+    stuckAt = current == null ? Long.MAX_VALUE : current.appliedIndex();
     deleteTree(ready);
     Files.createDirectories(fetching);
+    if (!distrusted) {
+      offerTables();
+    }
     source.fetch(shard, from, minIndex, fetching);
     AppliedPosition position = verified();
     if (position.index() < minIndex) {
@@ -118,11 +155,39 @@ public final class StoreHome implements AutoCloseable {
     return position;
   }
 
+  /// Puts the store's tables where the source may use them. If the log has gone on too far during
+  /// one fetch, the next so takes only what has changed.
+  private void offerTables() throws IOException {
+    try (var tables = Files.newDirectoryStream(directory, "*.sst")) {
+      for (Path table : tables) {
+        try {
+          Files.createLink(fetching.resolve(table.getFileName()), table);
+        } catch (FileAlreadyExistsException | NoSuchFileException _) {
+          // An earlier attempt has fetched one of that name, or it has just been compacted.
+        }
+      }
+    }
+  }
+
   private AppliedPosition verified() throws IOException {
     try {
       return ShardStore.verify(shard, fetching, environment);
     } catch (HalcyonException e) {
+      distrusted = true;
+      deleteTree(fetching);
       throw new IOException("checkpoint of " + shard + " is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  /// Deletes the part of a checkpoint that has been fetched, if the store has got on without it.
+  public void discardUnneeded() throws IOException {
+    if (store().appliedIndex() > stuckAt && receiving.tryLock()) {
+      try {
+        deleteTree(fetching);
+        stuckAt = Long.MAX_VALUE;
+      } finally {
+        receiving.unlock();
+      }
     }
   }
 
@@ -155,9 +220,35 @@ public final class StoreHome implements AutoCloseable {
     DurableFiles.move(ready, directory);
   }
 
-  /// Closes the store. Calling it twice is harmless.
+  /// Returns whether a checkpoint is being fetched.
+  public synchronized boolean receiving() {
+    return receiver != null;
+  }
+
+  /// Returns whether {@link #close} has been called.
+  public boolean closed() {
+    return closed;
+  }
+
+  /// Ends a fetch and waits for that, as the next to open this place would write to the same files;
+  /// then closes the store. Calling it twice is harmless.
   @Override
   public void close() {
+    synchronized (this) {
+      closed = true;
+      if (receiver != null) {
+        receiver.interrupt();
+      }
+    }
+    receiving.lock();
+    try {
+      closeStore();
+    } finally {
+      receiving.unlock();
+    }
+  }
+
+  private void closeStore() {
     ShardStore current = store;
     store = null;
     if (current != null) {

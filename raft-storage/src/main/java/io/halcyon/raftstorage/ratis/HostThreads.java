@@ -10,14 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The threads that a host's replicas share beside Ratis's own: one for news, one for flushes, four
-/// for checkpoints under way, one that watches. What waits for them is bounded by the number of
-/// replicas, since each has at most one task of a kind.
+/// The threads that a host's replicas share beside Ratis's own: one for news, one for flushes, one
+/// for each checkpoint that is wanted, one that watches. What waits for them is bounded by the
+/// number of replicas, since each has at most one task of a kind.
 ///
 /// Tasks that come after {@link #close} are dropped.
 final class HostThreads implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HostThreads.class);
-  private static final int FETCHES = 4;
   private static final long CLOSE_SECONDS = 10;
 
   private final ExecutorService news;
@@ -28,7 +27,7 @@ final class HostThreads implements AutoCloseable {
   HostThreads(String node) {
     news = Executors.newSingleThreadExecutor(named(node + "-raft-news"));
     disk = Executors.newSingleThreadExecutor(named(node + "-raft-flush"));
-    fetch = Executors.newFixedThreadPool(FETCHES, named(node + "-raft-fetch"));
+    fetch = Executors.newCachedThreadPool(named(node + "-raft-fetch"));
     watch = Executors.newSingleThreadScheduledExecutor(named(node + "-raft-watch"));
   }
 

@@ -17,6 +17,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
 
 /// Reads a replica's status out of Ratis.
 final class LogInspection {
@@ -42,7 +43,7 @@ final class LogInspection {
     boolean running = info.getLifeCycleState().isRunning();
     RaftPeerId leader = running ? info.getLeaderId() : null;
     return new LogStatus(
-        running ? role(info) : Role.STOPPED,
+        running ? role(info) : waiting(info),
         info.getCurrentTerm(),
         leader == null ? null : GroupNames.node(leader),
         ready(info),
@@ -66,6 +67,11 @@ final class LogInspection {
     } catch (IllegalStateException _) {
       return 0; // closed meanwhile
     }
+  }
+
+  /// For Ratis a new replica is starting until it gets its vote.
+  private static Role waiting(DivisionInfo info) {
+    return info.getLifeCycleState() == LifeCycle.State.STARTING ? Role.LEARNER : Role.STOPPED;
   }
 
   private static Role role(DivisionInfo info) {

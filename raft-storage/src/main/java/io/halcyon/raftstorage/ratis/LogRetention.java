@@ -9,8 +9,11 @@ record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
   /// No entry can go.
   static final long NOTHING = -1;
 
-  /// How many times its usual bound a log may reach for a follower's sake.
+  /// How many times its usual bound a log may reach for a follower's sake, at least.
   private static final int HELD_FACTOR = 4;
+
+  /// The same for its entries, of each of which Ratis keeps a record in the heap.
+  private static final int HELD_ENTRIES_FACTOR = 10;
 
   /// A log file that is no longer written to.
   record Segment(long firstIndex, long lastIndex, long bytes) {}
@@ -23,20 +26,24 @@ record LogRetention(long flushEntries, long retainedEntries, long bytesMax) {
   ///
   /// @param closed the oldest first
   /// @param neededIndex the first entry that a follower which answers still needs
-  long purgeable(List<Segment> closed, long appliedIndex, long neededIndex) {
+  /// @param worthBytes how much log is better kept for that follower than a checkpoint sent
+  long purgeable(List<Segment> closed, long appliedIndex, long neededIndex, long worthBytes) {
     if (closed.isEmpty()) {
       return NOTHING;
     }
     long left = closed.stream().mapToLong(Segment::bytes).sum();
     boolean large = left > bytesMax;
     boolean many = appliedIndex - closed.getFirst().firstIndex() >= flushEntries + retainedEntries;
-    long limit =
-        left > HELD_FACTOR * bytesMax ? appliedIndex : Math.min(appliedIndex, neededIndex - 1);
+    long heldMax = Math.max(HELD_FACTOR * bytesMax, worthBytes);
     long last = NOTHING;
     for (Segment segment : closed) {
       boolean unwanted =
           (large && left > bytesMax / 2)
               || (many && segment.lastIndex() <= appliedIndex - retainedEntries);
+      // No more than the excess goes: one that fetches a checkpoint needs the newest part.
+      boolean excess =
+          left > heldMax || appliedIndex - segment.lastIndex() > HELD_ENTRIES_FACTOR * flushEntries;
+      long limit = excess ? appliedIndex : Math.min(appliedIndex, neededIndex - 1);
       if (!unwanted || segment.lastIndex() > limit) {
         break;
       }

@@ -22,7 +22,8 @@ import java.time.Duration;
 /// @param flushEntries the store is flushed, so that the log can be purged, after this many entries
 /// @param retainedEntries entries kept below the purge position for followers that are a bit behind
 /// @param logBytesMax a shard's log that is larger is purged to half of this, however few entries
-///   it has; for a follower that is catching up it may grow to four times as much
+///   it has; for a follower that is catching up it may grow to four times as much, or to the size
+///   of the store if the disk has as much free
 public record RaftConfig(
     Duration electionTimeoutMin,
     Duration electionTimeoutMax,

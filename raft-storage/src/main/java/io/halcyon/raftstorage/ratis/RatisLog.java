@@ -114,6 +114,12 @@ final class RatisLog implements ReplicatedLog {
   }
 
   @Override
+  public boolean behind() {
+    long due = host.transport().dueIndex(division.getMemberId().getGroupId());
+    return machine.home().receiving() || Math.max(machine.appliedIndex(), 0) < due;
+  }
+
+  @Override
   public ShardStore store() {
     return machine.home().store();
   }

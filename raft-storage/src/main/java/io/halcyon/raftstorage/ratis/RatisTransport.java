@@ -23,4 +23,10 @@ public interface RatisTransport {
   default OptionalLong lastArrivalNanos(RaftGroupId group) {
     return OptionalLong.empty();
   }
+
+  /// Returns an entry of a group that another leader had committed at most two seconds before it
+  /// was last heard; 0 if this transport knows none.
+  default long dueIndex(RaftGroupId group) {
+    return 0;
+  }
 }

@@ -67,9 +67,12 @@ final class ReplicaTasks {
       if (applied == trimmedAt) {
         return;
       }
+      home.discardUnneeded();
       Path files = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
       List<LogRetention.Segment> closed = LogSegments.closed(files);
-      long last = retention.purgeable(closed, applied, LogInspection.neededIndex(division));
+      // With as much log as the store has, a fetch ends if it is faster than clients write.
+      long worth = Math.min(store.stats().sstBytes(), files.toFile().getUsableSpace());
+      long last = retention.purgeable(closed, applied, LogInspection.neededIndex(division), worth);
       if (store.durableIndex() < last
           || applied - store.durableIndex() >= retention.flushEntries()) {
         store.flush();
@@ -111,7 +114,7 @@ final class ReplicaTasks {
       fetched.run();
       return position.term() == 0 ? null : TermIndex.valueOf(position.term(), position.index());
     } catch (IOException e) {
-      log.atWarn()
+      log.atLevel(home.closed() ? Level.DEBUG : Level.WARN)
           .addKeyValue("from", from)
           .addKeyValue("minIndex", minIndex)
           .setCause(e)

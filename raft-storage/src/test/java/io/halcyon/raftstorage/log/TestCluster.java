@@ -37,6 +37,8 @@ public interface TestCluster extends AutoCloseable {
 
   /// Copies a checkpoint of a store, as a node would over the network.
   static void copyCheckpoint(ShardStore from, Path scratch, Path into) throws IOException {
+    StoreHome.deleteTree(into);
+    Files.createDirectory(into);
     from.checkpoint(scratch);
     try (var files = Files.list(scratch)) {
       for (Path file : files.toList()) {

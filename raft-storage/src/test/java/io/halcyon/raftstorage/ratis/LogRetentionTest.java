@@ -18,28 +18,41 @@ class LogRetentionTest {
 
   @Test
   void aLogWithinBothBoundsStays() {
-    assertThat(retention.purgeable(segments(8, 100, 100), 800, NOBODY))
+    assertThat(retention.purgeable(segments(8, 100, 100), 800, NOBODY, 0))
         .isEqualTo(LogRetention.NOTHING);
   }
 
   @Test
   void ofManySmallEntriesTheLastStay() {
-    assertThat(retention.purgeable(segments(12, 100, 1), 1_250, NOBODY)).isEqualTo(1_100);
+    assertThat(retention.purgeable(segments(12, 100, 1), 1_250, NOBODY, 0)).isEqualTo(1_100);
   }
 
   @Test
   void ofFewLargeEntriesHalfTheBoundStays() {
-    assertThat(retention.purgeable(segments(10, 1, 100), 10, NOBODY)).isEqualTo(6);
+    assertThat(retention.purgeable(segments(10, 1, 100), 10, NOBODY, 0)).isEqualTo(6);
   }
 
   @Test
   void whatIsNotAppliedStaysHoweverLargeItIs() {
-    assertThat(retention.purgeable(segments(100, 1, 100), 3, NOBODY)).isEqualTo(3);
+    assertThat(retention.purgeable(segments(100, 1, 100), 3, NOBODY, 0)).isEqualTo(3);
   }
 
   @Test
   void aFollowerThatCatchesUpHoldsTheLogButCannotFillTheDisk() {
-    assertThat(retention.purgeable(segments(32, 1, 100), 32, 3)).isEqualTo(2);
-    assertThat(retention.purgeable(segments(33, 1, 100), 33, 3)).isEqualTo(29);
+    assertThat(retention.purgeable(segments(32, 1, 100), 32, 3, 0)).isEqualTo(2);
+    assertThat(retention.purgeable(segments(40, 1, 100), 40, 3, 0)).isEqualTo(8);
+  }
+
+  @Test
+  void norTheHeap() {
+    assertThat(retention.purgeable(segments(12, 1_000, 1), 12_000, 0, 0)).isEqualTo(1_000);
+  }
+
+  @Test
+  void forALargeStoreMoreIsHeld() {
+    assertThat(retention.purgeable(segments(100, 1, 100), 100, 0, 10_000))
+        .isEqualTo(LogRetention.NOTHING);
+    assertThat(retention.purgeable(segments(101, 1, 100), 101, 0, 10_000)).isEqualTo(1);
+    assertThat(retention.purgeable(segments(101, 1, 100), 101, NOBODY, 10_000)).isEqualTo(97);
   }
 }

@@ -15,6 +15,7 @@ import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -59,6 +61,7 @@ final class RatisNodes implements AutoCloseable {
   private final StorageEnvironment environment = StorageEnvironment.open(StorageConfig.DEFAULT);
   private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentHashMap<>();
   private final Map<NodeId, RatisHost> hosts = new ConcurrentHashMap<>();
+  private final Map<ShardId, Held> held = new ConcurrentHashMap<>();
   private final AtomicInteger checkpoints = new AtomicInteger();
   private final AtomicInteger shards = new AtomicInteger();
 
@@ -134,6 +137,36 @@ final class RatisNodes implements AutoCloseable {
             new HalcyonTransport(transport)));
   }
 
+  /// Fetches of a shard that do not end before they are let go.
+  static final class Held {
+    private final CountDownLatch letGo = new CountDownLatch(1);
+    private final AtomicInteger waiting = new AtomicInteger();
+
+    int waiting() {
+      return waiting.get();
+    }
+
+    void letGo() {
+      letGo.countDown();
+    }
+
+    private void pass() throws InterruptedIOException {
+      waiting.incrementAndGet();
+      try {
+        letGo.await();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException();
+      } finally {
+        waiting.decrementAndGet();
+      }
+    }
+  }
+
+  Held holdFetches(ShardId shard) {
+    return held.computeIfAbsent(shard, _ -> new Held());
+  }
+
   private void fetch(ShardId shard, NodeId from, long minIndex, Path into) throws IOException {
     RatisHost host = hosts.get(from);
     if (host == null) {
@@ -141,6 +174,10 @@ final class RatisNodes implements AutoCloseable {
     }
     Path scratch = directory.resolve("checkpoint" + checkpoints.incrementAndGet());
     TestCluster.copyCheckpoint(host.store(shard).orElseThrow(), scratch, into);
+    Held gate = held.get(shard);
+    if (gate != null) {
+      gate.pass();
+    }
   }
 
   ReplicatedLog open(NodeId node, ShardId shard, List<NodeId> members, RecordingListener listener) {

@@ -198,11 +198,12 @@ public final class ClusterAdmin {
           route.confirmed(next);
           return result;
         } catch (HalcyonException e) {
-          last = e.failure();
-          if (!last.safeToRetry()) {
+          if (!e.failure().safeToRetry()) {
             throw e;
           }
-          learn(route, next, last);
+          // Why the leader refuses matters more than who does not lead.
+          last = asked.size() > 1 && e.failure() instanceof Failure.NotLeader ? last : e.failure();
+          learn(route, next, e.failure());
         }
       }
       next = unasked(route, asked);

@@ -5,6 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -14,13 +17,16 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// Ratis waits for the disk only on behalf of entries that are new to its log. One that is sent
 /// again, because the first answer took too long, it would confirm from memory.
 ///
-/// One for each time that a replica is opened. {@link #append} is called by the holder of its
-/// {@link Lane}, {@link #isWriting} by anybody.
+/// One for each time that a replica is opened. {@link #append} and {@link #notice} are called by
+/// the holder of its {@link Lane}, {@link #isWriting} by anybody.
 final class Confirmations {
   private final RaftServer.Division division;
 
   /// The answer to the last append that has changed the log. The log's writer keeps the order.
   private volatile CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
+
+  /// Where the log began, at most, of the leader for which a snapshot is being fetched; else 0.
+  private long fetchingFor;
 
   Confirmations(RaftServer.Division division) {
     this.division = division;
@@ -34,6 +40,19 @@ final class Confirmations {
   /// log; until it is made, Ratis's flush index is that of the entries which are to go.
   boolean isWriting() {
     return !writing.isDone();
+  }
+
+  /// Hands a notice to fetch a snapshot to Ratis. While one is being fetched, that would refuse all
+  /// notices of a leader whose log begins earlier, and never install it.
+  InstallSnapshotReplyProto notice(InstallSnapshotRequestProto request) throws IOException {
+    InstallSnapshotRequestProto.Builder notice = request.toBuilder();
+    var first = notice.getNotificationBuilder().getFirstAvailableTermIndexBuilder();
+    first.setIndex(Math.max(first.getIndex(), fetchingFor));
+    InstallSnapshotReplyProto reply = division.getRaftServer().installSnapshot(notice.build());
+    if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
+      fetchingFor = reply.getResult() == InstallSnapshotResult.IN_PROGRESS ? first.getIndex() : 0;
+    }
+    return reply;
   }
 
   /// Hands an append to Ratis. The answer is a failure if it would confirm too much; the leader

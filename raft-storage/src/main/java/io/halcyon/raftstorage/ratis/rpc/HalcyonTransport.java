@@ -30,6 +30,11 @@ public record HalcyonTransport(
   }
 
   @Override
+  public long dueIndex(RaftGroupId group) {
+    return counters.commits.due(group);
+  }
+
+  @Override
   public void configure(RaftProperties properties, Parameters parameters, InetSocketAddress self) {
     HalcyonRpcType.select(properties, parameters, transport, config, counters);
   }

@@ -1,15 +1,15 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
 import java.lang.reflect.Method;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import java.util.concurrent.Executor;
 import org.apache.ratis.server.leader.LogAppender;
 
-/// Brings the joining of a replica to its end where Ratis 3 does not.
+/// Brings the joining of a replica to its end as soon as that has answered.
 ///
-/// It takes a replica that came as a learner to be joining for as long as the leader stays, even
-/// when it votes. During the next change of members its answers commit nothing; if it is down, no
-/// other can join; and when one fails to, it gets no more entries. There is no public way to say
-/// otherwise.
+/// Ratis would add even a learner only when it has caught up, which takes hours for a large store,
+/// and refuse meanwhile to change other members or to hand the group over. After that it would take
+/// it to be joining for as long as the leader stays, even when it votes. There is no public way to
+/// say otherwise. Whether a learner may vote is for our callers to judge.
 ///
 /// And it looks whether a joiner has fallen silent only when that answers, or when the leader has
 /// nothing else to do. A busy leader would refuse all other changes of its members for good.
@@ -30,14 +30,23 @@ final class Joiners {
     }
   }
 
-  /// Ends the joining of an appender's follower if the configuration has it by now.
-  static void admit(LogAppender appender) {
-    if (joins(appender)
-        && appender
-                .getServer()
-                .getRaftConf()
-                .getPeer(appender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-            != null) {
+  /// Ends the joining of an appender's follower, which has answered.
+  ///
+  /// @param blocking where to wait for the group's lock
+  static void admit(LogAppender appender, Executor blocking) {
+    if (joins(appender)) {
+      blocking.execute(() -> admitNow(appender));
+    }
+  }
+
+  /// The look can be asked for only while the follower joins, and must find that it does no more:
+  /// the leader's thread takes it under the same lock.
+  private static void admitNow(LogAppender appender) {
+    synchronized (appender.getServer()) {
+      if (!appender.isRunning()) {
+        return;
+      }
+      check(appender);
       try {
         CATCH_UP.invoke(appender.getFollower());
       } catch (ReflectiveOperationException e) {

@@ -17,7 +17,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
@@ -210,7 +209,6 @@ final class PipelinedLogAppender extends LogAppenderBase {
   ///
   /// @param slackMillis heartbeats that fall due so soon are sent already
   private void advance(long slackMillis) {
-    Joiners.admit(this);
     if (!isRunning() || !loop.isConnected()) {
       paces.lost(follower);
       return;
@@ -219,9 +217,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
       if (getHeartbeatWaitTimeMs() <= slackMillis) {
         sendHeartbeat();
       }
-      TermIndex firstAvailable = pause.lasts() ? null : shouldNotifyToInstallSnapshot();
-      if (firstAvailable != null) {
-        snapshotNotice.send(firstAvailable);
+      if (!pause.lasts() && snapshotNotice.sendIfNeeded()) {
         return;
       }
       if (hasAppendEntries()) {
@@ -337,6 +333,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     FollowerInfo info = getFollower();
     info.updateLastRespondedAppendEntriesSendTime(sent.sentAt());
     info.updateLastRpcResponseTime();
+    Joiners.admit(this, rpc.blocking());
     if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
       paces.lost(follower);
     } else if (!sent.isHeartbeat() && isVoter()) {
@@ -379,6 +376,10 @@ final class PipelinedLogAppender extends LogAppenderBase {
     if (!current && !sent.isHeartbeat()) {
       // An earlier reply has reset the pipeline that this append belonged to.
       return;
+    }
+    if (sent.beginsAt(replyNextIndex)) {
+      // It has all that comes before, so there is no other reason.
+      snapshotNotice.beingFetched();
     }
     rpc.counters().inconsistencies.increment();
     getFollower().getErrorState().updateErrorCount(true);

@@ -100,10 +100,12 @@ final class RaftInbound {
     if (request == null || !isFrom(from, request.getServerRequest(), answer)) {
       return;
     }
+    ByteString group = request.getServerRequest().getRaftGroupId().getId();
+    long now = clock.monotonicNanos();
     if (request.getEntriesCount() > 0) {
-      counters.arrivals.note(
-          request.getServerRequest().getRaftGroupId().getId(), clock.monotonicNanos());
+      counters.arrivals.note(group, now);
     }
+    counters.commits.note(group, committed(request), now);
     Lane lane = lane(request.getServerRequest());
     Confirmations known = lane.replica();
     if (known != null && isSteady(known.division(), from, request) && lane.tryEnter()) {
@@ -123,6 +125,15 @@ final class RaftInbound {
     }
   }
 
+  /// Ratis's `leaderCommit` goes no further than the request's entries.
+  private static long committed(AppendEntriesRequestProto request) {
+    long committed = 0;
+    for (int i = 0; i < request.getCommitInfosCount(); i++) {
+      committed = Math.max(committed, request.getCommitInfos(i).getCommitIndex());
+    }
+    return committed;
+  }
+
   private void snapshot(Incarnation from, byte[] body, Answer answer) {
     InstallSnapshotRequestProto request = parse(InstallSnapshotRequestProto.parser(), body, answer);
     if (request != null && isFrom(from, request.getServerRequest(), answer)) {
@@ -131,11 +142,8 @@ final class RaftInbound {
           lane,
           request.getServerRequest(),
           answer,
-          _ ->
-              handle(
-                  request,
-                  r -> CompletableFuture.completedFuture(server.installSnapshot(r)),
-                  answer));
+          replica ->
+              handle(request, r -> CompletableFuture.completedFuture(replica.notice(r)), answer));
     }
   }
 

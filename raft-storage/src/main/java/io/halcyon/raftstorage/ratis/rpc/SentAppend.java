@@ -8,6 +8,7 @@ import org.apache.ratis.util.Timestamp;
 /// What must be remembered of an append until its reply; compared by identity.
 final class SentAppend {
   private final long firstIndex;
+  private final long afterPrevious;
   private final long bytes;
   private final Timestamp sentAt = Timestamp.currentTime();
 
@@ -16,6 +17,8 @@ final class SentAppend {
         request.getEntriesCount() > 0
             ? request.getEntries(0).getIndex()
             : RaftLog.INVALID_LOG_INDEX;
+    this.afterPrevious =
+        request.hasPreviousLog() ? request.getPreviousLog().getIndex() + 1 : firstIndex;
     this.bytes = request.getSerializedSize();
   }
 
@@ -26,6 +29,11 @@ final class SentAppend {
   /// Returns the index of the first entry, or `RaftLog.INVALID_LOG_INDEX` for a heartbeat.
   long firstIndex() {
     return firstIndex;
+  }
+
+  /// Returns whether the entries begin at an index, or would if there were any.
+  boolean beginsAt(long index) {
+    return index == afterPrevious && index != RaftLog.INVALID_LOG_INDEX;
   }
 
   long bytes() {

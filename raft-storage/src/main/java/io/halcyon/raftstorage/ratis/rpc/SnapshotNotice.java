@@ -12,19 +12,42 @@ import org.slf4j.LoggerFactory;
 
 /// Tells a follower whose next entry has been purged here to fetch a snapshot, and follows up until
 /// it has one. One notice at a time; repeated at each tick while the follower is busy with it.
+///
+/// A follower that fetches one refuses all entries, and installs it only upon a notice. So it gets
+/// them also if this leader has the entries, and it was an earlier one that had not.
+///
 /// Owned by the follower's event loop.
 final class SnapshotNotice {
   private static final Logger log = LoggerFactory.getLogger(SnapshotNotice.class);
   private final PipelinedLogAppender appender;
   private final PeerRaftRpc rpc;
   private boolean outstanding;
+  private boolean beingFetched;
 
   SnapshotNotice(PipelinedLogAppender appender, PeerRaftRpc rpc) {
     this.appender = appender;
     this.rpc = rpc;
   }
 
-  void send(TermIndex firstAvailable) {
+  /// The follower has shown that it waits for a snapshot.
+  void beingFetched() {
+    beingFetched = true;
+  }
+
+  /// Returns whether the follower needs a snapshot rather than entries.
+  boolean sendIfNeeded() {
+    TermIndex firstAvailable = appender.shouldNotifyToInstallSnapshot();
+    if (firstAvailable == null && beingFetched) {
+      RaftLog entries = appender.getRaftLog();
+      firstAvailable = entries.getTermIndex(entries.getStartIndex());
+    }
+    if (firstAvailable != null) {
+      send(firstAvailable);
+    }
+    return firstAvailable != null;
+  }
+
+  private void send(TermIndex firstAvailable) {
     if (outstanding) {
       return;
     }
@@ -71,6 +94,7 @@ final class SnapshotNotice {
     var follower = appender.getFollower();
     follower.updateLastRpcResponseTime();
     follower.getErrorState().updateErrorCount(false);
+    beingFetched = reply.getResult() == InstallSnapshotResult.IN_PROGRESS;
     switch (reply.getResult()) {
       case SUCCESS -> follower.setAttemptedToInstallSnapshot();
       case ALREADY_INSTALLED -> appender.snapshotInstalled(reply);

@@ -1,0 +1,74 @@
+package io.halcyon.cli.admin;
+
+import io.halcyon.cli.output.ByteCount;
+import io.halcyon.cli.output.Row;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.ReplicaCopy;
+import io.halcyon.proto.v1.ReplicaStatus;
+import io.halcyon.proto.v1.ShardRecord;
+import org.jspecify.annotations.Nullable;
+
+/// How far a replica is on its way to another node.
+///
+/// @param copy null unless the store is being copied, or waits for that
+record MoveReport(ShardRecord shard, @Nullable ReplicaCopy copy) {
+  static MoveReport of(ShardRecord shard, GetClusterResponse cluster) {
+    return new MoveReport(
+        shard,
+        cluster.getReplicasList().stream()
+            .filter(r -> r.getShard() == shard.getId() && r.getNode() == shard.getMove().getTo())
+            .filter(ReplicaStatus::hasCopy)
+            .map(ReplicaStatus::getCopy)
+            .findFirst()
+            .orElse(null));
+  }
+
+  /// Returns how much of the store has been copied, between 0 and 1; 0 if that is not under way.
+  double copied() {
+    return copy == null || copy.getBytes() == 0
+        ? 0
+        : (double) copy.getBytesCopied() / copy.getBytes();
+  }
+
+  /// @param figures whether to add what the words say as numbers
+  Row row(boolean figures) {
+    long to = shard.getMove().getTo();
+    long from = shard.getMove().getFrom();
+    Row row =
+        Row.of("shard", "s" + shard.getId())
+            .with("from", from == 0 ? null : "n" + from)
+            .with("to", to == 0 ? null : "n" + to)
+            .with("now", now());
+    return figures
+        ? row.with("bytes", copy == null ? null : copy.getBytes())
+            .with("bytesCopied", copy == null ? null : copy.getBytesCopied())
+            .with("etaSeconds", secondsLeft())
+        : row;
+  }
+
+  private @Nullable Long secondsLeft() {
+    return copy == null || copied() == 0
+        ? null
+        : Math.round(copy.getElapsedMillis() * (1 / copied() - 1) / 1000);
+  }
+
+  private String now() {
+    long to = shard.getMove().getTo();
+    if (to == 0 || shard.getReplicasList().stream().anyMatch(replica -> replica.getNode() == to)) {
+      return "the old replica is taken out";
+    }
+    if (copy == null) {
+      return "the new replica catches up";
+    }
+    if (!copy.hasElapsedMillis()) {
+      return "waits for other copies";
+    }
+    return copied() == 0
+        ? "the copy begins"
+        : "copied %s of %s; about %d s left"
+            .formatted(
+                ByteCount.show(copy.getBytesCopied()),
+                ByteCount.show(copy.getBytes()),
+                secondsLeft());
+  }
+}

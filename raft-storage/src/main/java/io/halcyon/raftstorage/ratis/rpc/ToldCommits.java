@@ -1,0 +1,34 @@
+package io.halcyon.raftstorage.ratis.rpc;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/// What leaders said was committed a moment ago, group by group: a follower that keeps up has
+/// applied that. A number of entries would not tell, as one has between a hundred bytes and
+/// megabytes. Thread-safe.
+final class ToldCommits {
+  private static final long PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private record Told(long due, long next, long nextNanos) {}
+
+  private final Map<ByteString, Told> groups = new ConcurrentHashMap<>();
+
+  void note(ByteString group, long commitIndex, long nowNanos) {
+    Told told = groups.get(group);
+    long age = told == null ? Long.MAX_VALUE : nowNanos - told.nextNanos();
+    if (age >= PERIOD_NANOS) {
+      // After a silence what was told before it says nothing.
+      long due = told == null || age > 2 * PERIOD_NANOS ? commitIndex : told.next();
+      groups.put(group, new Told(due, commitIndex, nowNanos));
+    }
+  }
+
+  /// Returns the entry that should have been applied by now; 0 if none is known.
+  long due(RaftGroupId group) {
+    Told told = groups.get(group.toByteString());
+    return told == null ? 0 : told.due();
+  }
+}
