@@ -4,6 +4,7 @@ import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -43,6 +44,16 @@ public final class Placement {
       }
     }
     return move.map(placement::begun).orElse(state);
+  }
+
+  /// Returns for how long the node that gains a replica of a shard may be down before the move is
+  /// given up, and with it all that has been copied: long enough for a restart, unless the shard
+  /// lacks a replica meanwhile.
+  static Duration patience(ClusterState state, ShardRecord shard) {
+    Layout layout = new Layout(state, Set.of());
+    boolean whole =
+        shard.getMove().getFrom() != 0 && Layout.replicas(shard).stream().allMatch(layout::isUp);
+    return whole ? Duration.ofMinutes(3) : Duration.ofSeconds(20);
   }
 
   /// Returns why a node cannot be decommissioned: who else could take its replicas; empty if it

@@ -10,7 +10,6 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,9 +38,6 @@ import org.slf4j.LoggerFactory;
 /// {@link #round} is called by one thread at a time.
 public final class Placer {
   private static final Logger log = LoggerFactory.getLogger(Placer.class);
-
-  /// A node that was to gain a replica and is down for so long is not waited for.
-  private static final long GAIN_PATIENCE_NANOS = Duration.ofSeconds(20).toNanos();
 
   /// What it needs of the system shard; calls throw `HalcyonException`.
   public interface Records {
@@ -84,7 +80,7 @@ public final class Placer {
       state = records.change(next);
     }
     for (ShardRecord shard : moving(state)) {
-      boolean given = givenUp(state, shard.getMove().getTo());
+      boolean given = givenUp(state, shard, lost);
       if (underWay.add(shard.getId())) {
         background.execute(() -> carryOn(shard, given));
       }
@@ -120,11 +116,14 @@ public final class Placer {
     return found;
   }
 
-  private boolean givenUp(ClusterState state, long gaining) {
+  private boolean givenUp(ClusterState state, ShardRecord shard, Set<Long> lost) {
+    long gaining = shard.getMove().getTo();
     boolean leaves =
         state.getNodesList().stream()
             .anyMatch(node -> node.getId() == gaining && node.getDecommissioning());
-    return leaves || downFor(GAIN_PATIENCE_NANOS).contains(gaining);
+    return leaves
+        || lost.contains(gaining)
+        || downFor(Placement.patience(state, shard).toNanos()).contains(gaining);
   }
 
   private void carryOn(ShardRecord shard, boolean givenUp) {

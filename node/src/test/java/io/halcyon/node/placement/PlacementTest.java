@@ -71,6 +71,20 @@ class PlacementTest {
   }
 
   @Test
+  void aRestartOfTheNodeThatGainsIsWaitedForUnlessTheShardLacksAReplica() {
+    nodes(4);
+    shard(1, 2, 3);
+    state.getNodesBuilder(3).setLiveness(Liveness.DOWN);
+    ShardRecord moved = state.getShards(0).toBuilder().setMove(move(4, 3)).build();
+    ShardRecord grown = moved.toBuilder().setMove(move(4, 0)).build();
+
+    assertThat(Placement.patience(state.build(), moved)).hasMinutes(3);
+    assertThat(Placement.patience(state.build(), grown)).hasSeconds(20);
+    state.getNodesBuilder(0).setLiveness(Liveness.DOWN);
+    assertThat(Placement.patience(state.build(), moved)).hasSeconds(20);
+  }
+
+  @Test
   void theReplicasOfALostNodeGoWhereThereIsNone() {
     nodes(4);
     shard(1, 2, 3);

@@ -6,10 +6,11 @@ import java.util.function.Supplier;
 
 /// Reaches what Ratis does not make public (ADR-0040). Each method throws a `LinkageError` if its
 /// member is not there.
-final class Internals {
+public final class Internals {
   private Internals() {}
 
-  static Object get(Object owner, String field) {
+  /// Returns the value of a field.
+  public static Object get(Object owner, String field) {
     try {
       return field(owner, field).get(owner);
     } catch (ReflectiveOperationException e) {

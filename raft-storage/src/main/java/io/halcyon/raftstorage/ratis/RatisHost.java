@@ -104,18 +104,6 @@ public final class RatisHost implements AutoCloseable {
     threads.everySecond(this::watch);
   }
 
-  /// Starts a server over Ratis's gRPC transport.
-  public static RatisHost start(
-      RaftConfig config,
-      String clusterId,
-      NodeId self,
-      Path directory,
-      PeerAddresses addresses,
-      CheckpointSource checkpoints) {
-    var transport = new GrpcTransport(config);
-    return start(config, new Setup(clusterId, self, directory, addresses, checkpoints, transport));
-  }
-
   /// Starts a server.
   ///
   /// @throws HalcyonException with `Unavailable` if the address or the directory cannot be used

@@ -105,7 +105,12 @@ final class ReplicaTasks {
     }
     return CompletableFuture.<@Nullable TermIndex>supplyAsync(
             () -> receive(home, from, minIndex), threads.fetch())
-        .whenComplete((_, _) -> fetching.set(false));
+        .whenComplete((_, _) -> fetching.set(false))
+        // Ratis would log the end of a closed replica's fetch as an error; nobody waits for it.
+        .exceptionallyCompose(e ->
+            home.closed()
+                ? new CompletableFuture<@Nullable TermIndex>()
+                : CompletableFuture.<@Nullable TermIndex>failedFuture(e));
   }
 
   private @Nullable TermIndex receive(StoreHome home, NodeId from, long minIndex) {
@@ -139,6 +144,8 @@ final class ReplicaTasks {
       }
     }
     return new Failure.Unavailable(
-        "Raft closed the replica of " + shard + ", after a long pause or an error in its threads");
+        "Raft closed the replica of "
+            + shard
+            + ": it was removed from its group while it was away, has paused for long, or had an error");
   }
 }

@@ -34,7 +34,7 @@ class LongFetchIT {
 
   @BeforeAll
   static void startNodes() {
-    nodes = new RatisNodes(shared, true);
+    nodes = new RatisNodes(shared);
   }
 
   @AfterAll

@@ -56,7 +56,6 @@ final class RatisNodes implements AutoCloseable {
           64 * 1024);
 
   private final Path directory;
-  private final boolean overPeers;
   private final Map<NodeId, PeerTransport> transports = new ConcurrentHashMap<>();
   private final StorageEnvironment environment = StorageEnvironment.open(StorageConfig.DEFAULT);
   private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentHashMap<>();
@@ -66,13 +65,7 @@ final class RatisNodes implements AutoCloseable {
   private final AtomicInteger shards = new AtomicInteger();
 
   RatisNodes(Path directory) {
-    this(directory, false);
-  }
-
-  /// @param overPeers the servers talk over the peer transport rather than over gRPC
-  RatisNodes(Path directory, boolean overPeers) {
     this.directory = directory;
-    this.overPeers = overPeers;
   }
 
   ShardId newShard() {
@@ -108,9 +101,6 @@ final class RatisNodes implements AutoCloseable {
   }
 
   private RatisHost startHost(NodeId node) {
-    if (!overPeers) {
-      return RatisHost.start(SMALL, "test", node, nodeDirectory(node), this::address, this::fetch);
-    }
     PeerTransport transport;
     try {
       transport =

@@ -1,8 +1,10 @@
 package io.halcyon.raftstorage.ratis.rpc;
 
+import io.halcyon.raftstorage.ratis.Internals;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -21,6 +23,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// the holder of its {@link Lane}, {@link #isWriting} by anybody.
 final class Confirmations {
   private final RaftServer.Division division;
+  private final AtomicBoolean started;
 
   /// The answer to the last append that has changed the log. The log's writer keeps the order.
   private volatile CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
@@ -30,10 +33,17 @@ final class Confirmations {
 
   Confirmations(RaftServer.Division division) {
     this.division = division;
+    this.started = (AtomicBoolean) Internals.get(division, "startComplete");
   }
 
   RaftServer.Division division() {
     return division;
+  }
+
+  /// Returns whether the replica has started. Before that Ratis refuses appends, each with an error
+  /// in the log, but acts on a notice, and the start fails.
+  boolean started() {
+    return started.get();
   }
 
   /// Returns whether something of a leader's is on its way to the disk. That may be a cut of the

@@ -174,12 +174,12 @@ final class RaftInbound {
         answer.fail(e.toString());
         return;
       }
-      if (division.getInfo().getCurrentRole() == null) {
-        // Ratis would refuse, too, but log an error for each heartbeat of each restart.
+      Confirmations replica = lane.replica(division);
+      if (replica.started()) {
+        task.accept(replica);
+      } else {
         answer.fail("the replica is still reading its log");
-        return;
       }
-      task.accept(lane.replica(division));
     });
   }
 

@@ -10,16 +10,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -220,6 +225,55 @@ class HalcyonRpcIT {
       assertThat(cluster.disk(follower.toString(), group).installs.get()).isPositive();
       assertSameOrder(cluster, group);
     }
+  }
+
+  @Test
+  void aReplicaTakesNoNoticeToFetchASnapshotBeforeItHasStarted() throws Exception {
+    try (var cluster = new RaftRpcCluster(directory, 2, 0, false)) {
+      RaftServer server = cluster.member(new NodeId(2)).server;
+      RaftGroupId group = RaftGroupId.randomId();
+      var early = new AtomicReference<CompletableFuture<byte[]>>();
+      // Ratis's own place for tests, in the thread that starts a replica.
+      String starting = "RaftServerImpl.startComplete";
+      CodeInjectionForTesting.put(
+          starting,
+          (_, _, _) -> {
+            early.set(noticeFromTheFirstToTheSecond(cluster, group));
+            return early.get().handle((_, _) -> true).join();
+          });
+      try {
+        server.groupManagement(
+            GroupManagementRequest.newAdd(
+                ClientId.randomId(), server.getId(), 1, RaftGroup.valueOf(group), true));
+      } finally {
+        CodeInjectionForTesting.remove(starting);
+      }
+
+      assertThat(server.getDivision(group).getInfo().getCurrentTerm()).isZero();
+      assertThat(early.get()).isCompletedExceptionally();
+      noticeFromTheFirstToTheSecond(cluster, group).join();
+      assertThat(server.getDivision(group).getInfo().getCurrentTerm()).isEqualTo(7);
+    }
+  }
+
+  private static CompletableFuture<byte[]> noticeFromTheFirstToTheSecond(
+      RaftRpcCluster cluster, RaftGroupId group) {
+    var notice = InstallSnapshotRequestProto.newBuilder().setLeaderTerm(7);
+    notice.getNotificationBuilder().getFirstAvailableTermIndexBuilder().setTerm(7).setIndex(100);
+    notice
+        .getServerRequestBuilder()
+        .setRequestorId(PeerNames.id(new NodeId(1)).toByteString())
+        .setReplyId(PeerNames.id(new NodeId(2)).toByteString())
+        .getRaftGroupIdBuilder()
+        .setId(group.toByteString());
+    return cluster
+        .member(new NodeId(1))
+        .transport
+        .request(
+            new NodeId(2),
+            RaftCall.SNAPSHOT.service,
+            new ProtoMessage(notice.build()),
+            Duration.ofSeconds(40));
   }
 
   @Test
