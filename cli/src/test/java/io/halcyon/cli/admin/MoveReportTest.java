@@ -1,0 +1,32 @@
+package io.halcyon.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.cli.output.Printer;
+import io.halcyon.proto.v1.ReplicaCopy;
+import io.halcyon.proto.v1.ReplicaMove;
+import io.halcyon.proto.v1.ShardRecord;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class MoveReportTest {
+  private static String json(@Nullable ReplicaCopy copy) {
+    var move = ReplicaMove.newBuilder().setFrom(4).setTo(1);
+    ShardRecord shard = ShardRecord.newBuilder().setId(2).setMove(move).build();
+    return Printer.json(new MoveReport(shard, copy).row(true));
+  }
+
+  @Test
+  void aCopyTellsHowLongItWillTakeAtItsPaceSoFar() {
+    var copy = ReplicaCopy.newBuilder().setBytes(4000).setBytesCopied(1000).setElapsedMillis(5000);
+
+    assertThat(json(copy.build())).contains("about 15 s left", "\"etaSeconds\":15");
+  }
+
+  @Test
+  void withoutAPaceThereIsNoEstimate() {
+    assertThat(json(ReplicaCopy.getDefaultInstance())).contains("waits for other copies");
+    assertThat(json(ReplicaCopy.newBuilder().setElapsedMillis(0).build())).contains("begins");
+    assertThat(json(null)).contains("catches up", "\"etaSeconds\":null");
+  }
+}

@@ -1,0 +1,92 @@
+package io.halcyon.raftstorage.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.raftstorage.engine.StorageConfig;
+import io.halcyon.raftstorage.engine.StorageEnvironment;
+import io.halcyon.raftstorage.entry.EntryReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What a fetch finds of earlier ones, and of the store.
+class StoreHomeTest {
+  private static final ShardId SHARD = new ShardId(1);
+  private static final NodeId LEADER = new NodeId(1);
+
+  @TempDir Path directory;
+  private final StorageEnvironment environment = StorageEnvironment.open(StorageConfig.DEFAULT);
+  private StoreHome home;
+
+  @BeforeEach
+  void open() throws IOException {
+    home = StoreHome.open(SHARD, directory.resolve("store"), environment);
+  }
+
+  @AfterEach
+  void close() {
+    home.close();
+    environment.close();
+  }
+
+  @Test
+  void whatHasBeenFetchedOutlastsARestart() throws IOException {
+    breakOffAfter("part");
+    home.close();
+    open();
+    home.discardUnneeded();
+
+    assertThat(breakOffAfter("more")).containsExactly("part");
+  }
+
+  @Test
+  void whatHasBeenFetchedGoesWhenTheLogHasBeenEnough() throws IOException {
+    breakOffAfter("part");
+    write();
+    home.discardUnneeded();
+
+    assertThat(directory.resolve("store.fetching")).doesNotExist();
+  }
+
+  @Test
+  void theStoresOwnTablesAreOfferedUntilACheckpointHasBeenDamaged() {
+    write();
+    home.store().flush();
+    assertThat(breakOffAfter("part")).isNotEmpty().allMatch(name -> name.endsWith(".sst"));
+
+    CheckpointSource damaged = (_, _, _, into) -> Files.writeString(into.resolve("CURRENT"), "?");
+    assertThatThrownBy(() -> home.receive(damaged, LEADER, 1)).hasMessageContaining("damaged");
+
+    assertThat(breakOffAfter("part")).isEmpty();
+    assertThat(TestEntries.read(home.store(), "k")).isEqualTo("v");
+  }
+
+  private void write() {
+    byte[] entry = TestEntries.put(1, "k", "v");
+    home.store().apply(1, 1, new EntryReader(entry, 0, entry.length));
+  }
+
+  /// Returns the files that the fetch has found.
+  private List<String> breakOffAfter(String file) {
+    List<String> found = new ArrayList<>();
+    CheckpointSource source =
+        (_, _, _, into) -> {
+          try (var files = Files.list(into)) {
+            files.forEach(each -> found.add(each.getFileName().toString()));
+          }
+          Files.createFile(into.resolve(file));
+          throw new IOException("broken off");
+        };
+    assertThatThrownBy(() -> home.receive(source, LEADER, 1)).hasMessage("broken off");
+    return found;
+  }
+}
