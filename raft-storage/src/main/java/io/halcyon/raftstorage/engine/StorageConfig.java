@@ -12,7 +12,8 @@ package io.halcyon.raftstorage.engine;
 ///   a power of two of at least 64 KiB, or 0 for none
 /// @param compactionBytesPerSecond limit of flush and compaction writes; 0 for none
 /// @param backgroundJobs most flushes and compactions at a time
-/// @param openFilesMax files that one store keeps open
+/// @param openFilesMax files that one store keeps open, each of 4 to 16 MiB; a read of another
+///   costs several times as much. The process's limit of open files must suffice for all stores
 /// @param statistics whether RocksDB counts cache hits, stalls and the like
 public record StorageConfig(
     long cacheBytes,
@@ -26,7 +27,7 @@ public record StorageConfig(
   private static final long MIB = 1024 * 1024;
 
   public static final StorageConfig DEFAULT =
-      new StorageConfig(128 * MIB, 48 * MIB, 8 * MIB, 32 * MIB, 256 * MIB, 2, 256, true);
+      new StorageConfig(128 * MIB, 48 * MIB, 8 * MIB, 32 * MIB, 256 * MIB, 2, 2048, true);
 
   public StorageConfig {
     atLeast("node.storage.cache-bytes", cacheBytes, MIB);

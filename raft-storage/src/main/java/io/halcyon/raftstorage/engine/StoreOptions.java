@@ -13,6 +13,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.TablePropertiesCollectorFactory;
@@ -171,6 +172,11 @@ final class StoreOptions implements AutoCloseable {
             .setOptimizeFiltersForMemory(true);
     if (family.access() == ColumnFamily.Access.POINT) {
       table.setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY))).setWholeKeyFiltering(true);
+    }
+    if (family == ColumnFamily.NEWEST) {
+      // In pieces of 4 KiB: once they no longer fit the cache, each read would else load the whole
+      // filter and index of a table.
+      table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
     }
     return table;
   }
