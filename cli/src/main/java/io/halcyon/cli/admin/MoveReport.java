@@ -3,6 +3,7 @@ package io.halcyon.cli.admin;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.Row;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaCopy;
 import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// How far a replica is on its way to another node.
 ///
 /// @param copy null unless the store is being copied, or waits for that
-record MoveReport(ShardRecord shard, @Nullable ReplicaCopy copy) {
+/// @param down whether the node that gains the replica is down
+record MoveReport(ShardRecord shard, @Nullable ReplicaCopy copy, boolean down) {
   static MoveReport of(ShardRecord shard, GetClusterResponse cluster) {
     return new MoveReport(
         shard,
@@ -20,7 +22,10 @@ record MoveReport(ShardRecord shard, @Nullable ReplicaCopy copy) {
             .filter(ReplicaStatus::hasCopy)
             .map(ReplicaStatus::getCopy)
             .findFirst()
-            .orElse(null));
+            .orElse(null),
+        cluster.getState().getNodesList().stream()
+            .filter(node -> node.getId() == shard.getMove().getTo())
+            .anyMatch(node -> node.getLiveness() == NodeRecord.Liveness.DOWN));
   }
 
   /// Returns how much of the store has been copied, between 0 and 1; 0 if that is not under way.
@@ -56,6 +61,9 @@ record MoveReport(ShardRecord shard, @Nullable ReplicaCopy copy) {
     long to = shard.getMove().getTo();
     if (to == 0 || shard.getReplicasList().stream().anyMatch(replica -> replica.getNode() == to)) {
       return "the old replica is taken out";
+    }
+    if (down) {
+      return "waits for n" + to + ", which is down";
     }
     if (copy == null) {
       return "the new replica catches up";

@@ -3,6 +3,8 @@ package io.halcyon.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.output.Printer;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaCopy;
 import io.halcyon.proto.v1.ReplicaMove;
 import io.halcyon.proto.v1.ShardRecord;
@@ -10,10 +12,23 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class MoveReportTest {
+  private static final ShardRecord SHARD =
+      ShardRecord.newBuilder()
+          .setId(2)
+          .setMove(ReplicaMove.newBuilder().setFrom(4).setTo(1))
+          .build();
+
   private static String json(@Nullable ReplicaCopy copy) {
-    var move = ReplicaMove.newBuilder().setFrom(4).setTo(1);
-    ShardRecord shard = ShardRecord.newBuilder().setId(2).setMove(move).build();
-    return Printer.json(new MoveReport(shard, copy).row(true));
+    return Printer.json(new MoveReport(SHARD, copy, false).row(true));
+  }
+
+  @Test
+  void aNodeThatIsDownIsNamed() {
+    var cluster = GetClusterResponse.newBuilder();
+    cluster.getStateBuilder().addNodesBuilder().setId(1).setLiveness(NodeRecord.Liveness.DOWN);
+
+    assertThat(Printer.json(MoveReport.of(SHARD, cluster.build()).row(false)))
+        .contains("waits for n1, which is down");
   }
 
   @Test
