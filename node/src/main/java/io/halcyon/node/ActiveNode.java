@@ -92,7 +92,8 @@ final class ActiveNode implements AutoCloseable {
     this.systemLeaderCalls =
         new SystemLeaderCalls(resources.peers(), view, resources.config().membership().join());
     this.lease =
-        new LeaseKeeper(clock, headStart, systemLeaderCalls, this::reading, this::declaredDown);
+        new LeaseKeeper(
+            clock, headStart, systemLeaderCalls, view, this::reading, this::declaredDown);
     this.members = new Members(self, clock, floor, new MemberTable(self, floorSet), lease::lost);
     this.peers =
         PeerTransport.start(

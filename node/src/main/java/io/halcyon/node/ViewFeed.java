@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the node's view of the cluster fresh by following another node's: the next one whenever a
 /// stream breaks. A node with a replica of the system shard hears of changes from that as well; the
-/// newer version wins.
+/// newer version wins. Nodes may come to follow each other in a circle, or one that is cut off;
+/// then they hear with their next lease.
 ///
 /// Thread-safe.
 final class ViewFeed implements AutoCloseable {

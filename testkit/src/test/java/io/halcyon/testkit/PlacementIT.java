@@ -72,6 +72,32 @@ class PlacementIT {
     }
   }
 
+  /// A node follows the view of the first other one, and of the next when that stream breaks: so
+  /// the fourth and the fifth come to follow each other.
+  @Test
+  void nodesWithoutTheSystemShardHearOfChangesAfterARollingRestart() throws Exception {
+    PlacementConfig still = new PlacementConfig(Duration.ZERO, 1, false, Duration.ZERO, 0, 0);
+    try (var cluster =
+        Halcyon.cluster(3)
+            .shards(1)
+            .nodeSettings(config -> config.withPlacement(still))
+            .directory(directory)
+            .start()) {
+      cluster.awaitReady(PATIENCE);
+      cluster.addNode();
+      cluster.addNode();
+      cluster.awaitReady(PATIENCE);
+      for (int node : List.of(1, 2, 3, 1)) {
+        cluster.node(node).kill();
+        cluster.node(node).start();
+        cluster.awaitReady(PATIENCE);
+      }
+
+      long version = cluster.node(1).running().orElseThrow().view().current().getVersion();
+      await(cluster, ofTheFifth -> ofTheFifth.getVersion() >= version);
+    }
+  }
+
   @Test
   void replicasAreSpreadOverZones() throws Exception {
     // The first two nodes are in one zone.

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.node.floor.HeadStart;
+import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.membership.SystemLeaderCalls;
 import io.halcyon.node.replica.Serving;
 import io.halcyon.proto.internal.v1.RenewLeaseRequest;
@@ -26,6 +27,7 @@ public final class LeaseKeeper implements Serving.Lease {
   private final HlcClock clock;
   private final HeadStart headStart;
   private final SystemLeaderCalls systemLeader;
+  private final ClusterView view;
   private final Supplier<Pace.Reading> pace;
   private final Consumer<Incarnation> declaredDown;
   private final LeaseHolder holder = new LeaseHolder();
@@ -35,6 +37,7 @@ public final class LeaseKeeper implements Serving.Lease {
   // The registered incarnation; null while there is none.
   private final AtomicReference<@Nullable Incarnation> registered = new AtomicReference<>();
 
+  /// @param view gets the state of the system shard's leader with the lease, if it is behind
   /// @param pace how fast this node is at the moment; told with every request
   /// @param declaredDown called when the cluster has declared the registered incarnation down: the
   ///   node must join again
@@ -42,11 +45,13 @@ public final class LeaseKeeper implements Serving.Lease {
       HlcClock clock,
       HeadStart headStart,
       SystemLeaderCalls systemLeader,
+      ClusterView view,
       Supplier<Pace.Reading> pace,
       Consumer<Incarnation> declaredDown) {
     this.clock = clock;
     this.headStart = headStart;
     this.systemLeader = systemLeader;
+    this.view = view;
     this.pace = pace;
     this.declaredDown = declaredDown;
   }
@@ -81,6 +86,7 @@ public final class LeaseKeeper implements Serving.Lease {
                   .setWallMillis(clock.physical().millis())
                   .setLogSyncMicros(reading.syncMicros())
                   .setPeerMicros(reading.peerMicros())
+                  .setStateVersion(view.current().getVersion())
                   .build());
     } catch (HalcyonException e) {
       log.atDebug().addKeyValue("failure", e.failure().message()).log("lease not renewed");
@@ -94,6 +100,9 @@ public final class LeaseKeeper implements Serving.Lease {
       holder.granted(request, response.getLeaseMillis() * 1_000_000L);
     } else {
       lost(self);
+    }
+    if (response.hasState()) {
+      view.offer(response.getState());
     }
   }
 
