@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.node.repair.ScrubConfig;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -166,18 +167,19 @@ class CorruptionIT {
     }
   }
 
-  /// Returns who leads the data when leaders are spread over the nodes, so that it stays so.
+  /// Returns who leads the data once that is its preferred leader, so that it stays so. The system
+  /// shard may be led there, too: it stays where it was elected.
   private static int leader(EmbeddedCluster cluster) throws Exception {
     CountDownLatch never = new CountDownLatch(1);
     for (long tries = PATIENCE.toMillis() / 50; tries > 0; tries--) {
-      int system = leader(cluster, 0);
+      var view = cluster.node(1).running().orElseThrow().view();
       int data = leader(cluster, 1);
-      if (system != 0 && data != 0 && system != data) {
+      if (data == view.shard(new ShardId(1)).orElseThrow().getReplicas(0).getNode()) {
         return data;
       }
       assertThat(never.await(50, TimeUnit.MILLISECONDS)).isFalse();
     }
-    throw new AssertionError("the leaders are not spread over the nodes");
+    throw new AssertionError("the data is not led by its preferred leader");
   }
 
   /// Returns which node leads a shard; 0 if none does now.
