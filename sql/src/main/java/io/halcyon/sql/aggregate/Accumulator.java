@@ -22,6 +22,15 @@ public interface Accumulator {
     }
   }
 
+  /// Takes in the first `count` of the given rows of vectors.
+  default void addSome(Vector[] arguments, int[] rows, int count) {
+    Vector[] selected = new Vector[arguments.length];
+    for (int i = 0; i < selected.length; i++) {
+      selected[i] = arguments[i].select(rows, count);
+    }
+    addAll(selected, count);
+  }
+
   /// Returns about how many bytes of its rows' values it keeps; 0 if its state has a fixed size.
   default long keptBytes() {
     return 0;

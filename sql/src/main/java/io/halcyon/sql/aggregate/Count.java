@@ -37,6 +37,15 @@ final class Count implements Accumulator {
   }
 
   @Override
+  public void addSome(Vector[] arguments, int[] rows, int some) {
+    if (arguments.length == 0 || (arguments.length == 1 && arguments[0].nulls() == null)) {
+      count += some;
+    } else {
+      Accumulator.super.addSome(arguments, rows, some);
+    }
+  }
+
+  @Override
   public @Nullable Object[] partial() {
     return new @Nullable Object[] {count};
   }

@@ -72,6 +72,21 @@ final class IntegerSum implements Accumulator {
     }
   }
 
+  @Override
+  public void addSome(Vector[] arguments, int[] rows, int some) {
+    if (arguments[0] instanceof IntVector(int[] values, _, long @Nullable [] nulls)
+        && nulls == null) {
+      long partial = 0;
+      for (int i = 0; i < some; i++) {
+        partial += values[rows[i]];
+      }
+      count += some;
+      add(partial);
+    } else {
+      Accumulator.super.addSome(arguments, rows, some);
+    }
+  }
+
   private Numeric total() {
     return Numeric.of(carried.add(BigInteger.valueOf(sum)));
   }

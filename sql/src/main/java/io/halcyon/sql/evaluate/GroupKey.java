@@ -72,6 +72,15 @@ public final class GroupKey {
     return value;
   }
 
+  boolean isInteger() {
+    return values == null;
+  }
+
+  /// Returns the one part of a key that {@link #isInteger}.
+  long integer() {
+    return number;
+  }
+
   /// Returns whether a part is NULL.
   public boolean hasNull() {
     return values != null && Arrays.asList(values).contains(null);

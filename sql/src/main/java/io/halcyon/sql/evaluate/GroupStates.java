@@ -11,9 +11,7 @@ import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Groups of rows, of which only the states of the aggregates are kept. Rows are taken in batch by
@@ -26,7 +24,9 @@ public final class GroupStates {
   private final List<SqlType> keyTypes;
   private final List<List<CompiledExpression>> arguments = new ArrayList<>();
   private final List<@Nullable CompiledExpression> filters = new ArrayList<>();
-  private final Map<GroupKey, State> groups = new LinkedHashMap<>();
+  private KeyNumbers numbers = new KeyNumbers();
+  // By the number of their key.
+  private List<State> groups = new ArrayList<>();
   private final int width;
   private Room room = (_, _) -> true;
   // Of a batch: the groups that occur, and which rows are theirs.
@@ -139,7 +139,8 @@ public final class GroupStates {
 
   /// Forgets all groups.
   public void clear() {
-    groups.clear();
+    numbers = new KeyNumbers();
+    groups = new ArrayList<>();
   }
 
   /// Says who knows how much room there is; without this there is no bound.
@@ -188,14 +189,13 @@ public final class GroupStates {
     }
     boolean all = true;
     List<Vector> values = keys.stream().map(key -> key.evaluate(rows, context)).toList();
+    int[] known = numbers.findIntegers(values, rows.size());
     for (int row = 0; row < rows.size(); row++) {
-      GroupKey group = GroupKey.of(keyTypes, values, row);
-      State state = groups.get(group);
+      State state =
+          known == null || known[row] == KeyNumbers.NONE
+              ? stateOf(values, row)
+              : groups.get(known[row]);
       if (state == null) {
-        state = admitted(group, GroupKey.values(values, row));
-      }
-      if (state == null) {
-        room.take(row, group);
         all = false;
         continue;
       }
@@ -207,16 +207,37 @@ public final class GroupStates {
     return all;
   }
 
+  /// Returns a row's group, perhaps a new one; null if the room has taken the row instead.
+  private @Nullable State stateOf(List<Vector> values, int row) {
+    GroupKey group = GroupKey.of(keyTypes, values, row);
+    State state = find(group);
+    if (state == null) {
+      state = admitted(group, GroupKey.values(values, row));
+    }
+    if (state == null) {
+      room.take(row, group);
+    }
+    return state;
+  }
+
+  private @Nullable State find(GroupKey group) {
+    int number = numbers.find(group);
+    return number == KeyNumbers.NONE ? null : groups.get(number);
+  }
+
   /// @param all whether all rows are of a group
   private void take(int aggregate, Batch rows, boolean all) {
-    List<Vector> given =
-        arguments.get(aggregate).stream().map(a -> a.evaluate(rows, context)).toList();
+    List<CompiledExpression> expressions = arguments.get(aggregate);
+    Vector[] given = new Vector[expressions.size()];
+    for (int i = 0; i < given.length; i++) {
+      given[i] = expressions.get(i).evaluate(rows, context);
+    }
     CompiledExpression filter = filters.get(aggregate);
     BooleanVector passes = filter == null ? null : (BooleanVector) filter.evaluate(rows, context);
     boolean whole = keys.isEmpty() || (all && members.size() == 1 && passes == null);
     if (whole && passes == null) {
       Accumulator only = members.getFirst().accumulators.get(aggregate);
-      only.addAll(given.toArray(Vector[]::new), rows.size());
+      only.addAll(given, rows.size());
       return;
     }
     for (State state : members) {
@@ -226,11 +247,7 @@ public final class GroupStates {
         chosen = new int[rows.size()];
         count = keys.isEmpty() ? all(passes, chosen) : some(passes, state, chosen);
       }
-      Vector[] vectors = new Vector[given.size()];
-      for (int i = 0; i < vectors.length; i++) {
-        vectors[i] = given.get(i).select(chosen, count);
-      }
-      state.accumulators.get(aggregate).addAll(vectors, count);
+      state.accumulators.get(aggregate).addSome(given, chosen, count);
     }
   }
 
@@ -251,9 +268,10 @@ public final class GroupStates {
 
   /// Returns the one group that there is without keys.
   private State only() {
-    return groups.computeIfAbsent(
-        GroupKey.of(List.of(), new @Nullable Object[0]),
-        _ -> new State(new @Nullable Object[0], accumulators()));
+    if (groups.isEmpty()) {
+      groups.add(new State(new @Nullable Object[0], accumulators()));
+    }
+    return groups.getFirst();
   }
 
   /// Returns a new group; null if it has no room.
@@ -262,7 +280,7 @@ public final class GroupStates {
       return null;
     }
     State state = new State(values, accumulators());
-    groups.put(key, state);
+    groups.add(numbers.add(key), state);
     return state;
   }
 
@@ -288,7 +306,7 @@ public final class GroupStates {
   /// @param states of each aggregate, see {@link Accumulator#partial}
   public void absorb(@Nullable Object[] key, List<@Nullable Object[]> states) {
     GroupKey group = GroupKey.of(keyTypes, key);
-    State state = keys.isEmpty() ? only() : groups.get(group);
+    State state = keys.isEmpty() ? only() : find(group);
     if (state == null) {
       state = admitted(group, key);
     }
@@ -304,7 +322,7 @@ public final class GroupStates {
 
   /// Hands out all groups as they can be absorbed elsewhere.
   public void forEachPartial(PartialGroup taker) {
-    for (State state : groups.values()) {
+    for (State state : groups) {
       List<@Nullable Object[]> states = new ArrayList<>(state.accumulators.size());
       state.accumulators.forEach(accumulator -> states.add(accumulator.partial()));
       taker.take(state.values, states);
@@ -317,7 +335,7 @@ public final class GroupStates {
       var _ = only();
     }
     List<@Nullable Object[]> results = new ArrayList<>(groups.size());
-    for (State state : groups.values()) {
+    for (State state : groups) {
       @Nullable Object[] result = new @Nullable Object[keys.size() + aggregates.size()];
       System.arraycopy(state.values, 0, result, 0, keys.size());
       for (int i = 0; i < state.accumulators.size(); i++) {

@@ -4,82 +4,102 @@ import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
+import io.halcyon.sql.evaluate.KeyNumbers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Rows of the right of a join by their keys, and how far a batch of the left has come with them.
 /// Without keys every row is a candidate. Owned by one thread.
 final class JoinTable {
   private static final Batch NONE = new Batch(0, List.of());
-  private static final int[] NO_ROWS = {};
+  private static final int END = -1;
 
   private final JoinSpec spec;
   private final EvaluationContext context;
   private final Batch right;
-  private final Map<GroupKey, int[]> table = new HashMap<>();
+  private final KeyNumbers keys = new KeyNumbers();
+  // By the number of a key its first row, and by row the next one with the same key.
+  private final int[] first;
+  private final int[] following;
   private final BitSet matched = new BitSet();
   // Of the batch of the left under way.
   private Batch left = new Batch(0, List.of());
-  private List<Vector> leftKeys = List.of();
+  private int[] numbers = {};
   private BitSet found = new BitSet();
   private int row;
-  private int[] candidates = NO_ROWS;
-  private int candidate;
+  private int candidate = END;
 
   JoinTable(JoinSpec spec, Batch right, EvaluationContext context) {
     this.spec = spec;
     this.context = context;
     this.right = right;
+    this.first = new int[right.size()];
+    this.following = new int[right.size()];
+    Arrays.fill(first, END);
+    List<Vector> values = JoinSpec.evaluate(spec.rightKeys(), right, context);
     boolean one = !spec.kind().pairs() && spec.residual() == null;
-    Map<GroupKey, List<Integer>> lists = new HashMap<>();
-    List<Vector> keys = JoinSpec.evaluate(spec.rightKeys(), right, context);
-    for (int row = 0; row < right.size(); row++) {
-      GroupKey key = spec.key(keys, row);
-      if (key != null && !(one && lists.containsKey(key))) {
-        lists.computeIfAbsent(key, _ -> new ArrayList<>()).add(row);
+    // From the last, so that partners come in their order.
+    for (int at = right.size() - 1; at >= 0; at--) {
+      GroupKey key = spec.key(values, at);
+      if (key != null) {
+        int known = keys.find(key);
+        int number = known == KeyNumbers.NONE ? keys.add(key) : known;
+        following[at] = one ? END : first[number];
+        first[number] = at;
       }
     }
-    lists.forEach(
-        (key, list) -> table.put(key, list.stream().mapToInt(Integer::intValue).toArray()));
   }
 
   /// Begins with a batch of the left.
   void begin(Batch batch) {
     left = batch;
-    leftKeys = JoinSpec.evaluate(spec.leftKeys(), batch, context);
+    numbers = numbers(JoinSpec.evaluate(spec.leftKeys(), batch, context), batch.size());
     found = new BitSet(batch.size());
     row = -1;
-    candidates = NO_ROWS;
-    candidate = 0;
+    candidate = END;
+  }
+
+  private int[] numbers(List<Vector> values, int rows) {
+    int[] known = keys.findIntegers(values, rows);
+    if (known == null) {
+      known = new int[rows];
+      for (int at = 0; at < rows; at++) {
+        GroupKey key = spec.key(values, at);
+        known[at] = key == null ? KeyNumbers.NONE : keys.find(key);
+      }
+    }
+    return known;
   }
 
   /// Returns the next pairs, perhaps none; where only their left is wanted, they are but noted.
   ///
   /// @return null if the batch of the left has been gone through.
   @Nullable Batch pairs() {
+    if (row >= left.size()) {
+      return null;
+    }
     int[] leftRows = new int[Batch.ROWS];
     int[] rightRows = new int[Batch.ROWS];
+    boolean all = spec.kind().pairs();
     int count = 0;
-    while (count < Batch.ROWS) {
-      if (candidate == candidates.length || (!spec.kind().pairs() && found.get(row))) {
+    while (true) {
+      if (candidate == END || (!all && found.get(row))) {
         if (++row >= left.size()) {
           break;
         }
-        GroupKey key = spec.key(leftKeys, row);
-        int[] equal = key == null ? null : table.get(key);
-        candidates = equal == null ? NO_ROWS : equal;
-        candidate = 0;
-        continue;
+        candidate = numbers[row] == KeyNumbers.NONE ? END : first[numbers[row]];
+      } else if (count < Batch.ROWS) {
+        leftRows[count] = row;
+        rightRows[count++] = candidate;
+        candidate = following[candidate];
+      } else {
+        break;
       }
-      leftRows[count] = row;
-      rightRows[count++] = candidates[candidate++];
     }
     return count == 0 ? null : passing(leftRows, rightRows, count);
   }
@@ -87,6 +107,9 @@ final class JoinTable {
   private Batch passing(int[] leftRows, int[] rightRows, int count) {
     Batch both = Batches.beside(left.select(leftRows, count), right.select(rightRows, count));
     CompiledExpression residual = spec.residual();
+    if (residual == null && spec.kind() == JoinKind.INNER) {
+      return both;
+    }
     BooleanVector passes =
         residual == null ? null : (BooleanVector) residual.evaluate(both, context);
     int[] kept = new int[count];
@@ -104,7 +127,8 @@ final class JoinTable {
     return size == count ? both : both.select(kept, size);
   }
 
-  /// Returns which rows of the batch of the left have had a partner so far.
+  /// Returns which rows of the batch of the left have had a partner so far; none in an inner join,
+  /// which does not care.
   BitSet found() {
     return found;
   }

@@ -4,6 +4,7 @@ import io.halcyon.sql.type.Carrier;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Columns of NULLs, each made once: most batches have some that nobody looks at.
 final class Absent {
@@ -24,5 +25,19 @@ final class Absent {
   /// Returns a vector of as many rows as a batch has at most.
   static Vector of(Carrier carrier) {
     return Objects.requireNonNull(VECTORS.get(carrier));
+  }
+
+  /// Returns the one of which a column is a part; null if it is of none.
+  static @Nullable Vector like(Vector column) {
+    Vector absent =
+        of(
+            switch (column) {
+              case BooleanVector _ -> Carrier.BOOLEAN;
+              case IntVector _ -> Carrier.INT;
+              case LongVector _ -> Carrier.LONG;
+              case DoubleVector _ -> Carrier.DOUBLE;
+              case ObjectVector _ -> Carrier.OBJECT;
+            });
+    return column.nulls() == absent.nulls() ? absent : null;
   }
 }

@@ -20,7 +20,8 @@ public record Batch(int size, List<Vector> columns) {
   public Batch select(int[] rows, int count) {
     List<Vector> selected = new ArrayList<>(columns.size());
     for (Vector column : columns) {
-      selected.add(column.select(rows, count));
+      Vector absent = count <= ROWS ? Absent.like(column) : null;
+      selected.add(absent == null ? column.select(rows, count) : absent.first(count));
     }
     return new Batch(count, selected);
   }
