@@ -9,7 +9,10 @@
 #   bench/compare-bulk.sh
 #   ROWS=100000 SYSTEMS=halcyon bench/compare-bulk.sh
 #
-# Environment: ROWS (1000000), REPEAT (5: queries are run so often, and the median counts; the JVMs need the first),
+# Each query has three rows: the median of its first runs, while the JVMs still compile it; the median after a warm-up;
+# and, as warm, the median of runs before each of which one row in 200 has changed, which defeats the scan cache.
+#
+# Environment: ROWS (1000000), REPEAT (5: runs of which the median counts), WARM_UP (30: runs that do not count),
 # SHARDS (3), HALCYON (./halcyon), BENCH_WORK, SYSTEMS ("halcyon postgres"). Needs psql.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -34,12 +37,20 @@ timed() { # statements
   sed -n 's/^Time: \([0-9.]*\) ms.*/\1/p' "$work/out" | tail -n1
 }
 
-median() { # a query
-  for _ in $(seq "$repeat"); do timed -c "$1"; done | sort -n | sed -n "$((repeat / 2 + 1))p"
+median() { # psql's options; the last statement counts
+  for _ in $(seq "$repeat"); do timed "$@"; done | sort -n | sed -n "$((repeat / 2 + 1))p"
 }
 
 result() { # step, milliseconds
   printf '%s\t%s\t%s\n' "$system" "$1" "$2" | tee -a "$work/bulk.tsv" >&2
+}
+
+query() { # step, query
+  result "$1, first runs" "$(median -c "$2")"
+  for _ in $(seq "${WARM_UP:-30}"); do timed -c "$2" >/dev/null; done
+  result "$1, warm" "$(median -c "$2")"
+  result "$1, after writes" "$(median -c "UPDATE fact SET x = x + 1 WHERE id IN ($(seq -s, 1 200 "$rows"))" -c "$2")"
+  cp "$work/answer" "$work/$1.$system"
 }
 
 measure() {
@@ -50,10 +61,8 @@ measure() {
   result copy "$(timed -c "\\copy fact FROM '$work/fact.tsv'")"
   result index "$(timed -c 'CREATE INDEX fact_dim ON fact (dim_id)')"
   timed -c 'ANALYZE' >/dev/null
-  result aggregate "$(median 'SELECT grp, count(*), sum(x) FROM fact GROUP BY grp')"
-  cp "$work/answer" "$work/aggregate.$system"
-  result join "$(median 'SELECT d.cat, count(*), sum(f.x) FROM fact f JOIN dim d ON f.dim_id = d.id GROUP BY d.cat')"
-  cp "$work/answer" "$work/join.$system"
+  query aggregate 'SELECT grp, count(*), sum(x) FROM fact GROUP BY grp'
+  query join 'SELECT d.cat, count(*), sum(f.x) FROM fact f JOIN dim d ON f.dim_id = d.id GROUP BY d.cat'
 }
 
 measure_halcyon() {

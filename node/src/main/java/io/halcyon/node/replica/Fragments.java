@@ -9,9 +9,11 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.SqlFailure;
+import io.halcyon.raftstorage.engine.Extract;
 import io.halcyon.raftstorage.engine.RowVisitor;
 import io.halcyon.raftstorage.engine.WalkEnd;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.table.EntryColumns;
 import io.halcyon.sql.table.FragmentRun;
 import java.util.List;
 
@@ -24,7 +26,7 @@ import java.util.List;
 ///
 /// Calls block on the store. Thread-safe.
 final class Fragments {
-  /// A page ends after so many keys, so that no request holds its thread for long.
+  /// A page ends after about so many keys, so that no request holds its thread for long.
   private static final int EXAMINED_MAX = 100_000;
 
   private final Replica replica;
@@ -139,9 +141,40 @@ final class Fragments {
     }
 
     @Override
-    public boolean visit(
-        byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength) {
+    public boolean add(byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength) {
       return run.add(key, keyLength, value, valueOffset, valueLength);
+    }
+
+    @Override
+    public Extract extract() {
+      return new Owned(ownership, run.batch());
+    }
+
+    @Override
+    public boolean accepts(Extract extract) {
+      return extract instanceof Owned owned
+          && owned.ownership == ownership
+          && run.accepts(owned.columns);
+    }
+
+    @Override
+    public boolean take(Extract extract) {
+      return run.take(((Owned) extract).columns);
+    }
+  }
+
+  /// Columns of those rows that the shard owned.
+  private record Owned(Ownership ownership, EntryColumns columns) implements Extract {
+    @Override
+    public long bytes() {
+      return columns.bytes();
+    }
+
+    @Override
+    public Extract with(Extract earlier) {
+      return earlier instanceof Owned owned && owned.ownership == ownership
+          ? new Owned(ownership, columns.with(owned.columns))
+          : this;
     }
   }
 

@@ -45,7 +45,7 @@ public final class TestShard implements AutoCloseable {
   public static final ShardId SHARD = new ShardId(1);
 
   static final StorageConfig STORAGE =
-      new StorageConfig(8 << 20, 8 << 20, 1 << 20, 64 << 10, 0, 2, 64, false);
+      new StorageConfig(8 << 20, 8 << 20, 1 << 20, 64 << 10, 1 << 20, 0, 2, 64, false);
 
   /// Two entries in flight, so that tests meet everything that can happen between them.
   public static final ReplicaConfig REPLICA = withEntriesInFlight(2);

@@ -3,7 +3,8 @@ package io.halcyon.raftstorage.engine;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.RocksDB;
 
-/// Reads single records of a store's `newest` through the {@link RowCache}.
+/// Reads single records of a store's `newest` through the {@link RowCache}, and keeps that and the
+/// store's {@link Stretches} true.
 ///
 /// Invariant: {@link #get} returns what RocksDB had at some moment during the call, so that readers
 /// who also look at history or intents cannot tell that there is a cache.
@@ -12,17 +13,19 @@ import org.rocksdb.RocksDB;
 /// store, and readers neither use nor fill it: a sequence lock (Lameter, "Effective Synchronization
 /// on Linux/NUMA Systems", 2005) whose readers go to RocksDB instead of trying again.
 ///
-/// {@link #get} may be called by any thread, the rest by the one that writes.
+/// {@link #get} and {@link #watch} may be called by any thread, the rest by the one that writes.
 final class NewestRows {
   private final Database database;
   private final RowCache cache;
+  private final Stretches stretches;
 
   /// Odd while a batch is being made and written.
   private final AtomicLong sequence = new AtomicLong();
 
   private volatile int owner;
 
-  NewestRows(Database database, RowCache cache) {
+  NewestRows(Database database, RowCache cache, Stretches stretches) {
+    this.stretches = stretches;
     this.database = database;
     this.cache = cache;
     this.owner = cache.newOwner();
@@ -47,6 +50,20 @@ final class NewestRows {
     return found;
   }
 
+  /// Returns a watch that knows of every change in a range which a snapshot taken next lacks.
+  Stretches.Watch watch(byte[] start, byte[] end) {
+    Stretches.Watch watch = stretches.watch(start, end);
+    if ((sequence.get() & 1) != 0) {
+      // The batch under way has told of some of its keys already.
+      watch.spoil();
+    }
+    return watch;
+  }
+
+  Stretches stretches() {
+    return stretches;
+  }
+
   /// Begins a batch; {@link #endWrite} must follow once RocksDB has it, or has refused it.
   void beginWrite() {
     sequence.incrementAndGet();
@@ -63,16 +80,19 @@ final class NewestRows {
   /// Takes note that the batch makes this the key's record.
   void written(byte[] key, int offset, int length, VersionSlice row) {
     cache.put(name(key, offset, length), row, () -> true);
+    stretches.changing(key, offset, length);
   }
 
   /// Takes note that the batch changes or removes the key's record.
   void forget(byte[] key, int offset, int length) {
     cache.remove(name(key, offset, length));
+    stretches.changing(key, offset, length);
   }
 
   /// Takes note that the batch changes any records, or has not been written after all.
   void forgetAll() {
     owner = cache.newOwner();
+    stretches.forgetAll();
   }
 
   void endWrite() {

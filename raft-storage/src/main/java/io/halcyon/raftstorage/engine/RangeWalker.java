@@ -3,100 +3,173 @@ package io.halcyon.raftstorage.engine;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.rocksdb.Snapshot;
 
-/// Walks over many rows of a range at a timestamp, without an object for each: four native calls a
-/// row. Only where rows of the range were superseded since the timestamp are they merged with
-/// history, as {@link RangeScanner} does.
+/// Walks over many rows of a range at a timestamp. {@link Stretches} that earlier walks have left
+/// are not read at all; what lies between them costs four native calls a row, and no object. Only
+/// where rows were superseded since the timestamp are they merged with history, as {@link
+/// RangeScanner} does.
 ///
 /// Thread-safe.
 final class RangeWalker {
   private static final int INITIAL_VALUE_BYTES = 1024;
   private static final long PAGE_BYTES_MAX = 4L << 20;
 
+  /// So many are merged from a changed key on; then the next one is looked for.
+  private static final int MERGED_ROWS = 1024;
+
   private final Database database;
+  private final NewestRows rows;
+  private final Stretches stretches;
   private final GcHorizon horizon;
 
   /// Raised before each write.
   private final LongSupplier maxDeletion;
 
-  RangeWalker(Database database, GcHorizon horizon, LongSupplier maxDeletion) {
+  RangeWalker(Database database, NewestRows rows, GcHorizon horizon, LongSupplier maxDeletion) {
     this.database = database;
+    this.rows = rows;
+    this.stretches = rows.stretches();
     this.horizon = horizon;
     this.maxDeletion = maxDeletion;
   }
 
-  /// @param examinedMax the page ends after so many keys, shown or not
+  /// @param examinedMax the page ends with the batch in which so many keys are reached, shown or
+  ///   not
   WalkEnd walk(byte[] start, byte[] end, long readAt, int examinedMax, RowVisitor visitor) {
     horizon.check(readAt);
-    if (Arrays.compareUnsigned(start, end) >= 0) {
-      return new WalkEnd(null, 0);
-    }
-    ScanRange range =
-        new ScanRange(
-            start,
-            end,
-            false,
-            readAt,
-            RangeMerge.EXAMINED_MAX,
-            PAGE_BYTES_MAX,
-            false,
-            key -> visitor.wants(key, key.length));
-    Snapshot snapshot = database.snapshot();
-    List<HistoryCursor> history = List.of();
-    try {
-      history = HistoryCursor.open(database, snapshot, range);
-      if (history.isEmpty()) {
-        return new Walk(range, examinedMax, visitor).over(snapshot);
+    Walk walk = new Walk(start, readAt, examinedMax, visitor);
+    while (Arrays.compareUnsigned(walk.at, end) < 0) {
+      if (walk.ended || walk.examined >= examinedMax) {
+        return new WalkEnd(walk.at, walk.shown);
       }
-      try (NewestCursor newest = new NewestCursor(database, snapshot, start, end, false)) {
-        newest.start();
-        // Dropping files passes by snapshots, but not by open iterators.
-        horizon.check(readAt);
-        long deletion = maxDeletion.getAsLong();
-        return visit(new RangeMerge(range, newest, history, deletion).page(), visitor);
+      if (!walk.overKept(end)) {
+        walk.overStored(stretches.boundary(walk.at, end));
       }
-    } finally {
-      history.forEach(HistoryCursor::close);
-      database.release(snapshot);
     }
+    return new WalkEnd(null, walk.shown);
   }
 
-  /// A walk over the newest versions alone.
+  /// One page.
   private final class Walk {
-    private final ScanRange range;
+    private final long readAt;
     private final int examinedMax;
     private final RowVisitor visitor;
-    private final long readMillis;
     private byte[] record = new byte[INITIAL_VALUE_BYTES];
-    private long shown;
 
-    Walk(ScanRange range, int examinedMax, RowVisitor visitor) {
-      this.range = range;
+    /// The first key that the visitor has not been given.
+    private byte[] at;
+
+    private int examined;
+    private long shown;
+    private boolean ended;
+
+    // Of the batch under way.
+    private int batchRows;
+    private long batchShown;
+    private boolean batchLasts;
+
+    Walk(byte[] start, long readAt, int examinedMax, RowVisitor visitor) {
+      this.at = start;
+      this.readAt = readAt;
       this.examinedMax = examinedMax;
       this.visitor = visitor;
-      this.readMillis = HlcTimestamp.millisOf(range.readAt());
-      this.shown = Math.min(maxDeletion.getAsLong(), range.readAt());
     }
 
-    WalkEnd over(Snapshot snapshot) {
-      byte[] end = Objects.requireNonNull(range.end());
-      try (BoundedIterator iterator =
-          new BoundedIterator(database, ColumnFamily.NEWEST, snapshot, range.start(), end)) {
-        boolean found = iterator.seekToFirst();
-        for (int examined = 1; found; examined++) {
-          boolean more = row(iterator);
-          if (!more || examined >= examinedMax) {
-            byte[] next = Arrays.copyOf(iterator.keyBuffer(), iterator.keyLength() + 1);
-            next[iterator.keyLength()] = 0;
-            return new WalkEnd(next, shown);
-          }
-          found = iterator.next();
-        }
-        return new WalkEnd(null, shown);
+    /// Hands over the stretch that begins here; returns false if none will do.
+    boolean overKept(byte[] end) {
+      Stretch stretch = stretches.around(at);
+      if (stretch == null || stretch.endsAfter(end)) {
+        return false;
       }
+      Stretch.Rows kept = stretch.rows();
+      if (!Arrays.equals(kept.start(), at)
+          || kept.shown() > readAt
+          || !visitor.accepts(kept.extract())) {
+        return false;
+      }
+      stretches.cache().hit(stretch, readAt);
+      at = kept.end();
+      examined += kept.keys();
+      shown = Math.max(shown, kept.shown());
+      ended = !visitor.take(kept.extract());
+      return true;
+    }
+
+    /// Reads some rows before a key.
+    void overStored(byte[] end) {
+      ScanRange range =
+          new ScanRange(
+              at,
+              end,
+              false,
+              readAt,
+              MERGED_ROWS,
+              PAGE_BYTES_MAX,
+              false,
+              key -> visitor.wants(key, key.length));
+      try (Stretches.Watch watch = rows.watch(at, end)) {
+        Snapshot snapshot = database.snapshot();
+        List<HistoryCursor> history = List.of();
+        try {
+          history = HistoryCursor.open(database, snapshot, range);
+          // Dropping files passes by snapshots, but not by open iterators.
+          horizon.check(readAt);
+          byte[] changed =
+              history.stream().map(HistoryCursor::key).min(Arrays::compareUnsigned).orElse(end);
+          if (!Arrays.equals(changed, at)) {
+            overNewest(snapshot, changed, watch);
+          } else {
+            overPage(merged(snapshot, range, history), end);
+          }
+        } finally {
+          history.forEach(HistoryCursor::close);
+          database.release(snapshot);
+        }
+      }
+    }
+
+    private void overNewest(Snapshot snapshot, byte[] end, Stretches.Watch watch) {
+      long deletion = Math.min(maxDeletion.getAsLong(), readAt);
+      shown = Math.max(shown, deletion);
+      try (BoundedIterator iterator =
+          new BoundedIterator(database, ColumnFamily.NEWEST, snapshot, at, end)) {
+        boolean found = iterator.seekToFirst();
+        if (!found) {
+          at = end;
+        }
+        while (found && !ended && examined < examinedMax) {
+          batchShown = deletion;
+          int keys = batch(iterator);
+          found = iterator.keyLength() > 0;
+          byte[] next = found ? iterator.key() : end;
+          if (batchRows > 0) {
+            Extract extract = visitor.extract();
+            if (batchLasts) {
+              watch.offer(new Stretch.Rows(at, next, keys, batchShown, extract), readAt);
+            }
+            ended = !visitor.take(extract);
+          }
+          stretches.cache().missed(keys);
+          at = next;
+          examined += keys;
+          shown = Math.max(shown, batchShown);
+        }
+      }
+    }
+
+    /// Adds rows to a batch and moves behind them; returns how many keys that were.
+    private int batch(BoundedIterator iterator) {
+      batchRows = 0;
+      batchLasts = true;
+      int keys = 0;
+      boolean more;
+      do {
+        more = row(iterator);
+        keys++;
+      } while (iterator.next() && more && keys < examinedMax);
+      return keys;
     }
 
     private boolean row(BoundedIterator iterator) {
@@ -109,30 +182,50 @@ final class RangeWalker {
         length = iterator.value(record);
       }
       long timestamp = (long) Layout.LONG.get(record, 0);
-      if (timestamp > range.readAt()) {
-        return true;
-      }
-      shown = Math.max(shown, timestamp);
       long expiresAt = (long) Layout.LONG.get(record, 8);
-      if (expiresAt != 0 && expiresAt <= readMillis) {
+      // A later read would see other rows, although nothing is written.
+      batchLasts &= timestamp <= readAt && expiresAt == 0;
+      if (timestamp > readAt) {
         return true;
       }
-      return visitor.visit(
+      batchShown = Math.max(batchShown, timestamp);
+      if (expiresAt != 0 && expiresAt <= HlcTimestamp.millisOf(readAt)) {
+        return true;
+      }
+      batchRows++;
+      return visitor.add(
           iterator.keyBuffer(),
           iterator.keyLength(),
           record,
           Layout.NEWEST_HEADER,
           length - Layout.NEWEST_HEADER);
     }
-  }
 
-  private static WalkEnd visit(ScanPage page, RowVisitor visitor) {
-    for (ScanPage.Item item : page.items()) {
-      byte[] key = item.key();
-      if (!visitor.visit(key, key.length, item.value(), 0, item.value().length)) {
-        return new WalkEnd(Arrays.copyOf(key, key.length + 1), page.shown());
+    private ScanPage merged(Snapshot snapshot, ScanRange range, List<HistoryCursor> history) {
+      try (NewestCursor newest =
+          new NewestCursor(database, snapshot, range.start(), range.end(), false)) {
+        newest.start();
+        return new RangeMerge(range, newest, history, maxDeletion.getAsLong()).page();
       }
     }
-    return new WalkEnd(page.resumeKey(), page.shown());
+
+    private void overPage(ScanPage page, byte[] end) {
+      shown = Math.max(shown, page.shown());
+      List<ScanPage.Item> items = page.items();
+      examined += items.size();
+      stretches.cache().missed(items.size());
+      for (ScanPage.Item item : items) {
+        byte[] key = item.key();
+        boolean more = visitor.add(key, key.length, item.value(), 0, item.value().length);
+        if ((!more || item == items.getLast()) && !visitor.take(visitor.extract())) {
+          at = Arrays.copyOf(key, key.length + 1);
+          ended = true;
+          return;
+        }
+      }
+      byte[] resume = page.resumeKey();
+      at = resume == null ? end : resume;
+      ended = resume != null && items.size() < MERGED_ROWS;
+    }
   }
 }

@@ -37,6 +37,7 @@ public final class ShardStore implements AutoCloseable {
   private final Database database;
   private final ServiceGate gate;
   private final GcHorizon horizon;
+  private final NewestRows rows;
   private final StoreWriter writer;
   private final OutcomeMarks outcomes;
   private final AttemptMarks attempts;
@@ -59,14 +60,14 @@ public final class ShardStore implements AutoCloseable {
     this.gate = database.gate();
     byte[] stored = database.get(ColumnFamily.META, MetaKeys.HORIZON);
     this.horizon = new GcHorizon(stored == null ? 0 : (long) Layout.LONG.get(stored, 0));
-    NewestRows rows = new NewestRows(database, environment.rows());
+    this.rows = new NewestRows(database, environment.rows(), new Stretches(environment.scans()));
     this.outcomes = new OutcomeMarks(database);
     this.attempts = new AttemptMarks(database);
     this.writer = new StoreWriter(database, rows, outcomes, attempts);
     this.points =
         new PointReader(database, rows, horizon, writer::maxTimestamp, writer::maxDeletion);
     this.ranges = new RangeScanner(database, horizon, writer::maxTimestamp, writer::maxDeletion);
-    this.walker = new RangeWalker(database, horizon, writer::maxDeletion);
+    this.walker = new RangeWalker(database, rows, horizon, writer::maxDeletion);
     this.changes = new ChangeScanner(database, horizon, writer);
     this.exports = new ExportScanner(database, horizon);
     this.records = new RecordScanner(database, points);
@@ -238,7 +239,7 @@ public final class ShardStore implements AutoCloseable {
     return guarded(() -> ranges.scan(range));
   }
 
-  /// Hands out rows of a range in key order, without an object for each.
+  /// Hands out rows of a range in key order and in batches, some of them from earlier walks.
   ///
   /// @param examinedMax the page ends after about so many keys, wanted or not
   /// @throws HalcyonException with `OutOfRange` if `readAt` lies below the garbage horizon
@@ -487,5 +488,6 @@ public final class ShardStore implements AutoCloseable {
   @Override
   public void close() {
     database.close();
+    rows.forgetAll();
   }
 }

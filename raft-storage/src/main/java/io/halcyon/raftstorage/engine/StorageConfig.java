@@ -10,6 +10,8 @@ package io.halcyon.raftstorage.engine;
 ///   replica takes up to a third less, so that those of a shard do not flush at the same time
 /// @param recentRowsBytes heap for the rows that were read or written last, of all stores together;
 ///   a power of two of at least 64 KiB, or 0 for none
+/// @param scanCacheBytes heap for the columns that SQL has read of long ranges, of all stores
+///   together; 0 for none
 /// @param compactionBytesPerSecond limit of flush and compaction writes; 0 for none
 /// @param backgroundJobs most flushes and compactions at a time
 /// @param openFilesMax files that one store keeps open, each of 4 to 16 MiB; a read of another
@@ -20,6 +22,7 @@ public record StorageConfig(
     long writeBufferBytesMax,
     long shardWriteBufferBytes,
     long recentRowsBytes,
+    long scanCacheBytes,
     long compactionBytesPerSecond,
     int backgroundJobs,
     int openFilesMax,
@@ -27,7 +30,7 @@ public record StorageConfig(
   private static final long MIB = 1024 * 1024;
 
   public static final StorageConfig DEFAULT =
-      new StorageConfig(128 * MIB, 48 * MIB, 8 * MIB, 32 * MIB, 256 * MIB, 2, 2048, true);
+      new StorageConfig(128 * MIB, 48 * MIB, 8 * MIB, 32 * MIB, 16 * MIB, 256 * MIB, 2, 2048, true);
 
   public StorageConfig {
     atLeast("node.storage.cache-bytes", cacheBytes, MIB);
@@ -42,6 +45,7 @@ public record StorageConfig(
               + recentRowsBytes
               + " is neither 0 nor a power of two from 64 KiB to 1 GiB");
     }
+    atLeast("node.storage.scan-cache-bytes", scanCacheBytes, 0);
     atLeast("node.storage.compaction-bytes-per-second", compactionBytesPerSecond, 0);
     atLeast("node.storage.background-jobs", backgroundJobs, 1);
     atLeast("node.storage.open-files-max", openFilesMax, 16);

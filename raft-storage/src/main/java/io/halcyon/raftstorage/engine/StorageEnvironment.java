@@ -15,13 +15,14 @@ import org.rocksdb.TickerType;
 import org.rocksdb.WriteBufferManager;
 
 /// What all stores of a process share: block cache, memtable budget (charged to the cache), row
-/// cache, limit of background writes, statistics, background threads.
+/// cache, scan cache, limit of background writes, statistics, background threads.
 ///
 /// Thread-safe. Close it after the stores that were opened with it.
 public final class StorageEnvironment implements AutoCloseable {
   private final StorageConfig config;
   private final Cache cache;
   private final RowCache rows;
+  private final ScanCache scans;
   private final WriteBufferManager writeBuffers;
   private final @Nullable RateLimiter rateLimiter;
   private final @Nullable Statistics statistics;
@@ -31,6 +32,7 @@ public final class StorageEnvironment implements AutoCloseable {
     this.config = config;
     this.cache = new LRUCache(config.cacheBytes());
     this.rows = new RowCache(config.recentRowsBytes());
+    this.scans = new ScanCache(config.scanCacheBytes());
     this.writeBuffers = new WriteBufferManager(config.writeBufferBytesMax(), cache);
     this.rateLimiter =
         config.compactionBytesPerSecond() == 0
@@ -67,6 +69,10 @@ public final class StorageEnvironment implements AutoCloseable {
 
   RowCache rows() {
     return rows;
+  }
+
+  ScanCache scans() {
+    return scans;
   }
 
   /// Returns a counter over all stores, 0 without statistics.

@@ -39,6 +39,16 @@ public final class StoreMetrics {
     FunctionCounter.builder("halcyon.storage.rows.misses", environment.rows(), RowCache::misses)
         .description("rows that were looked for there in vain")
         .register(registry);
+    FunctionCounter.builder("halcyon.storage.scans.hits", environment.scans(), ScanCache::hits)
+        .description("rows of long ranges that were found in the scan cache")
+        .register(registry);
+    FunctionCounter.builder("halcyon.storage.scans.misses", environment.scans(), ScanCache::misses)
+        .description("rows of long ranges that were read from RocksDB")
+        .register(registry);
+    Gauge.builder("halcyon.storage.scans.used", environment.scans(), ScanCache::bytes)
+        .baseUnit("bytes")
+        .description("bytes in the scan cache")
+        .register(registry);
     Gauge.builder("halcyon.storage.cache.used", environment, StorageEnvironment::cacheUsedBytes)
         .baseUnit("bytes")
         .description("bytes in the block cache, memtables included")

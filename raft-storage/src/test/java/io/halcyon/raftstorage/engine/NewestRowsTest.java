@@ -36,7 +36,8 @@ class NewestRowsTest {
   void aRowIsNotShownBeforeItsBatchIsWritten() {
     try (StorageEnvironment environment = StorageEnvironment.open(StoreFixture.CONFIG);
         Database database = Database.open(StoreFixture.SHARD, directory, environment)) {
-      NewestRows rows = new NewestRows(database, environment.rows());
+      NewestRows rows =
+          new NewestRows(database, environment.rows(), new Stretches(environment.scans()));
 
       rows.beginWrite();
       rows.written(bytes("a"), 0, 1, new VersionSlice().set(10, 0, bytes("one"), 0, 3));

@@ -4,7 +4,6 @@ import static io.halcyon.raftstorage.engine.StoreFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.wire.PairWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -15,30 +14,9 @@ class RangeWalkerTest {
 
   /// Returns the keys and values of a range over all pages, as `StoreFixture.scan` does.
   private static String walk(ShardStore store, long ts, int examinedMax, int rowsMax) {
-    StringBuilder found = new StringBuilder();
-    byte[] from = bytes("a");
-    while (from != null) {
-      int[] left = {rowsMax};
-      RowVisitor visitor =
-          new RowVisitor() {
-            @Override
-            public boolean wants(byte[] key, int keyLength) {
-              return true;
-            }
-
-            @Override
-            public boolean visit(byte[] key, int keyLength, byte[] value, int offset, int length) {
-              found
-                  .append(new String(key, 0, keyLength, StandardCharsets.UTF_8))
-                  .append('=')
-                  .append(new String(value, offset, length, StandardCharsets.UTF_8))
-                  .append(' ');
-              return --left[0] > 0;
-            }
-          };
-      from = store.walk(from, bytes("z"), ts, examinedMax, visitor).resumeKey();
-    }
-    return found.toString().trim();
+    TextVisitor visitor = new TextVisitor(rowsMax);
+    visitor.stops = true;
+    return visitor.walk(store, "a", "z", ts, examinedMax);
   }
 
   @Test

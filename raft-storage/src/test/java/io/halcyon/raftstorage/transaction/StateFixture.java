@@ -22,7 +22,7 @@ final class StateFixture implements AutoCloseable {
   static final ShardId SHARD = new ShardId(5);
 
   private static final StorageConfig CONFIG =
-      new StorageConfig(8 << 20, 8 << 20, 256 << 10, 64 << 10, 0, 2, 64, true);
+      new StorageConfig(8 << 20, 8 << 20, 256 << 10, 64 << 10, 1 << 20, 0, 2, 64, true);
 
   private final Path directory;
   private final ChangeWriter writer = new ChangeWriter(StoredKey::token);

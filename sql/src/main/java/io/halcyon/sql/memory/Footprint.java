@@ -4,6 +4,7 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.ObjectVector;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
@@ -41,6 +42,7 @@ public final class Footprint {
       case String text -> OBJECT_BYTES + text.length();
       case Bytes(byte[] array) -> OBJECT_BYTES + array.length;
       case BitString(String digits) -> OBJECT_BYTES + digits.length();
+      case Numeric number -> OBJECT_BYTES + digits(number);
       case SqlArray array -> OBJECT_BYTES + of(array.elements());
       case Row row -> OBJECT_BYTES + of(row.values());
       case Json json -> of(json);
@@ -57,12 +59,17 @@ public final class Footprint {
     return size;
   }
 
+  private static long digits(Numeric number) {
+    return number.isFinite() ? number.decimal().precision() / 2 : 0;
+  }
+
   private static long of(Json json) {
     long size = OBJECT_BYTES;
     switch (json) {
-      case Json.Null _, Json.Bool _, Json.Numeral _ -> {
+      case Json.Null _, Json.Bool _ -> {
         // No more than that.
       }
+      case Json.Numeral(Numeric number) -> size += digits(number);
       case Json.Text(String text) -> size += text.length();
       case Json.Array(var elements) -> {
         for (Json element : elements) {

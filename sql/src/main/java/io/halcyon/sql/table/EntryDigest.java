@@ -8,14 +8,14 @@ import java.security.NoSuchAlgorithmException;
 /// hashes (Clarke et al., "Incremental Multiset Hash Functions", 2003: MSet-VAdd-Hash). It finds
 /// accidents, not forgeries. Owned by one thread.
 final class EntryDigest {
-  private final MessageDigest hash;
+  private final MessageDigest hash = sha256();
   private long count;
   private long high;
   private long low;
 
-  EntryDigest() {
+  static MessageDigest sha256() {
     try {
-      hash = MessageDigest.getInstance("SHA-256");
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JDK has SHA-256", e);
     }

@@ -17,6 +17,7 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -139,6 +140,20 @@ public record Fragment(
     int enough = in.remaining() == 0 ? Integer.MAX_VALUE : (int) in.unsigned();
     Ranking ranking = in.remaining() == 0 ? null : ranking(in);
     return new Fragment(table, index, conditions, columns, groups, ranking, enough);
+  }
+
+  /// Returns a hash of all that says how a fragment's entries are read: table, types and index.
+  ///
+  /// @param bytes which {@link #of} has accepted
+  static byte[] layout(byte[] bytes) {
+    ByteSource in = new ByteSource(bytes);
+    in.skip(1);
+    in.skip((int) in.unsigned());
+    var _ = ownTypes(in);
+    var _ = in.unsigned();
+    MessageDigest hash = EntryDigest.sha256();
+    hash.update(bytes, 0, bytes.length - in.remaining());
+    return hash.digest();
   }
 
   private static Ranking ranking(ByteSource in) {

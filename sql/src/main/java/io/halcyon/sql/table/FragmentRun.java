@@ -43,6 +43,7 @@ public final class FragmentRun {
   private static final int BATCH_BYTES_MAX = 256 << 10;
 
   private final Fragment fragment;
+  private final byte[] layout;
   private final EntryLayout entries;
   private final EvaluationContext context;
   private final List<CompiledExpression> conditions = new ArrayList<>();
@@ -55,17 +56,19 @@ public final class FragmentRun {
   private final @Nullable GroupStates groups;
   private final ByteSink out = new ByteSink();
   private final @Nullable RankedPage ranked;
-  private boolean full;
   private long returnedRows;
   private long groupedBytes;
 
   // Of the batch that is being read.
   private int rows;
   private int entryBytes;
+
+  // Of the batch that is being evaluated.
   private long computedBytes;
 
-  private FragmentRun(Fragment fragment) {
+  private FragmentRun(Fragment fragment, byte[] layout) {
     this.fragment = fragment;
+    this.layout = layout;
     TableDescriptor table = fragment.table();
     int width = table.columns().size();
     this.entries =
@@ -100,7 +103,7 @@ public final class FragmentRun {
 
   /// @throws io.halcyon.sql.error.SqlError if the bytes are no fragment
   public static FragmentRun of(byte[] fragment) {
-    return new FragmentRun(Fragment.of(fragment));
+    return new FragmentRun(Fragment.of(fragment), Fragment.layout(fragment));
   }
 
   private static @Nullable Object[] missing(TableDescriptor table) {
@@ -135,10 +138,10 @@ public final class FragmentRun {
     return needed;
   }
 
-  /// Takes an entry; the arrays may be used for others afterwards.
+  /// Adds an entry to the batch; the arrays may be used for others afterwards.
   ///
-  /// @return whether the page may be longer
-  /// @throws io.halcyon.sql.error.SqlError if an expression fails
+  /// @return whether the batch may be longer
+  /// @throws io.halcyon.sql.error.SqlError if the entry is damaged
   public boolean add(byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength) {
     if (rows == 0) {
       for (int ordinal = 0; ordinal < slots.length; ordinal++) {
@@ -151,16 +154,38 @@ public final class FragmentRun {
     entries.read(key, keyLength, record, slots, builders, rows);
     rows++;
     entryBytes += keyLength + valueLength;
-    if (rows == Batch.ROWS || entryBytes >= BATCH_BYTES_MAX || hasEnough()) {
-      flush();
-    }
-    return !full;
+    return rows < Batch.ROWS && entryBytes < BATCH_BYTES_MAX && rows != rowsLeft();
   }
 
   /// Without conditions a page has just as many rows as were asked for: so a range is cut into
   /// parts.
-  private boolean hasEnough() {
-    return conditions.isEmpty() && returnedRows + rows == fragment.enough();
+  private long rowsLeft() {
+    return conditions.isEmpty() ? fragment.enough() - returnedRows : Long.MAX_VALUE;
+  }
+
+  /// Ends the batch, which has an entry at least; {@link #take} evaluates it.
+  public EntryColumns batch() {
+    @Nullable Vector[] columns = new @Nullable Vector[slots.length];
+    for (int ordinal : needed) {
+      columns[ordinal] = builders[ordinal].build(rows);
+    }
+    EntryColumns batch = new EntryColumns(layout, rows, columns);
+    rows = 0;
+    entryBytes = 0;
+    return batch;
+  }
+
+  /// Returns whether a batch that another run has made can be taken next.
+  public boolean accepts(EntryColumns batch) {
+    if (!batch.hasLayout(layout) || batch.rows() > rowsLeft()) {
+      return false;
+    }
+    for (int ordinal : needed) {
+      if (batch.column(ordinal) == null) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// A node runs as many fragments at a time as it has cores: all of a batch gets what one value
@@ -183,50 +208,44 @@ public final class FragmentRun {
     return known;
   }
 
-  private void flush() {
-    if (rows == 0) {
-      return;
-    }
+  /// Evaluates a batch of this run, or one that it {@link #accepts}.
+  ///
+  /// @return whether the page may be longer
+  /// @throws io.halcyon.sql.error.SqlError if an expression fails
+  public boolean take(EntryColumns read) {
     List<Vector> columns = new ArrayList<>(slots.length);
     for (int ordinal = 0; ordinal < slots.length; ordinal++) {
-      columns.add(slots[ordinal] >= 0 ? builders[ordinal].build(rows) : nulls(ordinal).first(rows));
+      Vector column = slots[ordinal] < 0 ? null : read.column(ordinal);
+      columns.add(column == null ? nulls(ordinal).first(read.rows()) : column);
     }
-    Batch batch = new Batch(rows, columns);
-    rows = 0;
-    entryBytes = 0;
+    Batch batch = new Batch(read.rows(), columns);
     computedBytes = 0;
     for (CompiledExpression condition : conditions) {
-      if (batch.size() > 0) {
-        batch = condition.filter(batch, context);
+      batch = condition.filter(batch, context);
+      if (batch.size() == 0) {
+        return true;
       }
-    }
-    if (batch.size() == 0) {
-      return;
     }
     if (groups != null) {
       groups.take(batch);
       groupedBytes += Footprint.of(only(batch, needed));
-      full =
-          groups.size() >= GROUPS_MAX || (groups.size() > 1 && groupedBytes >= GROUPED_BYTES_MAX);
-    } else if (ranked != null) {
-      ranked.add(batch, only(batch, fragment.columns()));
-      full = Footprint.of(ranked.rows()) >= OUTPUT_BYTES;
-    } else {
-      RowsCodec.write(only(batch, fragment.columns()), types, out);
-      returnedRows += batch.size();
-      full = out.length() >= OUTPUT_BYTES || returnedRows >= fragment.enough();
+      return groups.size() < GROUPS_MAX && (groups.size() <= 1 || groupedBytes < GROUPED_BYTES_MAX);
     }
+    if (ranked != null) {
+      ranked.add(batch, only(batch, fragment.columns()));
+      return Footprint.of(ranked.rows()) < OUTPUT_BYTES;
+    }
+    RowsCodec.write(only(batch, fragment.columns()), types, out);
+    returnedRows += batch.size();
+    return out.length() < OUTPUT_BYTES && returnedRows < fragment.enough();
   }
 
   private static Batch only(Batch rows, Collection<Integer> ordinals) {
     return new Batch(rows.size(), ordinals.stream().map(rows.columns()::get).toList());
   }
 
-  /// Returns what came of the page.
-  ///
-  /// @throws io.halcyon.sql.error.SqlError if an expression fails
+  /// Returns what came of the batches that were taken.
   public byte[] finish() {
-    flush();
     if (groups != null) {
       out.unsigned(groups.size());
       groups.forEachPartial((keys, states) -> StateCodec.writeGroup(keys, states, out));

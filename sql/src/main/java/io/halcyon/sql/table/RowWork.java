@@ -12,7 +12,6 @@ import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -206,12 +205,7 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
   /// Returns a digest of all that the work of the same statement depends on in a catalog from
   /// before the statement.
   public String digest(CatalogSnapshot committed) {
-    MessageDigest digest;
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
+    MessageDigest digest = EntryDigest.sha256();
     Set<Integer> tables = tables();
     for (Descriptor object : committed.all()) {
       if (tables.contains(object.id())

@@ -9,6 +9,7 @@ import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
+import io.halcyon.sql.table.EntryColumns;
 import io.halcyon.sql.table.FragmentRun;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -240,7 +241,13 @@ final class InMemoryStorage implements Storage {
           for (int rows = 0; more && rows < 10 * PAGE && !left.isEmpty(); rows++) {
             var entry = left.pollFirstEntry();
             byte[] key = entry.getKey();
-            more = run.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
+            boolean longer = run.add(key, key.length, entry.getValue(), 0, entry.getValue().length);
+            if (!longer || rows == 10 * PAGE - 1 || left.isEmpty()) {
+              EntryColumns batch = run.batch();
+              // As from a shard's scan cache: another run has had it, and must leave no trace.
+              var _ = FragmentRun.of(fragment).take(batch);
+              more = run.take(batch);
+            }
           }
           byte[] page = run.finish();
           evaluatedPages.add(page.length);

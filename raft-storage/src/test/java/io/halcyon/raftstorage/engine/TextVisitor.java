@@ -1,0 +1,83 @@
+package io.halcyon.raftstorage.engine;
+
+import java.nio.charset.StandardCharsets;
+
+/// Writes rows as {@link StoreFixture#scan} does.
+final class TextVisitor implements RowVisitor {
+  private final int batchRows;
+  private final StringBuilder batch = new StringBuilder();
+  private final StringBuilder taken = new StringBuilder();
+  private int rows;
+
+  /// How many rows have been read from the store.
+  int read;
+
+  /// Whether a page ends with each batch.
+  boolean stops;
+
+  /// Only extracts of the same kind are accepted.
+  String kind = "";
+
+  /// Runs after each row.
+  Runnable meanwhile = () -> {};
+
+  private record Text(String kinds, String rows) implements Extract {
+    @Override
+    public long bytes() {
+      return rows.length();
+    }
+
+    @Override
+    public Extract with(Extract earlier) {
+      return new Text(kinds + ((Text) earlier).kinds, rows);
+    }
+  }
+
+  TextVisitor(int batchRows) {
+    this.batchRows = batchRows;
+  }
+
+  /// Returns the keys and values of a range over all pages.
+  String walk(ShardStore store, String start, String end, long ts, int examinedMax) {
+    taken.setLength(0);
+    read = 0;
+    byte[] from = StoreFixture.bytes(start);
+    while (from != null) {
+      from = store.walk(from, StoreFixture.bytes(end), ts, examinedMax, this).resumeKey();
+    }
+    return taken.toString().strip();
+  }
+
+  @Override
+  public boolean wants(byte[] key, int keyLength) {
+    return true;
+  }
+
+  @Override
+  public boolean add(byte[] key, int keyLength, byte[] value, int offset, int length) {
+    batch.append(new String(key, 0, keyLength, StandardCharsets.ISO_8859_1)).append('=');
+    batch.append(new String(value, offset, length, StandardCharsets.ISO_8859_1)).append(' ');
+    read++;
+    meanwhile.run();
+    return ++rows < batchRows;
+  }
+
+  @Override
+  public Extract extract() {
+    Text text = new Text(kind, batch.toString());
+    batch.setLength(0);
+    rows = 0;
+    return text;
+  }
+
+  @Override
+  public boolean accepts(Extract extract) {
+    return ((Text) extract).kinds.contains(kind);
+  }
+
+  @Override
+  public boolean take(Extract extract) {
+    taken.append(((Text) extract).rows);
+    return !stops;
+  }
+}
