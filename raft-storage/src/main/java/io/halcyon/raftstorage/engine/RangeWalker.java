@@ -214,10 +214,11 @@ final class RangeWalker {
       List<ScanPage.Item> items = page.items();
       examined += items.size();
       stretches.cache().missed(items.size());
-      for (ScanPage.Item item : items) {
+      for (int i = 0; i < items.size(); i++) {
+        ScanPage.Item item = items.get(i);
         byte[] key = item.key();
         boolean more = visitor.add(key, key.length, item.value(), 0, item.value().length);
-        if ((!more || item == items.getLast()) && !visitor.take(visitor.extract())) {
+        if ((!more || i == items.size() - 1) && !visitor.take(visitor.extract())) {
           at = Arrays.copyOf(key, key.length + 1);
           ended = true;
           return;

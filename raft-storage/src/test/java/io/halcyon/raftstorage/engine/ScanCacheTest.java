@@ -97,6 +97,15 @@ class ScanCacheTest {
   }
 
   @Test
+  void aRowThatHasComeAndGoneSinceAWalkShowsInBetween() {
+    db.put(key(1_000) + "new", 30, "inserted");
+    db.delete(key(1_000) + "new", 40);
+    walk(20);
+
+    walk(35);
+  }
+
+  @Test
   void aRowThatExpiresIsNotKept() {
     db.apply(entry -> entry.put(bytes(key(5)), 20, 2_000, bytes("x"), 0, 1));
     walk(seconds(1));

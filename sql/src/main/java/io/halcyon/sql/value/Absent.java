@@ -28,6 +28,7 @@ final class Absent {
   }
 
   /// Returns the one of which a column is a part; null if it is of none.
+  @SuppressWarnings("ReferenceEquality") // Its parts share its bitmap.
   static @Nullable Vector like(Vector column) {
     Vector absent =
         of(
