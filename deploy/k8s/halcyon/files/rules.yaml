@@ -70,6 +70,13 @@ groups:
         annotations:
           summary: Volume {{ $labels.persistentvolumeclaim }} is more than 85 % full.
           runbook: docs/operations.md#halcyondiskfilling
+      - alert: HalcyonOpenFiles
+        expr: process_files_open_files / process_files_max_files > 0.8 and on (namespace, pod) (halcyon_storage_cache_used_bytes or halcyon_router_ring_epoch)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} has over 80 % of the files open that it may."
+          runbook: docs/operations.md#halcyonopenfiles
       - alert: HalcyonRouterWithoutRing
         expr: halcyon_router_ring_epoch == 0
         for: 1m

@@ -27,6 +27,8 @@ class MetricsIT {
         assertThat(metrics.types().keySet())
             .filteredOn(name -> name.startsWith("halcyon_") && Double.isNaN(metrics.sum(name)))
             .isEmpty();
+        assertThat(metrics.sum("process_files_open_files"))
+            .isBetween(1.0, metrics.sum("process_files_max_files"));
         String sync = "halcyon_replica_log_sync_duration_seconds";
         assertThat(metrics.types()).containsEntry(sync, "histogram");
         assertThat(metrics.value(sync + "_count{shard=\"1\"}"))

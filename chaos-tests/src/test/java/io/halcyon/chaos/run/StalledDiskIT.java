@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +28,49 @@ class StalledDiskIT {
 
   @Test
   void writesGoOnWhileTheLogsOfALeaderHang() {
-    Path directory = ThisBuild.FILES.resolve("stall-" + ProcessHandle.current().pid());
+    withCluster(
+        "stall",
+        (cluster, client) -> {
+          // Also the system shard's leader, which would be the one to notice of others.
+          for (int shard : new int[] {SYSTEM_SHARD, 1}) {
+            ServerId stalled = leader(cluster, shard);
+            cluster.machine(stalled).slowDisk(Duration.ofHours(1));
+            write(client, "without the leader of s" + shard);
+            cluster.machine(stalled).slowDisk(Duration.ZERO);
+          }
+        });
+  }
+
+  /// Else a rolling restart would go on to the next node, and leave one replica that works.
+  @Test
+  void aNodeThatComesBackIsNotReadyAndLeadsNothingUntilItHasCaughtUp() {
+    withCluster(
+        "behind",
+        (cluster, client) -> {
+          ServerId late = leader(cluster, 1);
+          cluster.kill(late);
+          write(client, "missed");
+          cluster.machine(late).slowDisk(Duration.ofHours(1));
+          cluster.start(late);
+
+          await(
+              "it to say that it is behind",
+              () -> {
+                String reason = cluster.unready().get(late);
+                assertThat(reason).as("why it is not ready").isNotNull();
+                return Optional.ofNullable(reason).filter(said -> said.endsWith("is catching up"));
+              });
+          write(client, "meanwhile");
+          assertThat(cluster.unready()).containsKey(late);
+          assertThat(cluster.leaders()).doesNotContainValue(late);
+
+          cluster.machine(late).slowDisk(Duration.ZERO);
+          cluster.awaitReady(PATIENCE);
+        });
+  }
+
+  private static void withCluster(String name, BiConsumer<LocalCluster, HalcyonClient> test) {
+    Path directory = ThisBuild.FILES.resolve(name + "-" + ProcessHandle.current().pid());
     LocalSpec spec =
         new LocalSpec(
             Backend.LOCAL,
@@ -46,29 +90,27 @@ class StalledDiskIT {
               .timeout(PATIENCE)
               .build()) {
         write(client, "before");
-        // Also the system shard's leader, which would be the one to notice of others.
-        for (int shard : new int[] {SYSTEM_SHARD, 1}) {
-          ServerId stalled = leader(cluster, shard);
-          cluster.machine(stalled).slowDisk(Duration.ofHours(1));
-          write(client, "without the leader of s" + shard);
-          cluster.machine(stalled).slowDisk(Duration.ZERO);
-        }
+        test.accept(cluster, client);
       }
       assertThat(cluster.unexpectedExits()).isEmpty();
       assertThat(ServerLogs.errors(cluster.logs(), List.of())).isEmpty();
     }
   }
 
-  /// Each look is a request to every node.
   private static ServerId leader(LocalCluster cluster, int shard) {
+    return await("a leader of s" + shard, () -> Optional.ofNullable(cluster.leaders().get(shard)));
+  }
+
+  /// Each look is a request to every node.
+  private static <T> T await(String what, Supplier<Optional<T>> look) {
     long until = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
     while (SystemClock.INSTANCE.monotonicNanos() < until) {
-      ServerId leader = cluster.leaders().get(shard);
-      if (leader != null) {
-        return leader;
+      Optional<T> seen = look.get();
+      if (seen.isPresent()) {
+        return seen.get();
       }
     }
-    throw new AssertionError("nobody leads s" + shard);
+    throw new AssertionError("waited in vain for " + what);
   }
 
   private static void write(HalcyonClient client, String value) {

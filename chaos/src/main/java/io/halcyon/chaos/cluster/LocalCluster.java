@@ -259,7 +259,8 @@ public final class LocalCluster implements ClusterDriver {
     }
   }
 
-  private Map<ServerId, String> unready() {
+  /// Returns the servers that should run and are not ready, and what each says why.
+  public Map<ServerId, String> unready() {
     Map<ServerId, String> reasons = new LinkedHashMap<>();
     for (LocalServer server : servers.values()) {
       if (server.state() == State.RUNNING || server.unexpectedExit().isPresent()) {
