@@ -99,7 +99,6 @@ public final class LoadRun {
     }
     double serverCpuBefore = servers.cpuSeconds();
     double clientCpuBefore = ProcessUsage.self().cpuSeconds();
-    Map<String, Long> lostBefore = measurements.lostAttempts();
     long measuredFrom = System.nanoTime();
     List<Long> perSecond = new ArrayList<>();
     while (tick < end) {
@@ -113,23 +112,17 @@ public final class LoadRun {
     double seconds = (System.nanoTime() - measuredFrom) / 1e9;
     double serverCpu = servers.cpuSeconds() - serverCpuBefore;
     double clientCpu = ProcessUsage.self().cpuSeconds() - clientCpuBefore;
-    Map<String, Long> lost = difference(measurements.lostAttempts(), lostBefore);
     long memoryMib = servers.memoryMib();
     int unfinished = loop.stop(DRAIN_LIMIT);
     return result(
         measurements,
         seconds,
         perSecond,
-        lost,
         new LoadResult.Usage(serverCpu, clientCpu, memoryMib, unfinished));
   }
 
   private LoadResult result(
-      Measurements measurements,
-      double seconds,
-      List<Long> perSecond,
-      Map<String, Long> lost,
-      LoadResult.Usage usage) {
+      Measurements measurements, double seconds, List<Long> perSecond, LoadResult.Usage usage) {
     Histogram all = new Histogram(3);
     Map<String, Latency> operations = new TreeMap<>();
     for (Map.Entry<OperationKind, Histogram> total : measurements.totals().entrySet()) {
@@ -145,15 +138,8 @@ public final class LoadRun {
         perSecond,
         measurements.failures(),
         measurements.absentReads(),
-        lost,
+        measurements.lostAttempts(),
         usage);
-  }
-
-  private static Map<String, Long> difference(Map<String, Long> now, Map<String, Long> before) {
-    Map<String, Long> difference = new TreeMap<>();
-    now.forEach((cause, count) -> difference.put(cause, count - before.getOrDefault(cause, 0L)));
-    difference.values().removeIf(count -> count == 0);
-    return difference;
   }
 
   private void report(Measurements.Interval interval, long begin, String note) {

@@ -11,8 +11,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
-/// Latencies by kind of operation, and failures. Recording is wait-free and thread-safe; one thread
-/// takes the intervals.
+/// Latencies by kind of operation, and failures. Recording is thread-safe, and wait-free but for
+/// lost attempts; one thread takes the intervals.
 final class Measurements {
   private static final long NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
   private static final int DIGITS = 3;
@@ -26,7 +26,9 @@ final class Measurements {
   private final Map<OperationKind, @Nullable Histogram> reused = new EnumMap<>(OperationKind.class);
   private final Map<String, LongAdder> failures = new ConcurrentHashMap<>();
   private final LongAdder absent = new LongAdder();
-  private final Map<String, LongAdder> lost = new ConcurrentHashMap<>();
+  // Guarded by this, so that they fall into the same interval as the operations they belong to.
+  private final Map<String, Long> lostInInterval = new TreeMap<>();
+  private final Map<String, Long> lost = new TreeMap<>();
   private long failuresSeen;
 
   Measurements(Workload workload) {
@@ -62,12 +64,12 @@ final class Measurements {
   /// An attempt has lost to another transaction, and the operation goes on with another.
   ///
   /// @param cause from a small set
-  void lost(String cause) {
-    lost.computeIfAbsent(cause, _ -> new LongAdder()).increment();
+  synchronized void lost(String cause) {
+    lostInInterval.merge(cause, 1L, Long::sum);
   }
 
   /// Returns what happened since the last call, and adds it to the totals if it is to be measured.
-  Interval takeInterval(boolean measured) {
+  synchronized Interval takeInterval(boolean measured) {
     Histogram all = new Histogram(NANOS_MAX, DIGITS);
     for (Map.Entry<OperationKind, Recorder> recorder : recorders.entrySet()) {
       Histogram interval = recorder.getValue().getIntervalHistogram(reused.get(recorder.getKey()));
@@ -78,6 +80,10 @@ final class Measurements {
         total.add(interval);
       }
     }
+    if (measured) {
+      lostInInterval.forEach((cause, count) -> lost.merge(cause, count, Long::sum));
+    }
+    lostInInterval.clear();
     long failuresNow = failures.values().stream().mapToLong(LongAdder::sum).sum();
     long failed = failuresNow - failuresSeen;
     failuresSeen = failuresNow;
@@ -93,8 +99,9 @@ final class Measurements {
     return sums(failures);
   }
 
-  Map<String, Long> lostAttempts() {
-    return sums(lost);
+  /// Returns those of the measured intervals, by cause.
+  synchronized Map<String, Long> lostAttempts() {
+    return new TreeMap<>(lost);
   }
 
   private static Map<String, Long> sums(Map<String, LongAdder> adders) {
