@@ -128,7 +128,7 @@ final class RangeMerge {
     return nextKey();
   }
 
-  private static byte[] successor(byte[] key) {
+  static byte[] successor(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
   }
 }

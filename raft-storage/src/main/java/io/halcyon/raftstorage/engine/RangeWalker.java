@@ -219,7 +219,7 @@ final class RangeWalker {
         byte[] key = item.key();
         boolean more = visitor.add(key, key.length, item.value(), 0, item.value().length);
         if ((!more || i == items.size() - 1) && !visitor.take(visitor.extract())) {
-          at = Arrays.copyOf(key, key.length + 1);
+          at = RangeMerge.successor(key);
           ended = true;
           return;
         }

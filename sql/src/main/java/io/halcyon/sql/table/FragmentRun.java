@@ -51,8 +51,6 @@ public final class FragmentRun {
   private final Set<Integer> needed;
   private final int[] slots;
   private final VectorBuilder[] builders;
-  // Of columns that are not looked at.
-  private final @Nullable Vector[] absent;
   private final @Nullable GroupStates groups;
   private final ByteSink out = new ByteSink();
   private final @Nullable RankedPage ranked;
@@ -91,7 +89,6 @@ public final class FragmentRun {
     this.slots = new int[width];
     Arrays.setAll(slots, ordinal -> needed.contains(ordinal) ? ordinal : -1);
     this.builders = new VectorBuilder[width];
-    this.absent = new Vector[width];
     Fragment.Groups grouping = fragment.groups();
     this.groups =
         grouping == null
@@ -199,15 +196,6 @@ public final class FragmentRun {
     return fragment.table().columns().get(ordinal).sqlType();
   }
 
-  private Vector nulls(int ordinal) {
-    Vector known = absent[ordinal];
-    if (known == null) {
-      known = Vector.repeat(type(ordinal).carrier(), null, Batch.ROWS);
-      absent[ordinal] = known;
-    }
-    return known;
-  }
-
   /// Evaluates a batch of this run, or one that it {@link #accepts}.
   ///
   /// @return whether the page may be longer
@@ -216,7 +204,8 @@ public final class FragmentRun {
     List<Vector> columns = new ArrayList<>(slots.length);
     for (int ordinal = 0; ordinal < slots.length; ordinal++) {
       Vector column = slots[ordinal] < 0 ? null : read.column(ordinal);
-      columns.add(column == null ? nulls(ordinal).first(read.rows()) : column);
+      columns.add(
+          column == null ? Vector.repeat(type(ordinal).carrier(), null, read.rows()) : column);
     }
     Batch batch = new Batch(read.rows(), columns);
     computedBytes = 0;
