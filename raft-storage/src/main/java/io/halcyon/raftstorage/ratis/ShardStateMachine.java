@@ -337,6 +337,10 @@ final class ShardStateMachine extends BaseStateMachine {
   /// Follows {@link #notifyConfigurationChanged} of the leader's first entry, on the same thread.
   @Override
   public void notifyLeaderReady() {
+    RaftServer.Division own = division();
+    if (own != null) {
+      PendingLimit.takeOver(own);
+    }
     events.leaderReady(configurationTerm, this::leads);
   }
 
