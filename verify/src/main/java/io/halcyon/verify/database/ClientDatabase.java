@@ -10,6 +10,7 @@ import io.halcyon.client.Write;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.rpc.Endpoints;
+import io.halcyon.verify.database.SqlPairs.Lookup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,20 +52,28 @@ public final class ClientDatabase implements Database {
 
   @Override
   public Session sqlSession(int number) {
-    return rows(number, prefix);
+    return rows(number, prefix, Lookup.BY_KEY);
   }
 
   @Override
   public Session reshapedSession(int number) {
-    return rows(number, prefix + "reshaped");
+    return rows(number, prefix + "reshaped", Lookup.BY_KEY);
   }
 
-  private Session rows(int number, String name) {
+  @Override
+  public Session scanningSession(int number) {
+    return rows(number, prefix + "scanned", Lookup.BY_SCAN);
+  }
+
+  private Session rows(int number, String name, Lookup lookup) {
     SqlSchema schema = SqlSchema.of(name);
     schemas.add(schema);
     HalcyonClient client = connections.get(number % connections.size());
     return new SqlPairs(
-        client.sql().with(options), schema, under -> FeedFollower.ofRows(client, name, under));
+        client.sql().with(options),
+        schema,
+        lookup,
+        under -> FeedFollower.ofRows(client, name, under));
   }
 
   @Override

@@ -20,16 +20,24 @@ final class SqlPairs implements Session {
   private static final String PUT =
       "INSERT INTO @pair VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET v = excluded.v";
 
+  /// How the rows of several keys are found; that of one is always found by its key.
+  enum Lookup {
+    BY_KEY,
+    BY_SCAN
+  }
+
   private final SqlClient sql;
   private final SqlSchema schema;
+  private final Lookup lookup;
   private final Rows single;
   private final Function<String, Follower> followers;
 
-  SqlPairs(SqlClient sql, SqlSchema schema, Function<String, Follower> followers) {
+  SqlPairs(SqlClient sql, SqlSchema schema, Lookup lookup, Function<String, Follower> followers) {
     this.followers = followers;
     this.sql = sql;
     this.schema = schema;
-    this.single = new Rows(schema, sql::query);
+    this.lookup = lookup;
+    this.single = new Rows(schema, lookup, sql::query);
   }
 
   @Override
@@ -84,7 +92,8 @@ final class SqlPairs implements Session {
   @Override
   public <T> T transact(Function<Txn, T> body) {
     // A statement's failure must reach the client, which then tries again.
-    return translated(() -> sql.transact(session -> body.apply(new Statements(session, schema))));
+    return translated(
+        () -> sql.transact(session -> body.apply(new Statements(session, schema, lookup))));
   }
 
   @Override
@@ -92,7 +101,7 @@ final class SqlPairs implements Session {
     return translated(() -> {
       SqlSession session = sql.open();
       session.update("BEGIN");
-      return new Open(session, new Statements(session, schema));
+      return new Open(session, new Statements(session, schema, lookup));
     });
   }
 
@@ -107,7 +116,8 @@ final class SqlPairs implements Session {
   }
 
   /// Reads rows by whatever runs queries.
-  private record Rows(SqlSchema schema, BiFunction<String, Object[], List<SqlRow>> query) {
+  private record Rows(
+      SqlSchema schema, Lookup lookup, BiFunction<String, Object[], List<SqlRow>> query) {
     private Map<String, String> pairs(String condition, Object... parameters) {
       Map<String, String> pairs = new LinkedHashMap<>();
       String statement = schema.in("SELECT k, v FROM @pair WHERE " + condition);
@@ -128,8 +138,10 @@ final class SqlPairs implements Session {
     List<@Nullable String> getAll(List<String> keys, String lock) {
       List<String> places = new ArrayList<>();
       keys.forEach(_ -> places.add("$" + (places.size() + 1)));
+      String searched = lookup == Lookup.BY_SCAN && keys.size() > 1 ? "k || ''" : "k";
       Map<String, String> found =
-          new HashMap<>(pairs("k IN (" + String.join(", ", places) + ")" + lock, keys.toArray()));
+          new HashMap<>(
+              pairs(searched + " IN (" + String.join(", ", places) + ")" + lock, keys.toArray()));
       List<@Nullable String> values = new ArrayList<>(keys.size());
       keys.forEach(key -> values.add(found.get(key)));
       return Collections.unmodifiableList(values);
@@ -141,9 +153,9 @@ final class SqlPairs implements Session {
     }
   }
 
-  private record Statements(SqlSession session, SqlSchema schema) implements Txn {
+  private record Statements(SqlSession session, SqlSchema schema, Lookup lookup) implements Txn {
     private Rows rows() {
-      return new Rows(schema, session::query);
+      return new Rows(schema, lookup, session::query);
     }
 
     @Override

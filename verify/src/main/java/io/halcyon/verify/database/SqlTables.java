@@ -15,6 +15,9 @@ final class SqlTables implements Tables {
   private static final String UNIQUE_VIOLATION = "23505";
   private static final String FOREIGN_KEY_VIOLATION = "23503";
 
+  /// About as many for each of three shards as it keeps of a scan in one piece.
+  private static final int PADDING_ROWS = 3_000;
+
   private static final List<String> CHANGES =
       List.of(
           "CREATE INDEX IF NOT EXISTS member_by_team ON @member (team)",
@@ -143,6 +146,17 @@ final class SqlTables implements Tables {
   @Override
   public void fill() {
     reshaping.fill();
+  }
+
+  @Override
+  public void pad(String prefix) {
+    update(
+        """
+        INSERT INTO @pair SELECT $1::text || '~' || i, '' FROM generate_series(1, $2::integer) i
+        ON CONFLICT DO NOTHING\
+        """,
+        prefix,
+        PADDING_ROWS);
   }
 
   @Override

@@ -59,6 +59,10 @@ public interface Tables {
   /// when repeated.
   void fill();
 
+  /// Gives the table of pairs some thousand rows whose keys are a prefix, a tilde and a number;
+  /// harmless when repeated.
+  void pad(String prefix);
+
   /// Makes a change that goes through all rows of the table of pairs, and that no other statement
   /// need notice. May take a minute.
   ///

@@ -38,8 +38,13 @@ final class KeyPool {
     return new TreeSet<>(keys);
   }
 
+  /// Returns what all keys of a slot begin with; digits follow.
+  String prefix(int slot) {
+    return name + "/" + slot + "/";
+  }
+
   private String key(int slot, long use) {
-    String key = name + "/" + slot + "/" + use / usesMax;
+    String key = prefix(slot) + use / usesMax;
     keys.add(key);
     return key;
   }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /// Transactions over several lists, which they read and append to: lists keep the order of all
 /// writes, so the checker sees nearly every cycle there is. Some reads are single operations.
@@ -19,6 +20,11 @@ final class ListAppendWorkload implements Workload {
 
   ListAppendWorkload(Setting setting) {
     log = new TxnLog(setting.operationsMax());
+  }
+
+  /// Returns what keys begin with: of the lists that are in use at a time, each has its own.
+  List<String> prefixes() {
+    return IntStream.range(0, LISTS).mapToObj(lists::prefix).toList();
   }
 
   @Override
@@ -46,6 +52,21 @@ final class ListAppendWorkload implements Workload {
       }
     }
     return log.run(client, txn -> program.forEach(action -> action.accept(txn)));
+  }
+
+  /// Reads all lists that are in use at once; or twice in a transaction, the second time at a
+  /// timestamp that others have passed.
+  Ending readAll(Client client) {
+    List<String> all = IntStream.range(0, LISTS).mapToObj(lists::look).toList();
+    if (client.chance(70)) {
+      return log.read(client, reads -> reads.lists(all));
+    }
+    return log.run(
+        client,
+        txn -> {
+          txn.readLists(all);
+          txn.readLists(all);
+        });
   }
 
   @Override

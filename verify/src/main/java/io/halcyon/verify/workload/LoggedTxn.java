@@ -55,6 +55,13 @@ final class LoggedTxn {
     actions.add(new Action.ReadList(key, Values.list(key, txn.get(key))));
   }
 
+  void readLists(List<String> keys) {
+    List<@Nullable String> texts = txn.getAll(keys);
+    for (int i = 0; i < keys.size(); i++) {
+      actions.add(new Action.ReadList(keys.get(i), Values.list(keys.get(i), texts.get(i))));
+    }
+  }
+
   /// A list is one value: adding to it reads it first, which is noted, too.
   void append(String key, long element) {
     String before = txn.get(key);

@@ -32,7 +32,8 @@ public enum WorkloadKind {
   SEQUENCE("sequence", "no value of a sequence is given out twice, and they grow", true),
   CONSTRAINTS(
       "constraints", "unique and foreign keys and an index hold while the schema changes", true),
-  JOBS("jobs", "the same as sql-list-append, while its table is indexed and written anew", true);
+  JOBS("jobs", "the same as sql-list-append, while its table is indexed and written anew", true),
+  SCANS("scans", "the same as sql-list-append, with scans that the shards have cached", true);
 
   private final String title;
   private final String promise;
@@ -89,6 +90,7 @@ public enum WorkloadKind {
           case SEQUENCE -> new SequenceWorkload(setting);
           case CONSTRAINTS -> new ConstraintsWorkload(setting);
           case JOBS -> new JobsWorkload(new ListAppendWorkload(setting));
+          case SCANS -> new ScansWorkload(new ListAppendWorkload(setting));
         };
     return overSql() ? new OverSql(workload) : workload;
   }
@@ -123,19 +125,20 @@ public enum WorkloadKind {
           QUEUE,
           SEQUENCE,
           CONSTRAINTS,
-          JOBS ->
+          JOBS,
+          SCANS ->
           true;
     };
   }
 
   /// Returns what one of its clients speaks through.
   public Session session(Database database, int number) {
-    Session plain;
-    if (this == JOBS) {
-      plain = database.reshapedSession(number);
-    } else {
-      plain = overSql() ? database.sqlSession(number) : database.session(number);
-    }
+    Session plain =
+        switch (this) {
+          case JOBS -> database.reshapedSession(number);
+          case SCANS -> database.scanningSession(number);
+          default -> overSql() ? database.sqlSession(number) : database.session(number);
+        };
     return padsValues() ? new PaddedSession(plain) : plain;
   }
 

@@ -28,6 +28,7 @@ public final class MemoryDatabase implements Database {
   private final List<NavigableMap<String, String>> states = new ArrayList<>();
   private @Nullable MemoryDatabase rows;
   private @Nullable MemoryDatabase reshaped;
+  private @Nullable MemoryDatabase scanned;
 
   public MemoryDatabase(Defect defect, long seed, Turns turns, boolean transactions) {
     this.defect = defect;
@@ -57,6 +58,14 @@ public final class MemoryDatabase implements Database {
       reshaped = new MemoryDatabase(defect, random.nextLong(), turns, transactions);
     }
     return reshaped.session(number);
+  }
+
+  @Override
+  public synchronized Session scanningSession(int number) {
+    if (scanned == null) {
+      scanned = new MemoryDatabase(defect, random.nextLong(), turns, transactions);
+    }
+    return scanned.session(number);
   }
 
   @Override

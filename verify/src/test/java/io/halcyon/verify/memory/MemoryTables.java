@@ -139,6 +139,9 @@ final class MemoryTables implements Tables {
   public void fill() {}
 
   @Override
+  public void pad(String prefix) {}
+
+  @Override
   public void reshape(int choice) {}
 
   @Override

@@ -142,7 +142,8 @@ class WorkloadsTest {
         Arguments.of(WorkloadKind.SEQUENCE, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.CONSTRAINTS, Defect.WRITE_SKEW),
         Arguments.of(WorkloadKind.CONSTRAINTS, Defect.LOST_UPDATE),
-        Arguments.of(WorkloadKind.JOBS, Defect.LOST_UPDATE));
+        Arguments.of(WorkloadKind.JOBS, Defect.LOST_UPDATE),
+        Arguments.of(WorkloadKind.SCANS, Defect.STALE_READ));
   }
 
   @ParameterizedTest

@@ -1,0 +1,35 @@
+package io.halcyon.verify.workload;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Lists among many other rows, which are also read all at once, by scanning the table: what the
+/// shards keep of earlier scans (docs/adr/0055) must not show in the history.
+///
+/// The other rows lie between the lists, so that a write to one leaves the others in the cache.
+record ScansWorkload(ListAppendWorkload lists) implements Workload {
+  private static final int SCANS_PERCENT = 50;
+
+  @Override
+  public List<Step> opening() {
+    Stream<Step> padding =
+        lists.prefixes().stream()
+            .map(prefix -> client -> Ending.of(() -> client.session().tables().pad(prefix)));
+    return Stream.concat(padding, lists.opening().stream()).toList();
+  }
+
+  @Override
+  public Ending step(Client client) {
+    return client.chance(SCANS_PERCENT) ? lists.readAll(client) : lists.step(client);
+  }
+
+  @Override
+  public List<Step> closing() {
+    return lists.closing();
+  }
+
+  @Override
+  public Recorded recorded() {
+    return lists.recorded();
+  }
+}
