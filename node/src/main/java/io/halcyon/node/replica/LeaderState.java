@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderState {
   final long term;
   final PendingKeys pending;
+  final Closing closing = new Closing();
   final Map<RequestId, PendingWrite> writesById = new ConcurrentHashMap<>();
   private final ArrayDeque<InFlightEntry> inFlight = new ArrayDeque<>();
   private volatile @Nullable InFlightEntry newest;

@@ -1,7 +1,6 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
-import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.raftstorage.entry.EntryWriter;
@@ -38,10 +37,9 @@ final class ParticipantHost {
   private static final long RESOLVE_PATIENCE_NANOS = 5_000_000L;
   private static final long IDLE_NANOS = 10_000_000_000L;
   private static final long IDLE_TICK_MILLIS = 1_000;
-  private static final long CLOSING_LAG = HlcTimestamp.packMillis(50);
 
   /// Further behind than this what is complete is only because nothing happens.
-  static final long CLOSING_LAG_MAX = 2 * CLOSING_LAG;
+  static final long CLOSING_LAG_MAX = 2 * Closing.PROMPT_LAG;
 
   private final Replica replica;
   private final Serving serving;
@@ -99,7 +97,6 @@ final class ParticipantHost {
     this.answers = new HostedAnswers(replica, serving, this::retry);
     state.forEachIntent(intents::add);
     usedNanos = serving.nowNanos();
-    publish();
   }
 
   private static ParticipantConfig participantConfig(ReplicaConfig config) {
@@ -323,22 +320,20 @@ final class ParticipantHost {
   /// Promises that nothing more is written at or below a timestamp some way behind, and returns the
   /// greatest so promised. Behind, because what is closed pushes the transactions under way.
   long close() {
-    long wanted = Math.min(serving.clock().tick() - CLOSING_LAG, serving.floor().floor());
+    boolean prompt = leader.closing.prompt(serving.nowNanos());
+    long lag = prompt ? Closing.PROMPT_LAG : Closing.LAG;
+    long wanted = Math.min(serving.clock().tick() - lag, serving.floor().floor());
     long closable = participant.closable(wanted);
     if (closable > closed) {
       participant.closed(closable);
       closed = closable;
     }
-    publish();
+    complete = prompt ? Math.min(closed, intents.earliest() - 1) : 0;
     return closed;
   }
 
-  private void publish() {
-    complete = Math.min(closed, intents.earliest() - 1);
-  }
-
   /// Returns a timestamp up to which everything is applied and nothing more will be written, for
-  /// watches. Any thread.
+  /// watches; 0 until a turn has seen that they want it ({@link Closing#want}). Any thread.
   long complete() {
     return complete;
   }

@@ -195,6 +195,10 @@ final class Reads {
     }
 
     private void begin(LeaderState leader) {
+      if (query.maxStalenessMillis() > 0) {
+        // So that followers can serve the next ones.
+        leader.closing.want(serving.nowNanos());
+      }
       long wanted = query.readAt();
       if (wanted == 0) {
         readAt = serving.clock().tick();

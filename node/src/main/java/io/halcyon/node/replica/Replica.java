@@ -423,6 +423,7 @@ public final class Replica {
     if (state == null) {
       return -1;
     }
+    state.closing.want(serving.nowNanos());
     // A successor writes above the bound that this term has in the log, and only there (C1).
     long covered = bound.covered(state.term);
     // A write that gets its timestamp after this is above it.

@@ -50,6 +50,8 @@ public final class ShardWatch {
   private long sent;
   // The term that it began in; written before `begun`.
   private long term;
+  // Whether `sent` has yet to be put below the transactions under way.
+  private volatile boolean fromNow;
   private volatile boolean begun;
   private volatile boolean ended;
 
@@ -77,16 +79,11 @@ public final class ShardWatch {
         fail(new Failure.NotLeader(replica.shard(), replica.leaderHint()));
         return;
       }
-      if (resolved == 0) {
-        fail(new Failure.Unavailable("the shard has yet to look at the intents that it holds"));
-        return;
-      }
       // A change applied before this point is in the store; one applied later is queued too.
       long stored = replica.store().maxTimestamp();
       live.beginAbove(stored);
-      // What is written from now on lies above what is stored, but for transactions.
-      long now = Math.max(resolved, Math.min(stored, replica.completeUpTo()));
-      sent = afterTimestamp == 0 ? now : afterTimestamp;
+      fromNow = afterTimestamp == 0;
+      sent = fromNow ? Math.max(resolved, stored) : afterTimestamp;
       begun = true;
       drive();
     } catch (HalcyonException e) {
@@ -126,9 +123,9 @@ public final class ShardWatch {
         entry.key(), entry.timestamp(), deleted, deleted ? 0 : entry.expiresAtMillis(), value);
   }
 
-  /// As {@link #drive}, if there is a change that has yet to be told.
+  /// As {@link #drive}, if there is a change that has yet to be told, or where it begins.
   void driveIfWaiting() {
-    if (!live.isEmpty()) {
+    if (fromNow || !live.isEmpty()) {
       drive();
     }
   }
@@ -159,6 +156,14 @@ public final class ShardWatch {
     if (resolved < 0 || replica.servingTerm() != term) {
       fail(new Failure.NotLeader(replica.shard(), replica.leaderHint()));
       return;
+    }
+    if (resolved == 0) {
+      return;
+    }
+    if (fromNow) {
+      // What is written from now on lies above what is stored, but for transactions.
+      sent = Math.min(sent, Math.max(resolved, replica.completeUpTo()));
+      fromNow = false;
     }
     while (!ended && sink.ready() && (page != null || sent < resolved)) {
       ChangePage current = page == null ? read(resolved) : page;

@@ -239,6 +239,7 @@ class ParticipantHostTest {
       shard.transact(1, prepare(txn("elsewhere"), set("a", "1")));
       // Beyond the low-water mark of the first term, and the lag of closing.
       shard.elapse(1_500);
+      shard.read(1, getStale("b", 2_000));
       shard.write(1, put("b", "1"));
       shard.write(1, put("b", "2"));
       assertThat(shard.read(2, getStale("b", 2_000)).value()).isNotNull();
@@ -251,10 +252,11 @@ class ParticipantHostTest {
     try (TestShard shard = TestShard.led(directory, 3)) {
       TxnRef txn = txn("elsewhere");
       long at = shard.transact(1, prepare(txn, set("a", "1"))).as(Response.Prepared.class).at();
+      var _ = shard.replica(1).resolved();
       shard.elapse(1_000);
       shard.write(1, put("b", "1"));
       shard.elapse(1_000);
-      assertThat(shard.replica(1).resolved()).isLessThan(at);
+      assertThat(shard.replica(1).resolved()).isPositive().isLessThan(at);
       shard.transact(1, resolve(txn, new TxnOutcome.Committed(at), "a"));
       shard.elapse(1_000);
       assertThat(shard.replica(1).resolved()).isGreaterThan(at);
