@@ -34,6 +34,10 @@ final class RowSource implements BatchSource {
   /// More rows than this are changed without being locked before: locks are in a leader's memory.
   private static final int LOCKED_MAX = 10_000;
 
+  /// Shards search for rows to change if at most one of so many has met the conditions so far: each
+  /// that they find is read a second time.
+  private static final int SEARCHED_PER_ROW_MIN = 8;
+
   private final StorageTransaction transaction;
   private final TableLayout layout;
   private final EntryLayout index;
@@ -54,6 +58,12 @@ final class RowSource implements BatchSource {
   private @Nullable ShardRows shards;
   private List<CompiledExpression> leftToCheck = List.of();
   private boolean atShards;
+  private boolean shardsSearch;
+  private @Nullable ShardSearch search;
+  // Reads the rows that the search has found.
+  private @Nullable EntrySource found;
+  private long examined;
+  private long passed;
   private int locked;
 
   // Entries whose rows were too large to be read with those before them.
@@ -111,6 +121,7 @@ final class RowSource implements BatchSource {
   /// Lets shards evaluate what is left of long ranges; rows come in no order then.
   RowSource withShards(ShardWork work) {
     this.shardsHelp = !fetches && !raw && access.lock() == null;
+    this.shardsSearch = !shardsHelp && index.index().primary();
     this.work = work;
     return this;
   }
@@ -166,7 +177,7 @@ final class RowSource implements BatchSource {
         }
         continue;
       }
-      EntrySource.Page page = unfetched == null ? entries.next() : unfetched;
+      EntrySource.Page page = unfetched == null ? nextPage() : unfetched;
       if (page == null) {
         return null;
       }
@@ -174,6 +185,8 @@ final class RowSource implements BatchSource {
           checked(
               fetches ? fetched(page) : decoded(index, page.keys(), page.values(), slots),
               conditions);
+      examined += page.keys().size();
+      passed += rows.size();
       if (candidates && rows.size() > 0) {
         return rows;
       }
@@ -185,6 +198,27 @@ final class RowSource implements BatchSource {
         return projected(rows);
       }
     }
+  }
+
+  private EntrySource.@Nullable Page nextPage() {
+    KeyRange rest = shardsSearch && search == null ? entries.longRest() : null;
+    if (rest != null && passed * SEARCHED_PER_ROW_MIN <= examined) {
+      search = ShardSearch.begin(transaction, index, access, rest, context, this::primaryKeys);
+      shardsSearch = search != null;
+      if (shardsSearch) {
+        entries.skipRest();
+      }
+    }
+    while (search != null) {
+      EntrySource.Page page = found == null ? null : found.next();
+      if (page != null) {
+        return page;
+      }
+      List<KeyRange> keys = search.next(LOCKED_MAX);
+      found = new EntrySource(transaction, keys, EntrySource.Manner.ALL, null);
+      search = keys.isEmpty() ? null : search;
+    }
+    return entries.next();
   }
 
   private Batch checked(Batch rows, List<CompiledExpression> by) {
@@ -313,6 +347,9 @@ final class RowSource implements BatchSource {
   public void close() {
     if (shards != null) {
       shards.close();
+    }
+    if (search != null) {
+      search.close();
     }
   }
 }
