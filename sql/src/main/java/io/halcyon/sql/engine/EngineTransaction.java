@@ -43,6 +43,9 @@ public final class EngineTransaction {
   /// Whether it has begun to change the schema, and so depends on all of the catalog.
   private boolean changing;
 
+  /// If it has closed gates so as not to lose to those who write rows: when it should be done.
+  private volatile @Nullable Long precedesUntilNanos;
+
   private boolean confirmsLate;
   private boolean confirmationDue;
   private @Nullable SchemaChange room;
@@ -88,6 +91,10 @@ public final class EngineTransaction {
     WriteAccess.require(mode(), "SELECT FOR " + strength);
   }
 
+  Scans scans() {
+    return storage.scans();
+  }
+
   public StorageTransaction storage() {
     return storage;
   }
@@ -127,6 +134,10 @@ public final class EngineTransaction {
 
   /// A statement begins: it goes by the newest catalog that is known at its snapshot.
   void statementBegins() {
+    if (changing) {
+      // Until this one, too, turns out to change the schema.
+      var _ = storage.validateReads(false);
+    }
     if (readsAnew()) {
       storage.newSnapshot();
       if (mode.readOnly() && changes.touched().isEmpty()) {
@@ -172,8 +183,9 @@ public final class EngineTransaction {
   boolean claim(Collection<Integer> ids) {
     CatalogSnapshot seen = committed.snapshot();
     List<Integer> shared = ids.stream().filter(id -> isShared(seen, id)).toList();
-    // One that changes the schema loses to any other change, and must not wait at its own gates.
-    if (mode.readOnly() || changing || !storage.claim(shared, patience())) {
+    // One that changes the schema loses to any other change. Who has closed gates must not wait at
+    // its own, nor at those of one who may be waiting there.
+    if (mode.readOnly() || changing || precedes() || !storage.claim(shared, patience())) {
       return true;
     }
     CatalogSnapshot newest = engine.catalog();
@@ -208,17 +220,40 @@ public final class EngineTransaction {
     if (shared.isEmpty() || room().hasClosed(shared)) {
       return;
     }
+    closeGates(shared, storage.hasLocked(), meanwhile);
+  }
+
+  /// As {@link #keepOthersAway}, until it has committed; but it waits for a second only, and then
+  /// goes on beside the others.
+  ///
+  /// @param expected how long it may take; soon after that the others are let in again
+  void precede(List<Integer> tables, Duration expected) {
+    closeGates(tables, true, () -> {});
+    precedesUntilNanos = engine.clock().monotonicNanos() + expected.toNanos();
+  }
+
+  private boolean precedes() {
+    return precedesUntilNanos != null;
+  }
+
+  /// Returns whether it may be waiting for somebody who waits at its gates. Any thread.
+  private boolean mayBeStuck() {
+    Long until = precedesUntilNanos;
+    return storage.locking() || (until != null && engine.clock().monotonicNanos() - until > 0);
+  }
+
+  private void closeGates(List<Integer> tables, boolean once, Runnable meanwhile) {
     // It must not wait for itself.
     storage.catchUp();
     storage.giveUpClaims();
-    room().closeGates(shared, storage.hasLocked(), patience(), meanwhile);
+    room().closeGates(tables, once, patience(), meanwhile);
     advance();
     var _ = adopt();
   }
 
   private SchemaChange room() {
     if (room == null) {
-      room = engine.schemaChange(storage::locking);
+      room = engine.schemaChange(this::mayBeStuck);
     }
     return room;
   }
@@ -226,9 +261,12 @@ public final class EngineTransaction {
   /// Commits, and returns the timestamp.
   long commit() {
     if (!edit.changed()) {
-      giveUpRoom();
+      if (!precedes()) {
+        giveUpRoom();
+      }
       return storage.commit();
     }
+    var _ = storage.validateReads(true);
     for (int draft : drafts) {
       if (edit.snapshot().leadsTo(draft)) {
         StorageNumbers.publish(storage, draft);
@@ -270,7 +308,6 @@ public final class EngineTransaction {
 
   /// Says whether it is one statement's, and whether that has lost before.
   void ofOneStatement(boolean one, boolean again) {
-
     // A statement that is a transaction by itself is run again by the session if it loses: then it
     // takes its turn, or it might lose for as long as others want the same rows.
     changes.ofBlock(!one);
@@ -345,16 +382,25 @@ public final class EngineTransaction {
   /// A change of the schema begins: it goes by the version itself, and what it reads must stay so,
   /// also under weaker isolation.
   void changesSchema() {
-    if (changing) {
-      return;
+    if (!changing) {
+      storage.giveUpClaims();
+      storage.catchUp();
+      if (CatalogStore.version(storage) != committed.snapshot().version()) {
+        throw CatalogStore.changedMeanwhile();
+      }
+      changing = true;
     }
-    storage.giveUpClaims();
-    storage.catchUp();
-    if (CatalogStore.version(storage) != committed.snapshot().version()) {
-      throw CatalogStore.changedMeanwhile();
-    }
-    changing = true;
     var _ = storage.validateReads(true);
+  }
+
+  /// Reads, within a change of the schema, what need not stay so unless the isolation says it.
+  <R extends @Nullable Object> R byIsolation(Supplier<R> reading) {
+    boolean before = storage.validateReads(false);
+    try {
+      return reading.get();
+    } finally {
+      var _ = storage.validateReads(before);
+    }
   }
 
   /// Returns the catalog as it is changed here. After a change, call {@link #catalogChanged}.

@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction that is bound to the schema of the tables that it uses, and to no other
@@ -35,6 +36,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private final Function<StorageTransaction, LayoutCache> catalogs;
   private final Claims claims;
   private final Set<Integer> used = new HashSet<>();
+  private final Scans scans = new Scans(this::usedTables);
   private @Nullable Lease lease;
   private LayoutCache latest;
 
@@ -66,6 +68,14 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// Returns the last catalog that it knows of; the tables used so far are the same there.
   LayoutCache latest() {
     return latest;
+  }
+
+  Scans scans() {
+    return scans;
+  }
+
+  private Stream<TableDescriptor> usedTables() {
+    return used.stream().map(latest.snapshot()::table);
   }
 
   private long until() {
@@ -200,17 +210,20 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   @Override
   public ScanPage scan(ScanRequest request) {
+    scans.note(request.start());
     return promised(inner.scan(request));
   }
 
   @Override
   public List<RangePart> scanAll(RangesRequest request) {
+    request.ranges().forEach(range -> scans.note(range.start()));
     return promised(inner.scanAll(request));
   }
 
   @Override
   public @Nullable ShardScan scanAtShards(
       byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
+    scans.note(start);
     ShardScan scan = inner.scanAtShards(start, end, part, fragment);
     keepPromise();
     return scan;

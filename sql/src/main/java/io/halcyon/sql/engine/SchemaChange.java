@@ -114,14 +114,14 @@ final class SchemaChange implements AutoCloseable {
   /// A change that may have something which those wait for would wait for ever: it tries once, and
   /// then goes on. One of them will lose.
   ///
-  /// @param holdsRows whether its transaction may have locked rows
+  /// @param impatient whether to try once in any case, as when its transaction may have locked rows
   /// @param meanwhile is run before each try
   void closeGates(
-      Collection<Integer> tables, boolean holdsRows, Patience patience, Runnable meanwhile) {
+      Collection<Integer> tables, boolean impatient, Patience patience, Runnable meanwhile) {
     if (hasClosed(tables)) {
       return;
     }
-    boolean once = holdsRows || !closed.isEmpty();
+    boolean once = impatient || !closed.isEmpty();
     List<Integer> open = tables.stream().filter(table -> !closed.contains(table)).toList();
     Runnable waiting = patience.begin();
     Duration span = TRY_MIN;

@@ -14,7 +14,6 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.role.Authority;
-import io.halcyon.sql.schema.Materializer;
 import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
@@ -35,7 +34,7 @@ final class StoredSession implements EngineSession {
   private boolean begun;
   private boolean implicit;
   private boolean alone;
-  private boolean again;
+  private final Losses losses;
   private volatile @Nullable EngineTransaction transaction;
   private volatile boolean cancelled;
   private final StoredServices services;
@@ -47,6 +46,7 @@ final class StoredSession implements EngineSession {
 
   StoredSession(StoredEngine engine) {
     this.engine = engine;
+    this.losses = new Losses(engine.clock());
     this.temporary = new TemporaryTables(engine.config().statementBytesMax());
     this.services = new StoredServices(engine, () -> cancelled);
   }
@@ -120,6 +120,8 @@ final class StoredSession implements EngineSession {
       now.statementBegins();
       if (given.meaning() instanceof PreparedStatement.OfSchema(var change)) {
         new SchemaRunner(engine, now, change).makeRoom(above);
+      } else {
+        losses.takePrecedence(now, above);
       }
       PreparedStatement statement = claimed(given, now, above);
       SessionContext context = served(above, now);
@@ -202,17 +204,15 @@ final class StoredSession implements EngineSession {
           new ExplainRunner(
                   now, executor, evaluation, Objects.requireNonNull(recorder), engine.clock())
               .run(explained, options);
-      case PreparedStatement.OfTableAs(var as, var query, var changes) -> {
+      case PreparedStatement.OfTableAs as -> {
         WriteAccess.require(now, statement.statement());
-        now.changesSchema();
-        ChangingStatement rows = new ChangingStatement(now, executor, evaluation, changes);
-        yield new Materializer(now, context, engine.storage())
-            .create(as, query.columns(), () -> rows.open(query), evaluation);
+        yield new MaterializeRunner(engine, now, budget, alone, values)
+            .create(as, executor, evaluation);
       }
-      case PreparedStatement.OfRefresh(var refresh, var query) -> {
+      case PreparedStatement.OfRefresh view -> {
         WriteAccess.require(now, statement.statement());
-        now.changesSchema();
-        yield new RefreshRunner(engine, budget).run(refresh, query, now, evaluation, implicit);
+        yield new MaterializeRunner(engine, now, budget, alone, values)
+            .refresh(view, executor, evaluation);
       }
       case PreparedStatement.OfLock _ when implicit ->
           throw new SqlError(
@@ -284,7 +284,7 @@ final class StoredSession implements EngineSession {
 
   @Override
   public void runsAgain() {
-    again = true;
+    losses.runsAgain();
   }
 
   private Patience patience() {
@@ -299,7 +299,8 @@ final class StoredSession implements EngineSession {
     EngineTransaction now = transaction;
     if (now == null) {
       now = engine.begin(ifNew, temporary, this::patience);
-      now.ofOneStatement(implicit, again);
+      now.ofOneStatement(implicit, losses.again());
+      losses.begins(now.scans());
       transaction = now;
       blank = true;
       if (cancelled) {
@@ -344,7 +345,7 @@ final class StoredSession implements EngineSession {
     transaction = null;
     begun = false;
     alone = false;
-    again = false;
+    losses.ended();
     open.ended();
     try {
       if (now != null) {
@@ -472,7 +473,7 @@ final class StoredSession implements EngineSession {
       if (cancelled) {
         throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
       }
-      throw Failed.of(e);
+      throw losses.explained(e);
     } catch (SqlError e) {
       throw services.discreet(e);
     }

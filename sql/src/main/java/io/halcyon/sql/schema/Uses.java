@@ -4,9 +4,11 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.SortKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Finds the stored relations that a query reads. Stateless.
 public final class Uses {
@@ -14,13 +16,20 @@ public final class Uses {
 
   public static List<Integer> of(BoundQuery query) {
     SortedSet<Integer> found = new TreeSet<>();
-    collect(query, found);
+    collect(query, scan -> found.add((int) scan.relation().id()));
     return List.copyOf(found);
   }
 
-  private static void collect(BoundQuery query, SortedSet<Integer> found) {
+  /// Returns whether a query locks rows.
+  public static boolean locks(BoundQuery query) {
+    List<BoundQuery.Scan> scans = new ArrayList<>();
+    collect(query, scans::add);
+    return scans.stream().anyMatch(scan -> scan.lock() != null);
+  }
+
+  private static void collect(BoundQuery query, Consumer<BoundQuery.Scan> found) {
     switch (query) {
-      case BoundQuery.Scan scan -> found.add((int) scan.relation().id());
+      case BoundQuery.Scan scan -> found.accept(scan);
       case BoundQuery.Join join -> {
         collect(join.left(), found);
         collect(join.right(), found);
@@ -75,7 +84,7 @@ public final class Uses {
     }
   }
 
-  private static void collect(BoundExpression expression, SortedSet<Integer> found) {
+  private static void collect(BoundExpression expression, Consumer<BoundQuery.Scan> found) {
     if (expression instanceof BoundExpression.Subquery subquery) {
       collect(subquery.query(), found);
     }

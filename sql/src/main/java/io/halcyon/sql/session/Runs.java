@@ -5,6 +5,7 @@ import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Batch;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 /// another before the client has been sent anything. Owned by the session's thread.
 final class Runs {
   private static final int RETRIES = 10;
+
+  /// Shards are prepared side by side, so statements that would take turns in PostgreSQL can meet
+  /// in a cycle here.
+  private static final Set<String> LOST =
+      Set.of(SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
 
   private final SqlSession session;
   private final Timeouts timeouts;
@@ -26,15 +32,23 @@ final class Runs {
   /// @param described whether the client has been told what it returns, and relies on it
   record Filled(Prepared prepared, @Nullable Object[] parameters, boolean described) {}
 
-  /// Runs a statement.
+  /// Runs a statement; its timeout is of all attempts together.
   ///
   /// @param repeatable whether it is a transaction by itself
   /// @param last whether the implicit transaction ends with it
   void execute(Supplier<Filled> statement, Client client, boolean repeatable, boolean last) {
+    try (var _ = session.watch()) {
+      attempt(statement, client, repeatable, last);
+    }
+  }
+
+  private void attempt(
+      Supplier<Filled> statement, Client client, boolean repeatable, boolean last) {
     for (int attempt = 0; ; attempt++) {
       WithheldRows rows = new WithheldRows(client, repeatable);
       try {
         session.beginImplicit();
+        session.requireUncancelled();
         if (repeatable) {
           session.engine().standsAlone();
         }
@@ -42,10 +56,7 @@ final class Runs {
         return;
       } catch (SqlError e) {
         boolean again =
-            repeatable
-                && !rows.isSending()
-                && attempt < RETRIES
-                && e.sqlState().equals(SqlState.SERIALIZATION_FAILURE);
+            repeatable && !rows.isSending() && attempt < RETRIES && LOST.contains(e.sqlState());
         if (!again) {
           throw e;
         }
@@ -56,8 +67,7 @@ final class Runs {
   }
 
   private void runOnce(Filled statement, Client client, WithheldRows returned, boolean last) {
-    try (var _ = session.watch();
-        Rows rows = session.open(statement)) {
+    try (Rows rows = session.open(statement)) {
       long count = 0;
       if (statement.prepared().returnsRows()) {
         Batch batch = rows.next();

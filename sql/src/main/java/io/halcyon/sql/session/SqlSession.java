@@ -60,6 +60,7 @@ public final class SqlSession implements AutoCloseable {
   private final NamedStatements named;
   private final CursorStatements cursors;
   private volatile boolean late;
+  private volatile boolean cancelled;
   private State state = State.IDLE;
   private long transactionMicros;
   private long statementMicros;
@@ -95,17 +96,26 @@ public final class SqlSession implements AutoCloseable {
 
   /// Makes the statement under way fail, soon. Any thread.
   public void cancel() {
+    cancelled = true;
     engine.cancel();
+  }
+
+  /// The engine forgets a cancel when a transaction begins; a statement may have several.
+  void requireUncancelled() {
+    if (cancelled) {
+      throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+    }
   }
 
   /// Watches the time of a statement until it is closed.
   public Timeouts.Watch watch() {
     late = false;
+    cancelled = false;
     return timeouts.watch(
         parsed().statementTimeoutMillis(),
         () -> {
           late = true;
-          engine.cancel();
+          cancel();
         });
   }
 

@@ -20,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,12 @@ final class InMemoryStorage implements Storage {
 
   /// How many rows of ranges were returned.
   final AtomicInteger rowsRead = new AtomicInteger();
+
+  /// Is told each key that a commit is about to store; may throw.
+  volatile Consumer<byte[]> committing = _ -> {};
+
+  /// How often keepers have locked something exclusively.
+  final AtomicInteger keptExclusively = new AtomicInteger();
 
   /// The timestamp of all reads.
   long now = 1;
@@ -269,6 +276,7 @@ final class InMemoryStorage implements Storage {
     @Override
     public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
       if (!sees) {
+        keptExclusively.addAndGet(strength == LockStrength.UPDATE ? 1 : 0);
         return new LockedRows(Collections.nCopies(keys.size(), null), new boolean[keys.size()]);
       }
       // The newest versions are locked, so the snapshot moves up to them.
@@ -309,6 +317,9 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public long commit(long notAfter) {
+      now.keySet().stream()
+          .filter(key -> !Arrays.equals(base.get(key), now.get(key)))
+          .forEach(committing);
       synchronized (InMemoryStorage.this) {
         base.keySet().stream().filter(key -> !now.containsKey(key)).forEach(committed::remove);
         deleted.stream().filter(key -> !now.containsKey(key)).forEach(committed::remove);

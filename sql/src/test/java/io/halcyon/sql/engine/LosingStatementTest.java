@@ -1,0 +1,156 @@
+package io.halcyon.sql.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.TxnConflict;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.Oversight;
+import io.halcyon.sql.session.Settings;
+import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.Timeouts;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A statement that is a transaction by itself, and loses again and again (ADR 56).
+class LosingStatementTest implements Timeouts, PhysicalClock {
+  private static final String SCANS = "update busy set n = n + 1 where n >= 0";
+
+  private final AtomicLong millis = new AtomicLong();
+  private final SessionRunner owner = new SessionRunner();
+  private final InMemoryStorage storage = owner.storage;
+  private final List<byte[]> rows = new ArrayList<>();
+  private final List<Runnable> alarms = new ArrayList<>();
+  private final SqlSession session =
+      new SqlSession(
+          new StoredEngine(storage, EngineConfig.DEFAULT, this).open(),
+          new Settings("alice", Map.of()),
+          new Identity("alice", "test", 1, true, Oversight.NONE),
+          () -> 0,
+          this);
+  private Runnable betweenAttempts = () -> {};
+  private int attempts;
+
+  @BeforeEach
+  void makeTables() {
+    owner.run("create user alice");
+    owner.run("create table busy (id int primary key, n int); create table totals (n bigint)");
+    owner.run("grant all on busy, totals to alice");
+    storage.committing = rows::add;
+    owner.run("insert into busy values (1, 0)");
+    owner.run("insert into totals values (0)");
+  }
+
+  /// From now on an attempt takes so long, and loses to a write to `busy` unless it has precedence.
+  private void loseAfter(long attemptMillis) {
+    byte[] busy = rows.getFirst();
+    int closedBefore = storage.keptExclusively.get();
+    storage.committing =
+        key -> {
+          if (rows.stream().anyMatch(row -> Arrays.equals(row, key))) {
+            attempts++;
+            millis.addAndGet(attemptMillis);
+            if (storage.keptExclusively.get() == closedBefore) {
+              var conflict =
+                  new TxnConflict(
+                      TxnConflict.Cause.READ_CHANGED, "", StoredKey.userKey(busy), 0, "");
+              throw new HalcyonException(new Failure.MustRestart(conflict));
+            }
+          }
+        };
+  }
+
+  private void assertFails(String sql, String state) {
+    assertThatThrownBy(() -> session.query(sql, owner))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo(state));
+  }
+
+  @Test
+  void itIsGivenPrecedenceWhenItHasLostASecond() {
+    loseAfter(400);
+    session.query(SCANS, owner);
+    assertThat(attempts).isEqualTo(4);
+
+    loseAfter(400);
+    session.query(SCANS, owner);
+    assertThat(attempts).as("the next statement begins anew").isEqualTo(8);
+    assertThat(owner.run("select n from busy")).containsExactly("2");
+  }
+
+  @Test
+  void aShortOneIsGivenItBeforeItsTriesAreOver() {
+    loseAfter(1);
+    session.query(SCANS, owner);
+    assertThat(attempts).isEqualTo(8);
+  }
+
+  @Test
+  void nobodyWaitsForOneThatTakesLong() {
+    loseAfter(6_000);
+    assertFails(SCANS, "40001");
+  }
+
+  @Test
+  void nobodyWaitsForOneThatHasReadSingleRows() {
+    loseAfter(400);
+    assertFails("update busy set n = n + 1 where id = 1", "40001");
+  }
+
+  @Test
+  void nobodyWaitsForSomebodyWhoMayOnlyRead() {
+    owner.run("revoke update, delete on busy from alice");
+    loseAfter(400);
+    assertFails("update totals set n = (select sum(n) + 1 from busy)", "40001");
+  }
+
+  @Test
+  void aCancelBetweenTwoAttemptsEndsIt() {
+    loseAfter(1);
+    betweenAttempts = session::cancel;
+    assertFails(SCANS, "57014");
+    assertThat(attempts).isOne();
+  }
+
+  @Test
+  void itsTimeoutIsOfAllAttemptsTogether() {
+    loseAfter(1);
+    betweenAttempts = () -> alarms.getFirst().run();
+    assertFails(SCANS, "57014");
+    assertThat(alarms).hasSize(1);
+
+    betweenAttempts = () -> {};
+    session.query(SCANS, owner);
+  }
+
+  @Override
+  public Watch watch(long timeoutMillis, Runnable late) {
+    alarms.add(late);
+    return () -> {};
+  }
+
+  @Override
+  public void pause(int attempt) {
+    betweenAttempts.run();
+  }
+
+  @Override
+  public long millis() {
+    return millis.get();
+  }
+
+  @Override
+  public long monotonicNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(millis.get());
+  }
+}
