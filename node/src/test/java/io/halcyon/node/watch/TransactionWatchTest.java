@@ -63,7 +63,26 @@ class TransactionWatchTest extends WatchFixture {
     }
   }
 
-  /// The same with transactions that are prepared, committed and resolved in any order.
+  /// Until then timestamps were closed seconds behind.
+  @Test
+  void theFirstWatchOfAShardWithTransactionsBeginsWhenItIsAskedFor() throws IOException {
+    try (TestShard shard = start(3)) {
+      shard.transact(1, Transactions.commitOnePhase(Transactions.txn("a"), set("a", "1")));
+      shard.elapse(2_000);
+      shard.write(1, put("b", "1"));
+      shard.elapse(100);
+
+      Received received = watch(shard, 0);
+      Answer later = shard.write(1, put("c", "1"));
+      shard.elapse(500);
+      tick(shard);
+      tick(shard);
+
+      assertThat(received.events).containsExactly(event(later, "c=1"));
+    }
+  }
+
+  /// Transactions are prepared, committed and resolved in any order.
   @SeededTest(runs = 6)
   void everyChangeOfTransactionsArrivesExactlyOnce(RandomGenerator random) throws IOException {
     TreeMap<Long, Integer> changes = new TreeMap<>();

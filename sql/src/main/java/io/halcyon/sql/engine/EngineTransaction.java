@@ -239,7 +239,7 @@ public final class EngineTransaction {
   /// Returns whether it may be waiting for somebody who waits at its gates. Any thread.
   private boolean mayBeStuck() {
     Long until = precedesUntilNanos;
-    return storage.locking() || (until != null && engine.clock().monotonicNanos() - until > 0);
+    return until == null ? storage.locking() : engine.clock().monotonicNanos() - until > 0;
   }
 
   private void closeGates(List<Integer> tables, boolean once, Runnable meanwhile) {

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// What a statement has lost that is a transaction by itself, and what it does about that when it
 /// is run again (docs/adr/0056).
@@ -35,14 +34,20 @@ final class Losses {
   /// Others are not kept waiting for a statement that takes longer.
   private static final Duration RUN_MAX = Duration.ofSeconds(5);
 
+  /// Unless it changes so many of the table's rows: locks of these would keep them waiting, too.
+  private static final int MANY_ROWS = 10_000;
+
+  private static final Duration RUN_MAX_OF_MANY_ROWS = Duration.ofMinutes(1);
+
   private final PhysicalClock clock;
   private final Set<Integer> tables = new LinkedHashSet<>();
-  private @Nullable Scans scans;
   private boolean again;
   private int count;
-  private long lostNanos;
+  private boolean manyRows;
+  private Duration lost = Duration.ZERO;
+  // Not the last: a later attempt may lose early.
+  private Duration longest = Duration.ZERO;
   private long begunNanos;
-  private long lastNanos;
 
   Losses(PhysicalClock clock) {
     this.clock = clock;
@@ -59,13 +64,14 @@ final class Losses {
   }
 
   /// A transaction begins.
-  void begins(Scans ofIt) {
+  void begins() {
     if (!again) {
       tables.clear();
       count = 0;
-      lostNanos = 0;
+      manyRows = false;
+      lost = Duration.ZERO;
+      longest = Duration.ZERO;
     }
-    scans = ofIt;
     begunNanos = clock.monotonicNanos();
   }
 
@@ -73,26 +79,28 @@ final class Losses {
     again = false;
   }
 
-  /// Takes note of how the last transaction has failed, and returns that as an error of SQL.
-  SqlError explained(HalcyonException exception) {
+  /// Takes note of how the transaction under way has failed, and returns that as an error of SQL.
+  SqlError explained(HalcyonException exception, EngineTransaction now) {
     SqlError error = Failed.of(exception);
     TxnConflict conflict =
         switch (exception.failure()) {
-          case Failure.MustRestart(TxnConflict lost) -> lost;
-          case Failure.Conflicted(TxnConflict lost) -> lost;
+          case Failure.MustRestart(TxnConflict met) -> met;
+          case Failure.Conflicted(TxnConflict met) -> met;
           default -> null;
         };
-    if (scans == null || conflict == null || conflict.cause() != TxnConflict.Cause.READ_CHANGED) {
+    TableDescriptor table = conflict == null ? null : now.scans().tableOf(conflict.key());
+    if (conflict == null || table == null) {
       return error;
     }
-    return scans.tableOf(conflict.key()).map(table -> lostTo(table, error)).orElse(error);
-  }
-
-  private SqlError lostTo(TableDescriptor table, SqlError error) {
+    Duration attempt = Duration.ofNanos(clock.monotonicNanos() - begunNanos);
     tables.add(table.id());
     count++;
-    lastNanos = clock.monotonicNanos() - begunNanos;
-    lostNanos += lastNanos;
+    manyRows |= now.changes().counts().getOrDefault(table.id(), 0L) >= MANY_ROWS;
+    lost = lost.plus(attempt);
+    longest = attempt.compareTo(longest) > 0 ? attempt : longest;
+    if (conflict.cause() != TxnConflict.Cause.READ_CHANGED) {
+      return error;
+    }
     return error.withHint(
         """
         The transaction might succeed if retried. It has searched table "%s" while others wrote \
@@ -103,8 +111,8 @@ final class Losses {
 
   /// Has the users of tables wait for a transaction whose statement begins, if that is due.
   void takePrecedence(EngineTransaction now, SessionContext context) {
-    boolean due = count >= LOSSES_MAX || (count >= LOSSES_MIN && lostNanos >= LOST_MIN.toNanos());
-    if (!again || !due || lastNanos > RUN_MAX.toNanos()) {
+    boolean due = count >= LOSSES_MAX || (count >= LOSSES_MIN && lost.compareTo(LOST_MIN) >= 0);
+    if (!again || !due || longest.compareTo(manyRows ? RUN_MAX_OF_MANY_ROWS : RUN_MAX) > 0) {
       return;
     }
     // As for PostgreSQL's LOCK TABLE: who may only read keeps nobody waiting.
@@ -114,7 +122,7 @@ final class Losses {
             .filter(table -> user.may(Privilege.UPDATE, table) || user.may(Privilege.DELETE, table))
             .toList();
     if (!own.isEmpty()) {
-      now.precede(own, RUN_MAX);
+      now.precede(own, longest.plus(RUN_MAX));
       begunNanos = clock.monotonicNanos();
     }
   }

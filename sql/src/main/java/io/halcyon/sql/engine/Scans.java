@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Of which tables a transaction has read ranges, rather than single keys. Owned by its thread.
 final class Scans {
@@ -25,13 +26,14 @@ final class Scans {
     number(start, 1).ifPresent(numbers::add);
   }
 
-  /// Returns the table that a key belongs to, if ranges of it were read.
+  /// Returns the table that a key belongs to, if ranges of it were read; else null.
   ///
   /// @param key without its keyspace, as conflicts name it
-  Optional<TableDescriptor> tableOf(byte[] key) {
+  @Nullable TableDescriptor tableOf(byte[] key) {
     return number(key, 0)
         .filter(numbers::contains)
-        .flatMap(number -> used.get().filter(table -> stores(table, number)).findAny());
+        .flatMap(number -> used.get().filter(table -> stores(table, number)).findAny())
+        .orElse(null);
   }
 
   private static boolean stores(TableDescriptor table, int number) {

@@ -300,7 +300,7 @@ final class StoredSession implements EngineSession {
     if (now == null) {
       now = engine.begin(ifNew, temporary, this::patience);
       now.ofOneStatement(implicit, losses.again());
-      losses.begins(now.scans());
+      losses.begins();
       transaction = now;
       blank = true;
       if (cancelled) {
@@ -313,8 +313,8 @@ final class StoredSession implements EngineSession {
   @Override
   public void commit() {
     EngineTransaction now = transaction;
-    guarded(() -> {
-      try {
+    try {
+      guarded(() -> {
         open.committing();
         if (now == null) {
           notifications().committing(null, mode.readOnly());
@@ -334,10 +334,11 @@ final class StoredSession implements EngineSession {
         open.committed();
         engine.upkeep().changed(now.changes().counts());
         return true;
-      } finally {
-        over();
-      }
-    });
+      });
+    } finally {
+      // Undoes nothing if it has committed.
+      rollback();
+    }
   }
 
   private void over() {
@@ -473,7 +474,8 @@ final class StoredSession implements EngineSession {
       if (cancelled) {
         throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
       }
-      throw losses.explained(e);
+      EngineTransaction now = transaction;
+      throw now == null ? Failed.of(e) : losses.explained(e, now);
     } catch (SqlError e) {
       throw services.discreet(e);
     }

@@ -102,6 +102,22 @@ class LosingStatementTest implements Timeouts, PhysicalClock {
   }
 
   @Test
+  void norWhenItLosesEarlyTheNextTimes() {
+    loseAfter(6_000);
+    betweenAttempts = () -> loseAfter(100);
+    assertFails(SCANS, "40001");
+  }
+
+  @Test
+  void butForOneThatChangesManyRows() {
+    loseAfter(6_000);
+    session.query(
+        "with c as (" + SCANS + ") insert into busy select i, 0 from generate_series(2, 10000) i",
+        owner);
+    assertThat(attempts).isEqualTo(3);
+  }
+
+  @Test
   void nobodyWaitsForOneThatHasReadSingleRows() {
     loseAfter(400);
     assertFails("update busy set n = n + 1 where id = 1", "40001");

@@ -126,6 +126,21 @@ class ScansAmongWritersIT {
     assertThat(ask(scanner, "select n from busy where id = 1")).isEqualTo(count);
   }
 
+  /// More rows than are locked, and the writer's is among the last.
+  @ParameterizedTest
+  @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
+  void allRowsOfATableAreChanged(String level) throws Exception {
+    run(scanner, "insert into busy select -i, 0, 0 from generate_series(1, 11000) i");
+    run(scanner, "set default_transaction_isolation = '" + level + "'");
+    Future<Long> written = keepWriting();
+
+    assertThat(run(scanner, "update busy set n = n + 1")).isEqualTo(11_100);
+
+    over.set(true);
+    long count = written.get();
+    assertThat(ask(scanner, "select sum(n) from busy")).isEqualTo(11_100 + count);
+  }
+
   /// So many rows that shards search them.
   @ParameterizedTest
   @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
