@@ -202,7 +202,7 @@ public final class SqlConversation {
     SqlRequest request = next();
     while (request != null && request.hasCancel()) {
       if (request.getCancel().getOf() == lastId) {
-        throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+        throw SqlError.cancelled();
       }
       request = next();
     }
@@ -254,7 +254,7 @@ public final class SqlConversation {
     }
     try {
       if (cancelled.remove(id)) {
-        throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+        throw SqlError.cancelled();
       }
       if (request.hasExecute()) {
         try (var _ = services.statements().begin(session.identity(), sql)) {

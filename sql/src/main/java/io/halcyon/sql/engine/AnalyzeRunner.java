@@ -175,7 +175,7 @@ final class AnalyzeRunner {
                 Executor.contextWithoutTables(context))) {
       for (@Nullable Batch batch = rows.next(); batch != null; batch = rows.next()) {
         if (cancelled.getAsBoolean()) {
-          throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+          throw SqlError.cancelled();
         }
         sample.add(batch);
       }

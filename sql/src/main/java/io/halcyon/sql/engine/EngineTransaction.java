@@ -91,8 +91,9 @@ public final class EngineTransaction {
     WriteAccess.require(mode(), "SELECT FOR " + strength);
   }
 
-  Scans scans() {
-    return storage.scans();
+  /// See {@link SchemaBoundTransaction#scanned}.
+  @Nullable TableDescriptor scanned(byte[] key) {
+    return storage.scanned(key);
   }
 
   public StorageTransaction storage() {

@@ -88,7 +88,7 @@ final class Losses {
           case Failure.Conflicted(TxnConflict met) -> met;
           default -> null;
         };
-    TableDescriptor table = conflict == null ? null : now.scans().tableOf(conflict.key());
+    TableDescriptor table = conflict == null ? null : now.scanned(conflict.key());
     if (conflict == null || table == null) {
       return error;
     }

@@ -34,7 +34,7 @@ record Patience(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeout
   /// @throws SqlError 57014
   void requireUncancelled() {
     if (cancelled.getAsBoolean()) {
-      throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+      throw SqlError.cancelled();
     }
   }
 

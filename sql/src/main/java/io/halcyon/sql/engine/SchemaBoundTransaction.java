@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction that is bound to the schema of the tables that it uses, and to no other
@@ -36,7 +35,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private final Function<StorageTransaction, LayoutCache> catalogs;
   private final Claims claims;
   private final Set<Integer> used = new HashSet<>();
-  private final Scans scans = new Scans(this::usedTables);
+  private final Scans scans = new Scans();
   private @Nullable Lease lease;
   private LayoutCache latest;
 
@@ -70,12 +69,13 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return latest;
   }
 
-  Scans scans() {
-    return scans;
-  }
-
-  private Stream<TableDescriptor> usedTables() {
-    return used.stream().map(latest.snapshot()::table);
+  /// Returns the table that a conflict's key belongs to, if ranges of it were read; else null.
+  @Nullable TableDescriptor scanned(byte[] key) {
+    return used.stream()
+        .map(latest.snapshot()::table)
+        .filter(table -> scans.cover(table, key))
+        .findAny()
+        .orElse(null);
   }
 
   private long until() {

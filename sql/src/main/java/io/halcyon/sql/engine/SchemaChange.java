@@ -66,7 +66,8 @@ final class SchemaChange implements AutoCloseable {
   private final List<Gates> gates = new ArrayList<>();
   private long fence;
 
-  /// @param locking whether the change's transaction may be waiting for a lock; asked by any thread
+  /// @param locking whether the change's transaction may be waiting for a lock, or is overdue
+  ///   (docs/adr/0056); asked by any thread
   SchemaChange(Storage storage, CatalogLeases own, PhysicalClock clock, BooleanSupplier locking) {
     this.storage = storage;
     this.own = own;

@@ -228,7 +228,7 @@ public final class StoredEngine implements SqlEngine {
 
   /// Returns what makes room for a change of the schema.
   ///
-  /// @param locking whether that may be waiting for a lock
+  /// @param locking whether that may be waiting for a lock, or is overdue
   SchemaChange schemaChange(BooleanSupplier locking) {
     return new SchemaChange(storage, leases, clock, locking);
   }

@@ -129,7 +129,7 @@ final class StoredServices implements SessionServices {
 
   private void requireNotCancelled() {
     if (cancelled.getAsBoolean()) {
-      throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+      throw SqlError.cancelled();
     }
   }
 

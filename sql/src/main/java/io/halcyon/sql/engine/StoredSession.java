@@ -472,7 +472,7 @@ final class StoredSession implements EngineSession {
       return work.get();
     } catch (HalcyonException e) {
       if (cancelled) {
-        throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+        throw SqlError.cancelled();
       }
       EngineTransaction now = transaction;
       throw now == null ? Failed.of(e) : losses.explained(e, now);

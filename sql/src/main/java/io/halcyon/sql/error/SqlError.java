@@ -57,6 +57,11 @@ public final class SqlError extends RuntimeException {
     return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, what + " is not supported", at);
   }
 
+  /// Returns the error of a statement that somebody has cancelled.
+  public static SqlError cancelled() {
+    return new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+  }
+
   public SqlError withDetail(@Nullable String text) {
     return new SqlError(sqlState, message(), text, hint, at, subject);
   }

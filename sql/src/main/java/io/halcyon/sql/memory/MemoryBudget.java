@@ -57,7 +57,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   /// @throws SqlError 57014 if it was cancelled, 53200 if others need its memory
   public void requireGoing() {
     if (cancelled.getAsBoolean()) {
-      throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+      throw SqlError.cancelled();
     }
     if (revoked) {
       throw process.exhausted();

@@ -103,7 +103,7 @@ public final class SqlSession implements AutoCloseable {
   /// The engine forgets a cancel when a transaction begins; a statement may have several.
   void requireUncancelled() {
     if (cancelled) {
-      throw new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+      throw SqlError.cancelled();
     }
   }
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
-import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Oversight;
@@ -18,23 +18,21 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// A statement that is a transaction by itself, and loses again and again (ADR 56).
-class LosingStatementTest implements Timeouts, PhysicalClock {
+class LosingStatementTest implements Timeouts {
   private static final String SCANS = "update busy set n = n + 1 where n >= 0";
 
-  private final AtomicLong millis = new AtomicLong();
+  private final FakeClock clock = new FakeClock();
   private final SessionRunner owner = new SessionRunner();
   private final InMemoryStorage storage = owner.storage;
   private final List<byte[]> rows = new ArrayList<>();
   private final List<Runnable> alarms = new ArrayList<>();
   private final SqlSession session =
       new SqlSession(
-          new StoredEngine(storage, EngineConfig.DEFAULT, this).open(),
+          new StoredEngine(storage, EngineConfig.DEFAULT, clock).open(),
           new Settings("alice", Map.of()),
           new Identity("alice", "test", 1, true, Oversight.NONE),
           () -> 0,
@@ -60,7 +58,7 @@ class LosingStatementTest implements Timeouts, PhysicalClock {
         key -> {
           if (rows.stream().anyMatch(row -> Arrays.equals(row, key))) {
             attempts++;
-            millis.addAndGet(attemptMillis);
+            clock.advanceMillis(attemptMillis);
             if (storage.keptExclusively.get() == closedBefore) {
               var conflict =
                   new TxnConflict(
@@ -158,15 +156,5 @@ class LosingStatementTest implements Timeouts, PhysicalClock {
   @Override
   public void pause(int attempt) {
     betweenAttempts.run();
-  }
-
-  @Override
-  public long millis() {
-    return millis.get();
-  }
-
-  @Override
-  public long monotonicNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(millis.get());
   }
 }

@@ -56,10 +56,7 @@ final class LoggedTxn {
   }
 
   void readLists(List<String> keys) {
-    List<@Nullable String> texts = txn.getAll(keys);
-    for (int i = 0; i < keys.size(); i++) {
-      actions.add(new Action.ReadList(keys.get(i), Values.list(keys.get(i), texts.get(i))));
-    }
+    actions.addAll(Values.lists(keys, txn.getAll(keys)));
   }
 
   /// A list is one value: adding to it reads it first, which is noted, too.

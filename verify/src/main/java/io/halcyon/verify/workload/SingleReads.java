@@ -37,10 +37,7 @@ final class SingleReads {
 
   /// Reads lists in one snapshot.
   void lists(List<String> keys) {
-    List<@Nullable String> texts = session.getAll(keys);
-    for (int i = 0; i < keys.size(); i++) {
-      actions.add(new Action.ReadList(keys.get(i), Values.list(keys.get(i), texts.get(i))));
-    }
+    actions.addAll(Values.lists(keys, session.getAll(keys)));
   }
 
   /// Reads a set by a scan.

@@ -1,7 +1,10 @@
 package io.halcyon.verify.workload;
 
+import io.halcyon.checker.transactions.Action;
 import io.halcyon.checker.transactions.Elements;
 import io.halcyon.verify.database.WrongAnswerException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +15,15 @@ final class Values {
   /// @throws WrongAnswerException if it is no integer; the others alike
   static @Nullable Long register(String key, @Nullable String text) {
     return text == null ? null : number(key, text);
+  }
+
+  /// Returns the reads of lists that had these texts.
+  static List<Action> lists(List<String> keys, List<@Nullable String> texts) {
+    List<Action> reads = new ArrayList<>(keys.size());
+    for (int i = 0; i < keys.size(); i++) {
+      reads.add(new Action.ReadList(keys.get(i), list(keys.get(i), texts.get(i))));
+    }
+    return reads;
   }
 
   static Elements list(String key, @Nullable String text) {

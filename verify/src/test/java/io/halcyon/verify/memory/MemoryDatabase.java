@@ -6,6 +6,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.verify.database.Database;
 import io.halcyon.verify.database.Session;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -26,9 +27,7 @@ public final class MemoryDatabase implements Database {
   private final Turns turns;
   private final boolean transactions;
   private final List<NavigableMap<String, String>> states = new ArrayList<>();
-  private @Nullable MemoryDatabase rows;
-  private @Nullable MemoryDatabase reshaped;
-  private @Nullable MemoryDatabase scanned;
+  private final Map<String, MemoryDatabase> schemas = new HashMap<>();
 
   public MemoryDatabase(Defect defect, long seed, Turns turns, boolean transactions) {
     this.defect = defect;
@@ -45,27 +44,23 @@ public final class MemoryDatabase implements Database {
 
   /// Rows are no keys: they are in a database of their own.
   @Override
-  public synchronized Session sqlSession(int number) {
-    if (rows == null) {
-      rows = new MemoryDatabase(defect, random.nextLong(), turns, transactions);
-    }
-    return rows.session(number);
+  public Session sqlSession(int number) {
+    return schema("rows").session(number);
   }
 
   @Override
-  public synchronized Session reshapedSession(int number) {
-    if (reshaped == null) {
-      reshaped = new MemoryDatabase(defect, random.nextLong(), turns, transactions);
-    }
-    return reshaped.session(number);
+  public Session reshapedSession(int number) {
+    return schema("reshaped").session(number);
   }
 
   @Override
-  public synchronized Session scanningSession(int number) {
-    if (scanned == null) {
-      scanned = new MemoryDatabase(defect, random.nextLong(), turns, transactions);
-    }
-    return scanned.session(number);
+  public Session scanningSession(int number) {
+    return schema("scanned").session(number);
+  }
+
+  private synchronized MemoryDatabase schema(String name) {
+    return schemas.computeIfAbsent(
+        name, _ -> new MemoryDatabase(defect, random.nextLong(), turns, transactions));
   }
 
   @Override
