@@ -10,6 +10,7 @@ public enum Defect {
   FLOOR("floor", "answers do not wait until every node's clock has passed them"),
   FSYNC("fsync", "logs are not forced to disk before they are acknowledged"),
   TERM("term", "entries of an earlier term are appended and applied"),
+  INVALIDATION("invalidation", "the scan cache keeps rows that have changed"),
   PACE("pace", "nodes that have become slow go on leading shards");
 
   private final String title;

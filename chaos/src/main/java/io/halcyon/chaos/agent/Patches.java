@@ -82,6 +82,11 @@ final class Patches implements ClassFileTransformer {
               "io/halcyon/node/floor/FloorKeeper",
               new Replacement(code -> code.iconst_1().ireturn()),
               "passed");
+      case INVALIDATION ->
+          add(
+              "io/halcyon/raftstorage/engine/Stretches",
+              new Replacement(CodeBuilder::return_),
+              "changing");
       case PACE ->
           add(
               "io/halcyon/node/system/SlowNodes",

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -51,6 +52,9 @@ final class InMemoryStorage implements Storage {
 
   /// How often keepers have locked something exclusively.
   final AtomicInteger keptExclusively = new AtomicInteger();
+
+  /// Gets a permit whenever one of those has let go.
+  final Semaphore givenBack = new Semaphore(0);
 
   /// The timestamp of all reads.
   long now = 1;
@@ -127,6 +131,7 @@ final class InMemoryStorage implements Storage {
     private final Savepoints<NavigableMap<byte[], byte[]>> savepoints = new Savepoints<>();
     // Some may be younger than the snapshot.
     private final List<byte[]> deleted = new ArrayList<>();
+    private boolean exclusive;
 
     /// @param sees false for one that only locks
     InMemoryTransaction(boolean sees) {
@@ -276,7 +281,10 @@ final class InMemoryStorage implements Storage {
     @Override
     public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
       if (!sees) {
-        keptExclusively.addAndGet(strength == LockStrength.UPDATE ? 1 : 0);
+        if (strength == LockStrength.UPDATE) {
+          keptExclusively.incrementAndGet();
+          exclusive = true;
+        }
         return new LockedRows(Collections.nCopies(keys.size(), null), new boolean[keys.size()]);
       }
       // The newest versions are locked, so the snapshot moves up to them.
@@ -333,7 +341,12 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public void rollback() {}
+    public void rollback() {
+      if (exclusive) {
+        exclusive = false;
+        givenBack.release();
+      }
+    }
 
     @Override
     public long readTimestamp() {

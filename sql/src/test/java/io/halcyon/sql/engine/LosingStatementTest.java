@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// A statement that is a transaction by itself, and loses again and again (ADR 56).
 class LosingStatementTest implements Timeouts {
@@ -113,6 +114,24 @@ class LosingStatementTest implements Timeouts {
         "with c as (" + SCANS + ") insert into busy select i, 0 from generate_series(2, 10000) i",
         owner);
     assertThat(attempts).isEqualTo(3);
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void theGateOpensWhenItHangs() {
+    loseAfter(400);
+    var _ = storage.givenBack.drainPermits();
+    storage.committing = storage.committing.andThen(this::hangUntilTheGateOpens);
+    session.query(SCANS, owner);
+    assertThat(owner.run("select n from busy")).containsExactly("1");
+  }
+
+  private void hangUntilTheGateOpens(byte[] key) {
+    if (Arrays.equals(key, rows.getFirst())) {
+      assertThat(storage.givenBack.availablePermits()).as("it is closed").isZero();
+      clock.advanceMillis(6_000);
+      storage.givenBack.acquireUninterruptibly();
+    }
   }
 
   @Test
