@@ -11,10 +11,8 @@ import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.plan.PlanNode;
@@ -24,12 +22,11 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -143,6 +140,10 @@ public final class Executor implements EvaluationContext.Subqueries {
   }
 
   Opened open(BoundQuery query, Request request, EvaluationContext context) {
+    BoundQuery postponed = query instanceof BoundQuery.Sort sort ? Effects.postponed(sort) : null;
+    if (postponed != null) {
+      return open(postponed, request, context);
+    }
     PlanRecorder to = recorder;
     if (to == null) {
       return cancellable(opened(query, request, context));
@@ -199,8 +200,7 @@ public final class Executor implements EvaluationContext.Subqueries {
           open(recursion.start(), context).close();
           open(recursion.step(), context).close();
         }
-        yield filtered(
-            Sources.lazily(() -> recursion(recursion, context)), query, request, context);
+        yield filtered(recursion(recursion, context), query, request, context);
       }
       case BoundQuery.Changed rows ->
           filtered(Sources.lazily(() -> Sources.of(changes.rows(rows))), query, request, context);
@@ -254,15 +254,15 @@ public final class Executor implements EvaluationContext.Subqueries {
     subPlans(expressions, inputWidth, context);
     List<CompiledExpression> compiled =
         expressions.stream().map(e -> CompiledExpression.folded(e, inputWidth, context)).toList();
-    BatchSource rows =
-        Sources.mapped(
-            Sources.sliced(input.rows()),
-            batch ->
-                new Batch(
-                    batch.size(), compiled.stream().map(e -> e.evaluate(batch, context)).toList()));
+    UnaryOperator<Batch> computed =
+        batch ->
+            new Batch(
+                batch.size(), compiled.stream().map(e -> e.evaluate(batch, context)).toList());
+    UnaryOperator<BatchSource> step =
+        rows -> filtered(Sources.mapped(rows, computed), kept, expressions.size(), context);
+    boolean sorted = input.sorted() && order.size() == request.order().size();
     return new Opened(
-        filtered(rows, kept, expressions.size(), context),
-        input.sorted() && order.size() == request.order().size());
+        Effects.sparing(Sources.sliced(input.rows()), step, expressions, request, sorted), sorted);
   }
 
   private Opened group(BoundQuery.Group group, Request request, EvaluationContext context) {
@@ -434,31 +434,15 @@ public final class Executor implements EvaluationContext.Subqueries {
     return filtered(rows, table, request, context);
   }
 
-  /// Returns few rows as one batch of their own size. Others may share a larger one's memory, which
-  /// the rounds of a recursion would keep.
-  private static List<Batch> compact(List<Batch> rows, List<OutputColumn> columns) {
-    int count = rows.stream().mapToInt(Batch::size).sum();
-    return count == 0 || count > Batch.ROWS / 2 ? rows : List.of(Batches.copy(rows, columns));
-  }
-
-  /// Runs a recursion to its end (PostgreSQL's documentation, 7.8.2.1).
   private BatchSource recursion(BoundQuery.Recursion recursion, EvaluationContext context) {
-    List<Batch> all = new ArrayList<>();
-    List<SqlType> types = recursion.columns().stream().map(OutputColumn::type).toList();
-    List<Integer> columns = IntStream.range(0, types.size()).boxed().toList();
-    Set<GroupKey> seen = new HashSet<>();
-    List<Batch> last = Sources.all(open(recursion.start(), context), budget);
-    while (true) {
-      if (!recursion.all()) {
-        last = DistinctSource.fresh(last, columns, types, seen);
-      }
-      if (last.isEmpty()) {
-        working.remove(recursion.working());
-        return Sources.of(all);
-      }
-      all.addAll(last);
-      working.put(recursion.working(), last);
-      last = compact(Sources.all(open(recursion.step(), context), budget), recursion.columns());
-    }
+    return new RecursionSource(
+        recursion,
+        () -> Sources.all(open(recursion.start(), context), budget),
+        last -> {
+          working.put(recursion.working(), last);
+          List<Batch> next = Sources.all(open(recursion.step(), context), budget);
+          working.remove(recursion.working());
+          return next;
+        });
   }
 }

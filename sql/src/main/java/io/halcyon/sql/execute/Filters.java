@@ -12,6 +12,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,9 @@ record Filters(Executor executor, EvaluationContext context) {
     List<BoundExpression> others = new ArrayList<>(moved);
     others.addAll(kept);
     executor.subPlans(others, width, context);
-    return new Opened(Executor.filtered(rows.rows(), kept, width, context), rows.sorted());
+    UnaryOperator<BatchSource> step = input -> Executor.filtered(input, kept, width, context);
+    return new Opened(
+        Effects.sparing(rows.rows(), step, kept, request, rows.sorted()), rows.sorted());
   }
 
   /// Returns the condition that a row has one of the values that its possible partners have, if

@@ -1,0 +1,144 @@
+package io.halcyon.sql.execute;
+
+import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.SortKey;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps functions that change something (a sequence, a lock, another session) from being called
+/// for rows that nobody takes, as whole batches would. Stateless.
+final class Effects {
+  /// Volatile, but nobody can tell how often they were called.
+  private static final Set<String> HARMLESS =
+      Set.of("random", "gen_random_uuid", "clock_timestamp", "timeofday");
+
+  private Effects() {}
+
+  private static boolean in(BoundExpression expression) {
+    return (expression instanceof BoundExpression.Call call
+            && call.function().volatility() == Function.Volatility.VOLATILE
+            && !HARMLESS.contains(call.function().name()))
+        || BoundTrees.children(expression).stream().anyMatch(Effects::in);
+  }
+
+  /// Returns what a step makes of rows, each of which becomes one row at most. If it has effects
+  /// and only the first rows are wanted, it gets no more at a time than may still be.
+  ///
+  /// @param evaluated by the step
+  /// @param sorted whether the rows come in the order that the request welcomes
+  static BatchSource sparing(
+      BatchSource input,
+      UnaryOperator<BatchSource> step,
+      List<BoundExpression> evaluated,
+      Request request,
+      boolean sorted) {
+    boolean first = request.rowsMax() < Long.MAX_VALUE && (sorted || request.order().isEmpty());
+    if (!first || evaluated.stream().noneMatch(Effects::in)) {
+      return step.apply(input);
+    }
+    Rations rations = new Rations(input, request.rowsMax());
+    return Sources.mapped(step.apply(rations), rations::delivered);
+  }
+
+  /// Returns the same rows with a select list's effects behind the sort, where PostgreSQL has them
+  /// (its documentation of `SELECT`, "SELECT List"); null if there are none to put there.
+  static @Nullable BoundQuery postponed(BoundQuery.Sort sort) {
+    if (!(sort.input() instanceof BoundQuery.Project list)) {
+      return null;
+    }
+    BitSet keys = new BitSet();
+    sort.keys().forEach(key -> Conjuncts.columns(key.expression(), keys));
+    int shown = sort.columns().size();
+    if (IntStream.range(0, shown).noneMatch(i -> !keys.get(i) && in(list.expressions().get(i)))) {
+      return null;
+    }
+    // What is sorted has the input's columns in their places, and the keys behind them.
+    List<BoundQuery.OutputColumn> columns = new ArrayList<>(list.input().columns());
+    List<BoundExpression> early = carried(list, keys);
+    int[] places = new int[list.columns().size()];
+    for (int key : keys.stream().toArray()) {
+      places[key] = early.size();
+      columns.add(list.columns().get(key));
+      early.add(list.expressions().get(key));
+    }
+    List<SortKey> order =
+        sort.keys().stream()
+            .map(key ->
+                new SortKey(
+                    Conjuncts.moved(key.expression(), places), key.descending(), key.nullsFirst()))
+            .toList();
+    BoundQuery sorted =
+        new BoundQuery.Sort(new BoundQuery.Project(list.input(), columns, early), order, columns);
+    List<BoundExpression> late =
+        IntStream.range(0, shown)
+            .mapToObj(
+                i -> keys.get(i) ? Conjuncts.column(sorted, places[i]) : list.expressions().get(i))
+            .toList();
+    return new BoundQuery.Project(sorted, sort.columns(), late);
+  }
+
+  /// Returns the columns of a select list's input; NULL for those that only its keys look at, or
+  /// nothing.
+  private static List<BoundExpression> carried(BoundQuery.Project list, BitSet keys) {
+    BitSet needed = new BitSet();
+    for (int i = keys.nextClearBit(0);
+        i < list.expressions().size();
+        i = keys.nextClearBit(i + 1)) {
+      Conjuncts.columns(list.expressions().get(i), needed);
+    }
+    List<BoundExpression> carried = new ArrayList<>();
+    for (int i = 0; i < list.input().columns().size(); i++) {
+      BoundExpression column = Conjuncts.column(list.input(), i);
+      carried.add(
+          needed.get(i)
+              ? column
+              : new BoundExpression.Constant(column.at(), column.type(), column.modifier(), null));
+    }
+    return carried;
+  }
+
+  /// Gives as many rows as are still wanted, and one at a time to who wants more than he has said.
+  private static final class Rations implements BatchSource {
+    private final BatchSource input;
+    private long wanted;
+    private @Nullable Batch begun;
+    private int at;
+
+    Rations(BatchSource input, long wanted) {
+      this.input = input;
+      this.wanted = wanted;
+    }
+
+    Batch delivered(Batch rows) {
+      wanted -= rows.size();
+      return rows;
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      Batch rows = begun == null ? input.next() : begun;
+      if (rows == null) {
+        return null;
+      }
+      int[] ration = IntStream.range(at, at + Math.clamp(wanted, 1, rows.size() - at)).toArray();
+      at = (at + ration.length) % rows.size();
+      begun = at == 0 ? null : rows;
+      return rows.select(ration, ration.length);
+    }
+
+    @Override
+    public void close() {
+      input.close();
+    }
+  }
+}
