@@ -1,6 +1,8 @@
 package io.halcyon.router;
 
 import io.halcyon.core.config.Describe;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 
 /// Where a router listens, prefix `router.listen`.
 ///
@@ -31,6 +33,17 @@ public record ListenConfig(
     if (postgresPort < 0 || postgresPort > PORT_MAX) {
       throw new IllegalArgumentException(
           "router.listen.postgres-port is not a port: " + postgresPort);
+    }
+  }
+
+  /// Returns what tells people which machine this is: its name, if all its addresses are bound.
+  String shownHost() {
+    try {
+      return InetAddress.getByName(host).isAnyLocalAddress()
+          ? InetAddress.getLocalHost().getHostName()
+          : host;
+    } catch (UnknownHostException nameless) {
+      return host;
     }
   }
 }

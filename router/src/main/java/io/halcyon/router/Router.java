@@ -6,8 +6,10 @@ import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.activity.ClusterEvents;
+import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.activity.StatementLog;
 import io.halcyon.router.admin.ClusterAdmin;
 import io.halcyon.router.admin.ClusterFigures;
@@ -28,6 +30,10 @@ import io.halcyon.router.pgwire.PostgresServer;
 import io.halcyon.router.rpc.ClusterLink;
 import io.halcyon.router.rpc.RouterServer;
 import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.router.siblings.ClusterSessions;
+import io.halcyon.router.siblings.ClusterTransactions;
+import io.halcyon.router.siblings.OwnAnswers;
+import io.halcyon.router.siblings.Siblings;
 import io.halcyon.router.sql.LoopTimeouts;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.sql.SqlServices;
@@ -75,17 +81,20 @@ public final class Router implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Router.class);
 
   private final RouterConfig config;
+  private final long id = Randomness.identity();
+  private final String shownHost;
   private final ClusterView view = new ClusterView();
   private final Admission admission;
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private @Nullable ClusterAdmin admin;
-  private int grpcPort;
+  private volatile int grpcPort;
   private int httpPort;
   private int postgresPort;
 
   private Router(RouterConfig config) {
     this.config = config;
+    this.shownHost = config.listen().shownHost();
     this.admission = new Admission(config.admission());
   }
 
@@ -171,8 +180,19 @@ public final class Router implements AutoCloseable {
     AtomicInteger sessions = new AtomicInteger((int) (Randomness.identity() >>> 34));
     StatementLog statements =
         new StatementLog(clock, config.console().slowStatement(), metrics::statement);
+    OpenSessions open = new OpenSessions(clock, timeouts, statements, this::shownAddress);
+    TransactionDesk desk = new TransactionDesk(transactions, this::shownAddress);
+    OwnAnswers own = new OwnAnswers(open, desk);
+    Siblings others = cluster.siblings(this::name);
     SqlServices services =
-        new SqlServices(engine, clock, timeouts, sessions::incrementAndGet, access, statements);
+        new SqlServices(
+            engine,
+            clock,
+            timeouts,
+            sessions::incrementAndGet,
+            access,
+            open,
+            new ClusterSessions(own, others));
     SqlSessions sql = new SqlSessions(config.sql(), services);
     Feeds feeds = new Feeds(watches, engine, storage, access, config.watch().feedsMax());
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
@@ -184,7 +204,8 @@ public final class Router implements AutoCloseable {
             front,
             transactions,
             oneShots,
-            new TransactionDesk(transactions, this::grpcAddress),
+            desk,
+            new ClusterTransactions(own, others, desk),
             watches,
             feeds,
             operators,
@@ -194,6 +215,7 @@ public final class Router implements AutoCloseable {
             new TableRestores(storage, engine),
             hlc,
             access));
+    cluster.attend(name(), own);
     if (config.postgres().enabled()) {
       servePostgres(new PostgresServer.Services(services, tls));
     }
@@ -348,6 +370,14 @@ public final class Router implements AutoCloseable {
   /// Returns `host:port` of the gRPC server.
   public String grpcAddress() {
     return config.listen().host() + ":" + grpcPort;
+  }
+
+  private String shownAddress() {
+    return shownHost + ":" + grpcPort;
+  }
+
+  private RouterName name() {
+    return RouterName.newBuilder().setId(id).setAddress(shownAddress()).build();
   }
 
   /// Returns `host:port` of the HTTP server.

@@ -77,6 +77,7 @@ class RouterConfigTest {
             message-bytes-max: 350000
             notification-bytes-max: 360000
             startup-timeout: 36s
+            keep-alive: 37s
           sql:
             sessions-max: 37
             statement-bytes-max: 3800000
@@ -131,7 +132,8 @@ class RouterConfigTest {
                     41,
                     Duration.ofSeconds(39),
                     Duration.ofSeconds(44)),
-                new PostgresConfig(false, 34, 350_000, 360_000, Duration.ofSeconds(36)),
+                new PostgresConfig(
+                    false, 34, 350_000, 360_000, Duration.ofSeconds(36), Duration.ofSeconds(37)),
                 new ConsoleConfig(42, Duration.ofMillis(43)),
                 true));
   }

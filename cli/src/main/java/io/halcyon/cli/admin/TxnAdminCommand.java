@@ -70,6 +70,7 @@ final class TxnAdminCommand implements Runnable {
     row.with("waits for", info.getWaitsForCount() == 0 ? null : info.getWaitsForList());
     row.with("on key", text(info.getWaitsOnKey().toByteArray()));
     row.with("router", info.getRouterAddress());
+    row.with("session", info.getSession() == 0 ? null : info.getSession());
     return row.with("client", info.getClientAddress().isEmpty() ? null : info.getClientAddress())
         .with("label", info.getLabel().isEmpty() ? null : info.getLabel());
   }
@@ -132,7 +133,11 @@ final class TxnAdminCommand implements Runnable {
         throw new ParameterException(options.spec.commandLine(), "--limit must be at least 1");
       }
       try (var connection = options.connectForTransactions()) {
-        List<TxnInfo> all = connection.list(age, blocked, limit);
+        var listing = connection.list(age, blocked, limit);
+        for (String server : listing.silent()) {
+          terminal.err().println("no answer from " + server + ": transactions may be missing");
+        }
+        List<TxnInfo> all = listing.transactions();
         Printer printer = new Printer(terminal, options.format());
         printer.rows(all.stream().map(TxnAdminCommand::row).toList());
         if (all.isEmpty() && !printer.isJson()) {

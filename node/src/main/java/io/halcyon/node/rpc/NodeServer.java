@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The node's gRPC server: the shards' pipeline, watches and checkpoints, membership, admin.
+/// The node's gRPC server: the shards' pipeline, watches and checkpoints, membership, routers'
+/// questions, admin.
 public final class NodeServer implements AutoCloseable {
   private final RpcServer server;
   private final OpenStreams streams;
@@ -51,6 +52,7 @@ public final class NodeServer implements AutoCloseable {
                         new ShardFrames(
                             replicas, clock, services.reading(), scans, services.metrics())))
             .blocking(new MembershipService(services.membership(), streams).bindService())
+            .blocking(new RoutersService(streams).bindService())
             .blocking(new AdminService(services.admin()).bindService())
             .frames(frames)
             .start();

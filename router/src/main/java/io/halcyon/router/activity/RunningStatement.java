@@ -61,6 +61,10 @@ public final class RunningStatement implements AutoCloseable {
     phase = next;
   }
 
+  synchronized Phase phase() {
+    return phase;
+  }
+
   long beganNanos() {
     return beganNanos;
   }

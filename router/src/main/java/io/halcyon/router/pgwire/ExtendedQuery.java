@@ -1,6 +1,6 @@
 package io.halcyon.router.pgwire;
 
-import io.halcyon.router.activity.StatementLog;
+import io.halcyon.router.activity.OpenSession;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.Prepared;
@@ -28,10 +28,16 @@ final class ExtendedQuery {
   private final SqlSession session;
   private final WireClient client;
   private final MessageReader reader;
-  private final StatementLog log;
+  private final OpenSession open;
   private final Map<String, Parsed> statements = new HashMap<>();
   private final Map<String, Portal> portals = new HashMap<>();
   private String text = "";
+
+  /// The unnamed statement, from its Parse until a transaction ends or its client is told about it.
+  private @Nullable Parsed untold;
+
+  /// The portal whose description is to be sent with its rows.
+  private @Nullable Portal owed;
 
   /// A prepared statement.
   ///
@@ -54,11 +60,11 @@ final class ExtendedQuery {
     }
   }
 
-  ExtendedQuery(SqlSession session, WireClient client, MessageReader reader, StatementLog log) {
+  ExtendedQuery(SqlSession session, WireClient client, MessageReader reader, OpenSession open) {
     this.session = session;
     this.client = client;
     this.reader = reader;
-    this.log = log;
+    this.open = open;
     session.sharePrepared(statements.keySet());
   }
 
@@ -98,7 +104,9 @@ final class ExtendedQuery {
         statement == null || (failed && SqlSession.isOwn(statement))
             ? null
             : session.prepare(statement, declared);
-    statements.put(name, new Parsed(sql, statement, prepared));
+    Parsed parsed = new Parsed(sql, statement, prepared);
+    statements.put(name, parsed);
+    untold = name.isEmpty() ? parsed : null;
     client.plain('1');
   }
 
@@ -170,7 +178,7 @@ final class ExtendedQuery {
     return portal;
   }
 
-  void describe(Message message) {
+  void describe(Message message) throws IOException {
     boolean ofStatement = message.int8() == 'S';
     String name = message.text();
     Portal portal = ofStatement ? null : portal(name);
@@ -178,11 +186,34 @@ final class ExtendedQuery {
     if (ofStatement) {
       client.parameters(parsed.prepared() == null ? List.of() : parsed.prepared().parameters());
     }
+    if (portal != null && mayWait(portal)) {
+      owed = portal;
+    } else {
+      describe(parsed, portal == null ? new int[0] : portal.formats);
+    }
+    untold = null;
+  }
+
+  /// Returns whether a portal can be described when it runs. PostgreSQL locks tables from Parse on;
+  /// here their columns may change until Execute, which must not fail a client that has sent both
+  /// at once and relies on nothing yet.
+  @SuppressWarnings("ReferenceEquality") // the same text may have been parsed twice
+  private boolean mayWait(Portal portal) throws IOException {
+    Prepared prepared = portal.parsed.prepared();
+    return portal.parsed == untold
+        && prepared != null
+        && prepared.returnsRows()
+        && portal.formats.length <= 1
+        && portal.cursor == null
+        && reader.isNext('E');
+  }
+
+  private void describe(Parsed parsed, int[] formats) {
     List<OutputColumn> columns = columns(parsed);
     if (columns == null) {
       client.plain('n');
     } else {
-      client.describe(columns, portal == null ? new int[0] : portal.formats);
+      client.describe(columns, formats);
     }
   }
 
@@ -199,19 +230,25 @@ final class ExtendedQuery {
   void execute(Message message) throws IOException {
     String name = message.text();
     int most = message.int32();
+    Portal undescribed = owed;
+    owed = null;
+    if (undescribed != null && !undescribed.equals(portals.get(name))) {
+      describe(undescribed.parsed, undescribed.formats);
+    }
     Portal portal = portal(name);
     Statement statement = portal.parsed.statement();
     if (statement == null) {
       client.emptyQuery();
       return;
     }
-    try (var _ = log.begin(session.identity(), portal.parsed.sql())) {
-      execute(portal, statement, most);
+    try (var _ = open.begin(portal.parsed.sql())) {
+      execute(portal, statement, most, !portal.equals(undescribed));
     }
   }
 
-  private void execute(Portal portal, Statement statement, int most) throws IOException {
-    client.use(portal.formats, false);
+  private void execute(Portal portal, Statement statement, int most, boolean described)
+      throws IOException {
+    client.use(portal.formats, !described);
     Prepared prepared = portal.parsed.prepared();
     if (prepared == null) {
       session.runOwn(statement, client);
@@ -221,15 +258,15 @@ final class ExtendedQuery {
         && session.state() == SqlSession.State.IDLE
         && reader.isNext('S')) {
       // Nothing else belongs to its transaction, so that it may be run again.
-      session.runAlone(prepared, portal.parameters, client);
+      session.runAlone(prepared, portal.parameters, described, client);
     } else {
       try (var _ = session.watch()) {
-        run(portal, prepared, most <= 0 ? Long.MAX_VALUE : most);
+        run(portal, prepared, most <= 0 ? Long.MAX_VALUE : most, described);
       }
     }
   }
 
-  private void run(Portal portal, Prepared prepared, long most) {
+  private void run(Portal portal, Prepared prepared, long most, boolean described) {
     session.requireSound();
     Cursor cursor = portal.cursor;
     if (cursor == null) {
@@ -237,8 +274,9 @@ final class ExtendedQuery {
         throw new SqlError(
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "portal cannot be run anymore");
       }
-      cursor = new Cursor(session.open(prepared, portal.parameters));
+      cursor = new Cursor(session.open(prepared, portal.parameters, described));
       portal.cursor = cursor;
+      client.columns(cursor.columns());
     }
     long count = 0;
     while (count < most) {
@@ -278,6 +316,8 @@ final class ExtendedQuery {
 
   /// A transaction has ended: its portals have ended with it.
   void transactionEnded() {
+    untold = null;
+    owed = null;
     portals.values().forEach(ExtendedQuery::close);
     portals.clear();
   }

@@ -10,6 +10,7 @@ import java.time.Duration;
 /// @param messageBytesMax bytes of one message of a client, at most
 /// @param notificationBytesMax bytes of notifications that wait for one client, at most
 /// @param startupTimeout how long a client may take to say who it is
+/// @param keepAlive how long a connection may be silent before TCP probes it
 @Describe("SQL over the PostgreSQL protocol.")
 public record PostgresConfig(
     @Describe("Whether SQL is served over the PostgreSQL protocol.") boolean enabled,
@@ -18,9 +19,13 @@ public record PostgresConfig(
     @Describe(
             "Bytes of notifications that wait for one client, at most; one that lets more wait loses its connection (53400).")
         int notificationBytesMax,
-    @Describe("How long a client may take to say who it is.") Duration startupTimeout) {
+    @Describe("How long a client may take to say who it is.") Duration startupTimeout,
+    @Describe(
+            "How long a connection may be silent before TCP asks whether its client's machine is still there. Without an answer its session ends after as long again.")
+        Duration keepAlive) {
   public static final PostgresConfig DEFAULT =
-      new PostgresConfig(true, 1_000, 64 << 20, 8 << 20, Duration.ofSeconds(10));
+      new PostgresConfig(
+          true, 1_000, 64 << 20, 8 << 20, Duration.ofSeconds(10), Duration.ofSeconds(30));
 
   public PostgresConfig {
     if (connectionsMax < 1) {
@@ -39,6 +44,10 @@ public record PostgresConfig(
     if (startupTimeout.isNegative() || startupTimeout.isZero()) {
       throw new IllegalArgumentException(
           "router.postgres.startup-timeout must be positive: " + startupTimeout);
+    }
+    if (keepAlive.toSeconds() < KeepAlive.PROBES || keepAlive.toHours() > 8) {
+      throw new IllegalArgumentException(
+          "router.postgres.keep-alive must be between 3 seconds and 8 hours: " + keepAlive);
     }
   }
 }

@@ -3,7 +3,7 @@ package io.halcyon.router.pgwire;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
-import io.halcyon.router.activity.StatementLog;
+import io.halcyon.router.activity.OpenSession;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.error.SqlError;
@@ -14,22 +14,19 @@ import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import java.io.IOException;
 import java.net.Socket;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection, from its first byte to its last. Owned by its thread, except {@link #cancel} and
-/// {@link #end}.
-final class PostgresConnection {
+/// One connection, from its first byte to its last. Owned by its thread, except {@link #end} and
+/// what it does as a {@link OpenSession.Control}.
+final class PostgresConnection implements OpenSession.Control {
   private static final Logger log = LoggerFactory.getLogger(PostgresConnection.class);
   private static final int SSL_REQUEST = 80_877_103;
   private static final int GSS_REQUEST = 80_877_104;
   private static final int CANCEL_REQUEST = 80_877_102;
-  private static final int VERSION_3 = 3;
 
   private final PostgresServer server;
   private final Socket accepted;
@@ -40,6 +37,7 @@ final class PostgresConnection {
   private MessageWriter writer;
   private volatile @Nullable SqlSession session;
   private volatile boolean ending;
+  private volatile boolean terminated;
   private volatile boolean busy;
 
   PostgresConnection(PostgresServer server, Socket accepted, int processId, int secret)
@@ -53,16 +51,34 @@ final class PostgresConnection {
     this.writer = new MessageWriter(accepted.getOutputStream());
   }
 
-  int processId() {
-    return processId;
+  @Override
+  public boolean hasSecret(int known) {
+    return known == secret;
   }
 
-  /// Makes what it does fail, if who asks knows the secret; one that does nothing is left alone, as
-  /// its transaction would be lost. Any thread.
-  void cancel(int knownSecret) {
+  /// A session that does nothing is left alone, as its transaction would be lost.
+  @Override
+  public void cancel() {
     SqlSession now = session;
-    if (knownSecret == secret && now != null && busy) {
+    if (now != null && busy) {
       now.cancel();
+    }
+  }
+
+  @Override
+  public void terminate() {
+    terminated = true;
+    ending = true;
+    cancel();
+    stopReading();
+  }
+
+  /// Wakes the thread that waits for the client, and leaves the way to the client open.
+  private void stopReading() {
+    try {
+      accepted.shutdownInput();
+    } catch (IOException e) {
+      log.atDebug().setCause(e).log("closing a connection");
     }
   }
 
@@ -70,20 +86,18 @@ final class PostgresConnection {
   void end() {
     ending = true;
     if (!busy) {
-      closeSocket();
+      cutOff();
     }
   }
 
   /// Tells the client that there are too many.
   void refuse() {
-    fatal(
-        new SqlError(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already")
-            .withHint("Raise router.postgres.connections-max, or use a pool."));
-    closeSocket();
+    fatal(PostgresServer.tooMany());
+    cutOff();
   }
 
-  /// Cuts the connection off. Any thread.
-  void closeSocket() {
+  @Override
+  public void cutOff() {
     close(accepted);
   }
 
@@ -98,14 +112,17 @@ final class PostgresConnection {
   void run() {
     try {
       socket.setTcpNoDelay(true);
+      KeepAlive.probe(accepted, server.config().keepAlive());
       socket.setSoTimeout((int) server.config().startupTimeout().toMillis());
-      Map<String, String> asked = startup();
+      StartupParameters asked = startup();
       if (asked != null) {
-        boolean proved =
-            new Authentication(server.services().sql().access(), reader, writer)
-                .prove(asked.getOrDefault("user", ""), socket);
-        socket.setSoTimeout(0);
-        serve(asked, proved);
+        try (var _ = server.admit()) {
+          boolean proved =
+              new Authentication(server.services().sql().access(), reader, writer)
+                  .prove(asked.user(), socket);
+          socket.setSoTimeout(0);
+          serve(asked, proved);
+        }
       }
     } catch (ClientGone | IOException e) {
       log.atDebug().setCause(e).log("connection ended");
@@ -132,7 +149,7 @@ final class PostgresConnection {
   }
 
   /// Returns what the client asks for; null if it wants no session.
-  private @Nullable Map<String, String> startup() throws IOException {
+  private @Nullable StartupParameters startup() throws IOException {
     while (true) {
       Message message = reader.startup();
       int version = message.int32();
@@ -140,12 +157,12 @@ final class PostgresConnection {
         case SSL_REQUEST -> secure();
         case GSS_REQUEST -> writer.plain('N');
         case CANCEL_REQUEST -> {
-          server.cancel(message.int32(), message.int32());
+          server.services().sql().everywhere().cancelRequested(message.int32(), message.int32());
           return null;
         }
         default -> {
           requireSecurity();
-          return parameters(message, version);
+          return StartupParameters.read(message, version, writer);
         }
       }
     }
@@ -178,50 +195,9 @@ final class PostgresConnection {
     }
   }
 
-  private Map<String, String> parameters(Message message, int version) {
-    if (version >>> 16 != VERSION_3) {
-      throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "unsupported frontend protocol %d.%d: server supports 3.0"
-              .formatted(version >>> 16, version & 0xFFFF));
-    }
-    Map<String, String> asked = new HashMap<>();
-    int unknown = 0;
-    StringBuilder names = new StringBuilder();
-    for (String name = message.text(); !name.isEmpty(); name = message.text()) {
-      String value = message.text();
-      if (name.startsWith("_pq_.")) {
-        unknown++;
-        names.append(name).append('\0');
-      } else {
-        asked.put(name, value);
-      }
-    }
-    if ((version & 0xFFFF) > 0 || unknown > 0) {
-      writer
-          .begin('v')
-          .int32(VERSION_3 << 16)
-          .int32(unknown)
-          .bytes(names.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8))
-          .end();
-    }
-    if (!asked.containsKey("user")) {
-      throw new SqlError(
-          SqlState.INVALID_AUTHORIZATION, "no PostgreSQL user name specified in startup packet");
-    }
-    return asked;
-  }
-
-  private void serve(Map<String, String> asked, boolean proved) throws IOException {
-    String user = asked.getOrDefault("user", "");
-    String database = asked.getOrDefault("database", user);
-    Map<String, String> wanted = new HashMap<>(asked);
-    wanted.keySet().removeAll(java.util.Set.of("user", "database", "options", "replication"));
-    wanted.putAll(options(asked.getOrDefault("options", "")));
-    if (asked.containsKey("replication") && !asked.get("replication").equals("false")) {
-      throw SqlError.unsupported("the replication protocol");
-    }
-    Settings settings = new Settings(user, wanted);
+  private void serve(StartupParameters asked, boolean proved) throws IOException {
+    String user = asked.user();
+    Settings settings = new Settings(user, asked.settings());
     Access access = server.services().sql().access();
     Caller caller = new Caller(user, proved, accepted.getInetAddress().getHostAddress());
     EngineSession engine = server.services().sql().engine().open();
@@ -233,39 +209,19 @@ final class PostgresConnection {
                 .session(
                     engine,
                     settings,
-                    new Identity(user, database, processId, proved, access.oversight(caller)))) {
+                    new Identity(
+                        user, asked.database(), processId, proved, access.oversight(caller)));
+        OpenSession open = server.services().sql().open().open(opened, caller.from(), this)) {
       session = opened;
       WireClient client = new WireClient(reader, writer, opened::context);
       greet(client, settings);
       Deliveries deliveries =
-          new Deliveries(client, server.config().notificationBytesMax(), this::closeSocket);
+          new Deliveries(client, server.config().notificationBytesMax(), this::cutOff);
       engine.notifications().deliverTo(deliveries.listener());
-      new Conversation(opened, client, deliveries).run();
+      new Conversation(opened, open, client, deliveries).run();
     } finally {
       session = null;
     }
-  }
-
-  /// Takes `-c name=value` and `--name=value` apart.
-  private static Map<String, String> options(String text) {
-    Map<String, String> options = new HashMap<>();
-    String[] words = text.strip().split("(?<!\\\\)\\s+");
-    for (int i = 0; i < words.length; i++) {
-      String word = words[i];
-      if (word.equals("-c") && i + 1 < words.length) {
-        word = words[++i];
-      } else if (word.startsWith("-c")) {
-        word = word.substring(2);
-      } else if (word.startsWith("--")) {
-        word = word.substring(2);
-      }
-      int equals = word.indexOf('=');
-      if (equals > 0) {
-        String value = word.substring(equals + 1).replaceAll("\\\\(.)", "$1");
-        options.put(word.substring(0, equals).replace('-', '_'), value);
-      }
-    }
-    return options;
   }
 
   private void greet(WireClient client, Settings settings) {
@@ -282,19 +238,23 @@ final class PostgresConnection {
     private final SqlSession session;
     private final WireClient client;
     private final ExtendedQuery extended;
-    private final StatementLog statements = server.services().sql().statements();
+    private final OpenSession open;
     private final Deliveries deliveries;
 
-    Conversation(SqlSession session, WireClient client, Deliveries deliveries) {
+    Conversation(SqlSession session, OpenSession open, WireClient client, Deliveries deliveries) {
+      this.open = open;
       this.deliveries = deliveries;
       this.session = session;
       this.client = client;
-      this.extended = new ExtendedQuery(session, client, reader, statements);
+      this.extended = new ExtendedQuery(session, client, reader, open);
     }
 
     void run() throws IOException {
       while (!ending) {
         Message message = next();
+        if (terminated) {
+          break;
+        }
         if (message == null || message.type() == 'X') {
           return;
         }
@@ -338,14 +298,6 @@ final class PostgresConnection {
       return message;
     }
 
-    private void stopReading() {
-      try {
-        socket.shutdownInput();
-      } catch (IOException e) {
-        log.atDebug().setCause(e).log("closing a connection");
-      }
-    }
-
     /// Returns whether the connection goes on.
     private boolean handle(Message message) throws IOException {
       if (client.skipsToSync() && message.type() != 'S') {
@@ -380,6 +332,10 @@ final class PostgresConnection {
           }
         }
       } catch (SqlError e) {
+        if (terminated && e.sqlState().equals(SqlState.QUERY_CANCELED)) {
+          // The client's last news is why its session ends.
+          return true;
+        }
         failed(message, e, sql);
       } catch (RuntimeException | StackOverflowError | LinkageError | InvariantViolation e) {
         if (e instanceof ClientGone gone) {
@@ -389,6 +345,7 @@ final class PostgresConnection {
         failed(message, new SqlError(SqlState.INTERNAL_ERROR, "internal error: " + e), sql);
       }
       if (message.type() == 'Q' || message.type() == 'S') {
+        open.idle();
         deliveries.ready(state());
       }
       return true;
@@ -409,7 +366,7 @@ final class PostgresConnection {
     private void query(String sql) {
       extended.simpleQueryBegins();
       client.use(new int[0], true);
-      try (var _ = statements.begin(session.identity(), sql)) {
+      try (var _ = open.begin(sql)) {
         session.query(sql, client);
       }
       if (session.state() == SqlSession.State.IDLE) {
@@ -420,7 +377,7 @@ final class PostgresConnection {
     private void sync() {
       client.skipToSync(false);
       if (session.state() == SqlSession.State.IMPLICIT) {
-        try (var _ = statements.begin(session.identity(), "COMMIT")) {
+        try (var _ = open.commit()) {
           session.endImplicit();
         }
       }

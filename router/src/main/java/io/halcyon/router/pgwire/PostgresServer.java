@@ -3,6 +3,8 @@ package io.halcyon.router.pgwire;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -11,16 +13,19 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves SQL to PostgreSQL's clients. There is no authentication yet: whoever can connect is who
-/// it says it is, which is logged at start. Thread-safe.
+/// Serves SQL to PostgreSQL's clients. Thread-safe.
 public final class PostgresServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PostgresServer.class);
   private static final int BACKLOG = 256;
+
+  /// Connections beyond the sessions' bound: cancel requests must get through when it is reached.
+  private static final int SPARE = 128;
 
   /// What connections are served with.
   ///
@@ -32,12 +37,14 @@ public final class PostgresServer implements AutoCloseable {
   private final ServerSocket listening;
   private final RandomGenerator random = Randomness.unseeded();
   private final Map<Integer, PostgresConnection> connections = new ConcurrentHashMap<>();
+  private final Semaphore places;
   private volatile boolean closed;
 
   private PostgresServer(PostgresConfig config, Services services, ServerSocket listening) {
     this.config = config;
     this.services = services;
     this.listening = listening;
+    this.places = new Semaphore(config.connectionsMax());
   }
 
   /// Starts to serve.
@@ -78,11 +85,23 @@ public final class PostgresServer implements AutoCloseable {
     return services;
   }
 
-  void cancel(int processId, int secret) {
-    PostgresConnection connection = connections.get(processId);
-    if (connection != null) {
-      connection.cancel(secret);
+  /// A session's place among those that there may be.
+  interface Place extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /// @throws SqlError 53300 if none is left
+  Place admit() {
+    if (!places.tryAcquire()) {
+      throw tooMany();
     }
+    return places::release;
+  }
+
+  static SqlError tooMany() {
+    return new SqlError(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already")
+        .withHint("Raise router.postgres.connections-max, or use a pool.");
   }
 
   private void accept() {
@@ -106,7 +125,7 @@ public final class PostgresServer implements AutoCloseable {
       secret = random.nextInt();
     }
     PostgresConnection connection = new PostgresConnection(this, socket, processId, secret);
-    if (connections.size() >= config.connectionsMax()) {
+    if (connections.size() - SPARE >= config.connectionsMax()) {
       connection.refuse();
       return;
     }
@@ -136,7 +155,7 @@ public final class PostgresServer implements AutoCloseable {
     while (!connections.isEmpty() && services.sql().clock().monotonicNanos() - until < 0) {
       java.util.concurrent.locks.LockSupport.parkNanos(5_000_000);
     }
-    connections.values().forEach(PostgresConnection::closeSocket);
+    connections.values().forEach(PostgresConnection::cutOff);
   }
 
   @Override

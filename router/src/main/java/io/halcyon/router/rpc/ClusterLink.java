@@ -1,28 +1,46 @@
 package io.halcyon.router.rpc;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.router.admin.NodeAdmin;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.RetryConfig;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.router.siblings.OwnAnswers;
+import io.halcyon.router.siblings.Siblings;
 import io.halcyon.router.watch.ShardStreams;
 import io.halcyon.rpc.EventLoops;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// The router's side channels to the cluster: keeps the view fed, and gives watches and
-/// administration their way to the nodes. Thread-safe.
+/// The router's side channels to the cluster: keeps the view fed, and gives watches, administration
+/// and questions to other routers their way to the nodes. Thread-safe.
 public final class ClusterLink implements AutoCloseable {
   private final List<String> contacts;
   private final NodeChannels channels;
+  private final ClusterView view;
+  private final ScheduledExecutorService loop;
+  private final Backoff backoff;
   private final ClusterFeed feed;
+  private volatile @Nullable Attendance attendance;
 
-  private ClusterLink(List<String> contacts, NodeChannels channels, ClusterFeed feed) {
-    this.contacts = contacts;
-    this.channels = channels;
-    this.feed = feed;
+  private ClusterLink(
+      List<String> contacts,
+      ClusterView view,
+      EventLoops loops,
+      RetryConfig retry,
+      PhysicalClock clock) {
+    this.contacts = List.copyOf(contacts);
+    this.channels = new NodeChannels(loops);
+    this.view = view;
+    this.loop = loops.next();
+    this.backoff = new Backoff(retry);
+    this.feed = new ClusterFeed(contacts, channels, view, loop, backoff, clock);
   }
 
   /// Begins to feed the view.
@@ -32,12 +50,9 @@ public final class ClusterLink implements AutoCloseable {
       EventLoops loops,
       RetryConfig retry,
       PhysicalClock clock) {
-    NodeChannels channels = new NodeChannels(loops);
-    ClusterFeed feed =
-        new ClusterFeed(contacts, channels, view, loops.next(), new Backoff(retry), clock);
-    ClusterLink link = new ClusterLink(List.copyOf(contacts), channels, feed);
+    ClusterLink link = new ClusterLink(contacts, view, loops, retry, clock);
     view.onChange(link::follow);
-    feed.start();
+    link.feed.start();
     return link;
   }
 
@@ -55,8 +70,26 @@ public final class ClusterLink implements AutoCloseable {
     return address -> new GrpcNodeAdmin(channels, address);
   }
 
+  /// Returns the way to the other routers.
+  ///
+  /// @param own tells this one's name
+  public Siblings siblings(Supplier<RouterName> own) {
+    return new GrpcSiblings(channels, view, own);
+  }
+
+  /// Begins to answer the other routers' questions. To be called once.
+  public void attend(RouterName own, OwnAnswers answers) {
+    Attendance begun = new Attendance(own, answers, channels, view, loop, backoff);
+    attendance = begun;
+    begun.start();
+  }
+
   @Override
   public void close() {
+    Attendance begun = attendance;
+    if (begun != null) {
+      begun.close();
+    }
     feed.close();
     channels.close();
   }

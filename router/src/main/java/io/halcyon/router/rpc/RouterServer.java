@@ -8,6 +8,7 @@ import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.siblings.ClusterTransactions;
 import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.router.transact.OneShots;
 import io.halcyon.router.transact.TransactionDesk;
@@ -34,6 +35,7 @@ public final class RouterServer implements AutoCloseable {
       Transactions transactions,
       OneShots oneShots,
       TransactionDesk desk,
+      ClusterTransactions everywhere,
       Watches watches,
       Feeds feeds,
       ClusterAdmin admin,
@@ -74,7 +76,11 @@ public final class RouterServer implements AutoCloseable {
             .service(
                 ServerInterceptors.intercept(
                     new TransactionsService(
-                        services.transactions(), services.oneShots(), services.desk(), access),
+                        services.transactions(),
+                        services.oneShots(),
+                        services.desk(),
+                        services.everywhere(),
+                        access),
                     new ClientAddress()))
             .service(new SqlService(services.sql()).bindService())
             .service(new FeedsService(services.feeds()).bindService())

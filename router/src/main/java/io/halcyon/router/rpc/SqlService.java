@@ -85,6 +85,11 @@ final class SqlService extends SqlGrpc.SqlImplBase {
     }
 
     @Override
+    public void giveUp() {
+      back.gone();
+    }
+
+    @Override
     public void complete() {
       back.complete();
     }

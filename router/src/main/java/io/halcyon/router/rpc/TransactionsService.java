@@ -19,22 +19,30 @@ import io.halcyon.proto.v1.TxnStatusRequest;
 import io.halcyon.proto.v1.TxnStatusResponse;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.siblings.ClusterTransactions;
 import io.halcyon.router.transact.OneShots;
 import io.halcyon.router.transact.SessionSink;
 import io.halcyon.router.transact.TransactionDesk;
 import io.halcyon.router.transact.TransactionSession;
 import io.halcyon.router.transact.Transactions;
 import io.halcyon.rpc.Failures;
+import java.util.function.LongFunction;
 
 /// The public service of transactions. Runs on event loops; never blocks.
 final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
   private final Transactions transactions;
   private final OneShots oneShots;
   private final TransactionDesk desk;
+  private final ClusterTransactions everywhere;
   private final Access access;
 
   TransactionsService(
-      Transactions transactions, OneShots oneShots, TransactionDesk desk, Access access) {
+      Transactions transactions,
+      OneShots oneShots,
+      TransactionDesk desk,
+      ClusterTransactions everywhere,
+      Access access) {
+    this.everywhere = everywhere;
     this.transactions = transactions;
     this.oneShots = oneShots;
     this.desk = desk;
@@ -80,19 +88,34 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
   @Override
   public void listTransactions(
       ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> observer) {
-    desk.list(request, reply(observer));
+    apart(observer, _ -> everywhere.list(request));
   }
 
   @Override
   public void getTransaction(
       GetTransactionRequest request, StreamObserver<GetTransactionResponse> observer) {
-    desk.get(request.getTransaction(), UnaryCalls.deadlineMillis(), reply(observer));
+    apart(observer, millis -> everywhere.get(request, millis));
   }
 
   @Override
   public void abortTransaction(
       AbortTransactionRequest request, StreamObserver<AbortTransactionResponse> observer) {
-    desk.abort(request.getTransaction(), UnaryCalls.deadlineMillis(), reply(observer));
+    apart(observer, millis -> everywhere.abort(request, millis));
+  }
+
+  /// Answers on a thread of its own, with what is made of the time that the client has left.
+  private static <R> void apart(StreamObserver<R> observer, LongFunction<R> answer) {
+    long millis = UnaryCalls.deadlineMillis();
+    TransactionDesk.Reply<R> reply = reply(observer);
+    Thread.ofVirtual()
+        .name("halcyon-transactions-admin")
+        .start(() -> {
+          try {
+            reply.answered(answer.apply(millis));
+          } catch (HalcyonException e) {
+            reply.failed(e.failure());
+          }
+        });
   }
 
   private static <R> TransactionDesk.Reply<R> reply(StreamObserver<R> observer) {

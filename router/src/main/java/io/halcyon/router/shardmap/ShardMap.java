@@ -165,6 +165,15 @@ public final class ShardMap {
     return address == null || address.isEmpty() ? null : address;
   }
 
+  /// Returns the gRPC addresses of the nodes that are active.
+  public List<String> activeAddresses() {
+    return state.getNodesList().stream()
+        .filter(node -> node.getLiveness() == NodeRecord.Liveness.ACTIVE)
+        .map(NodeRecord::getRpcAddress)
+        .filter(address -> !address.isEmpty())
+        .toList();
+  }
+
   /// Returns the gRPC address of every known node.
   public Map<Long, String> addresses() {
     return addresses;

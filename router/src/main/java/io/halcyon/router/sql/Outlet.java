@@ -14,6 +14,9 @@ public interface Outlet {
   /// Lets the client send one more request.
   void takeOneMore();
 
+  /// Makes {@link #send} throw from now on, also where it waits. Any thread.
+  void giveUp();
+
   /// Ends the call.
   void complete();
 

@@ -3,6 +3,7 @@ package io.halcyon.router.sql;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.proto.v1.SqlCancel;
 import io.halcyon.proto.v1.SqlDescribe;
 import io.halcyon.proto.v1.SqlDescription;
 import io.halcyon.proto.v1.SqlEnd;
@@ -11,6 +12,7 @@ import io.halcyon.proto.v1.SqlOpen;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import io.halcyon.router.access.Caller;
+import io.halcyon.router.activity.OpenSession;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.error.SqlError;
@@ -33,8 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One session over gRPC: takes requests one after another, on a thread of its own. {@link
-/// #received}, {@link #halfClosed}, {@link #broken} and {@link #end} are called by others.
-public final class SqlConversation {
+/// #received}, {@link #halfClosed}, {@link #broken}, {@link #end} and what it does as a {@link
+/// OpenSession.Control} are called by others.
+public final class SqlConversation implements OpenSession.Control {
   /// Requests that a client may have sent ahead of the one that is being run.
   public static final int PIPELINED_MAX = 32;
 
@@ -59,6 +62,10 @@ public final class SqlConversation {
 
   private volatile boolean gone;
   private volatile boolean ending;
+
+  /// Why nothing more is done for the client; null while it is.
+  private volatile @Nullable String dismissal;
+
   private long lastId;
 
   SqlConversation(Outlet outlet, SqlServices services, int processId, Caller caller) {
@@ -81,10 +88,8 @@ public final class SqlConversation {
   private void cancel(SqlRequest request) {
     long id = request.getCancel().getOf();
     synchronized (lock) {
-      SqlSession session = running;
-      if (session != null && current == id) {
-        session.cancel();
-        requests.add(Optional.of(request)); // wakes it if it waits for data to copy
+      if (running != null && current == id) {
+        cancel();
       } else if (requests.stream().flatMap(Optional::stream).anyMatch(each -> each.getId() == id)) {
         cancelled.add(id);
       }
@@ -99,12 +104,42 @@ public final class SqlConversation {
   /// The client is gone: what is under way is cancelled.
   public void broken() {
     gone = true;
+    cancel();
+    requests.add(Optional.empty());
+  }
+
+  @Override
+  public boolean hasSecret(int secret) {
+    return false;
+  }
+
+  @Override
+  public void cancel() {
     synchronized (lock) {
       SqlSession session = running;
       if (session != null) {
         session.cancel();
+        // Wakes it if it waits for data to copy.
+        requests.add(
+            Optional.of(
+                SqlRequest.newBuilder().setCancel(SqlCancel.newBuilder().setOf(current)).build()));
       }
     }
+  }
+
+  @Override
+  public void terminate() {
+    dismiss("the session was ended by pg_terminate_backend()");
+    cancel();
+  }
+
+  @Override
+  public void cutOff() {
+    outlet.giveUp();
+  }
+
+  private void dismiss(String why) {
+    dismissal = why;
     requests.add(Optional.empty());
   }
 
@@ -117,10 +152,12 @@ public final class SqlConversation {
   /// @param oversight watches over what the client does
   void run(Oversight oversight) {
     try {
-      if (ended(oversight)) {
+      converseToTheEnd(oversight);
+      String why = ending ? "the router is shutting down" : dismissal;
+      if (why == null) {
         outlet.complete();
       } else {
-        outlet.fail(new Failure.Unavailable("the router is shutting down"));
+        outlet.fail(new Failure.Unavailable(why));
       }
     } catch (MessageClient.OutOfOrder e) {
       outlet.fail(new Failure.Invalid(String.valueOf(e.getMessage())));
@@ -130,17 +167,12 @@ public final class SqlConversation {
     }
   }
 
-  /// Converses to the end.
-  ///
-  /// @return whether it is the client that has ended it
-  private boolean ended(Oversight oversight) {
+  private void converseToTheEnd(Oversight oversight) {
     try {
       converse(oversight);
     } catch (ClientGone e) {
       log.atDebug().setCause(e).log("a session of SQL ended");
-      return !ending;
     }
-    return !ending;
   }
 
   private void converse(Oversight oversight) {
@@ -166,15 +198,16 @@ public final class SqlConversation {
       return;
     }
     try (SqlSession session =
-        services.session(
-            services.engine().open(),
-            settings,
-            new Identity(user, database, processId, caller.authenticated(), oversight))) {
+            services.session(
+                services.engine().open(),
+                settings,
+                new Identity(user, database, processId, caller.authenticated(), oversight));
+        OpenSession shown = services.open().open(session, caller.from(), this)) {
       MessageClient client = new MessageClient(outlet, this::nextOfCopy, session::context);
       client.answers(first.getId(), false);
       Settings.REPORTED.forEach(name -> client.setting(name, settings.get(name)));
       send(first.getId(), SqlEnd.getDefaultInstance());
-      answerAll(session, client);
+      answerAll(session, shown, client);
     }
   }
 
@@ -187,6 +220,9 @@ public final class SqlConversation {
       SqlRequest request = requests.take().orElse(null);
       if (gone) {
         throw new ClientGone(new EOFException("the call was cancelled"));
+      }
+      if (dismissal != null) {
+        return null;
       }
       if (request != null && !request.hasCancel()) {
         outlet.takeOneMore();
@@ -220,16 +256,21 @@ public final class SqlConversation {
     lastId = request.getId();
   }
 
-  private void answerAll(SqlSession session, MessageClient client) {
+  private void answerAll(SqlSession session, OpenSession shown, MessageClient client) {
     while (true) {
-      SqlRequest request = next();
+      SqlRequest request;
+      try (var _ =
+          session.watchIdle(
+              () -> dismiss("the session was ended by idle_in_transaction_session_timeout"))) {
+        request = next();
+      }
       if (request == null) {
         return;
       }
       switch (request.getKindCase()) {
         case EXECUTE, DESCRIBE -> {
           requireNewer(request);
-          answer(request, session, client);
+          answer(request, session, shown, client);
         }
         case COPY_DATA, COPY_END, CANCEL -> {
           // What is left of a copy that has failed, and of a cancel that has done its work.
@@ -242,7 +283,8 @@ public final class SqlConversation {
     }
   }
 
-  private void answer(SqlRequest request, SqlSession session, MessageClient client) {
+  private void answer(
+      SqlRequest request, SqlSession session, OpenSession shown, MessageClient client) {
     long id = request.getId();
     SqlExecute execute = request.getExecute();
     client.answers(id, execute.getAsText());
@@ -257,7 +299,7 @@ public final class SqlConversation {
         throw SqlError.cancelled();
       }
       if (request.hasExecute()) {
-        try (var _ = services.statements().begin(session.identity(), sql)) {
+        try (var _ = shown.begin(sql)) {
           execute(execute, session, client);
         }
       } else {
@@ -279,6 +321,7 @@ public final class SqlConversation {
         running = null;
       }
     }
+    shown.idle();
     send(id, end.setTransaction(transaction(session)).build());
   }
 

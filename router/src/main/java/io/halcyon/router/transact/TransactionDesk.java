@@ -1,13 +1,10 @@
 package io.halcyon.router.transact;
 
-import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.proto.v1.AbortTransactionResponse;
 import io.halcyon.proto.v1.GetTransactionResponse;
-import io.halcyon.proto.v1.ListTransactionsRequest;
-import io.halcyon.proto.v1.ListTransactionsResponse;
 import io.halcyon.proto.v1.TxnEnd;
 import io.halcyon.proto.v1.TxnInfo;
 import io.halcyon.proto.v1.TxnStatusRequest;
@@ -19,14 +16,12 @@ import io.halcyon.sql.role.KeyUse;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe; never blocks. Answers come on an event loop or at once.
 public final class TransactionDesk {
-  private static final int LIST_DEFAULT = 1_000;
-  private static final int LIST_MAX = 10_000;
-
   private final Transactions transactions;
   private final Supplier<String> routerAddress;
 
@@ -107,67 +99,31 @@ public final class TransactionDesk {
         });
   }
 
-  /// Lists the transactions of this router, the oldest first.
-  public void list(ListTransactionsRequest request, Reply<ListTransactionsResponse> reply) {
-    long after = pageStart(request.getPageToken());
-    int limit = request.getLimit() == 0 ? LIST_DEFAULT : request.getLimit();
-    if (limit < 0 || limit > LIST_MAX || after < 0 || request.getMinAgeMillis() < 0) {
-      reply.failed(new Failure.Invalid("limit, age or page token out of range"));
-      return;
-    }
-    TransactionViews.of(
-        transactions.all(),
-        routerAddress.get(),
-        views -> reply.answered(page(request, limit, after, views)));
+  /// Tells of all transactions of this router.
+  public CompletableFuture<List<TxnInfo>> all() {
+    return TransactionViews.of(transactions.all(), routerAddress.get());
   }
 
-  private static ListTransactionsResponse page(
-      ListTransactionsRequest request, int limit, long after, List<TransactionViews.View> views) {
-    Set<TxnId> blocking = new HashSet<>();
-    views.forEach(view -> view.waitsFor().forEach(other -> blocking.add(other.id())));
-    List<TransactionViews.View> wanted = new ArrayList<>(views);
-    wanted.removeIf(view ->
-        view.number() <= after
-            || view.info().getAgeMillis() < request.getMinAgeMillis()
-            || (request.getOnlyBlockedOrBlocking()
-                && view.waitsFor().isEmpty()
-                && !blocking.contains(view.id())));
-    wanted.sort(Comparator.comparingLong(TransactionViews.View::number));
-    ListTransactionsResponse.Builder page = ListTransactionsResponse.newBuilder();
-    wanted.stream().limit(limit).forEach(view -> page.addTransactions(view.info()));
-    if (wanted.size() > limit) {
-      page.setNextPageToken(ByteString.copyFromUtf8(Long.toString(wanted.get(limit - 1).number())));
-    }
-    return page.build();
+  /// Tells of the transaction of a name if it is this router's, and else of none.
+  public CompletableFuture<List<TxnInfo>> own(String name) {
+    TransactionDriver own = find(name);
+    return TransactionViews.of(own == null ? List.of() : List.of(own), routerAddress.get());
   }
 
-  /// Returns the number of the last one of the page before; 0 for the first page, negative if the
-  /// token is none.
-  private static long pageStart(ByteString token) {
-    if (token.isEmpty()) {
-      return 0;
-    }
-    try {
-      return token.size() > Long.BYTES * 3 ? -1 : Long.parseLong(token.toStringUtf8());
-    } catch (NumberFormatException e) {
-      return -1;
-    }
+  /// Returns whether the transaction of a name is this router's.
+  public boolean coordinates(String name) {
+    return find(name) != null;
   }
 
-  /// Tells of one transaction.
+  private @Nullable TransactionDriver find(String name) {
+    Owner owner = TransactionNames.owner(name);
+    return owner == null ? null : transactions.find(owner);
+  }
+
+  /// Tells what the anchor of a transaction knows of it.
   public void get(String name, long millis, Reply<GetTransactionResponse> reply) {
     TransactionNames.Named named = named(name, reply);
     if (named == null) {
-      return;
-    }
-    TransactionDriver own = transactions.find(named.id().owner());
-    if (own != null) {
-      TransactionViews.of(
-          List.of(own),
-          routerAddress.get(),
-          views ->
-              reply.answered(
-                  GetTransactionResponse.newBuilder().setInfo(views.getFirst().info()).build()));
       return;
     }
     Key anchor = named.anchor();

@@ -57,7 +57,6 @@ final class TransactionDriver {
   private final Origin origin;
   private final CommitWatch watch;
   private final Contender contender;
-  private final long number;
   private final long bornMillis;
   private long saidMillis;
   private long bufferedBytes;
@@ -80,7 +79,6 @@ final class TransactionDriver {
     this.origin = origin;
     this.watch = new CommitWatch(transactions.events(), transactions.conflicts());
     this.contender = new Contender(transactions, strand, coordinator);
-    this.number = transactions.nextNumber();
     this.bornMillis = transactions.millis();
     this.saidMillis = bornMillis;
   }
@@ -95,11 +93,6 @@ final class TransactionDriver {
 
   Origin origin() {
     return origin;
-  }
-
-  /// Returns its place among the transactions of this router, by age.
-  long number() {
-    return number;
   }
 
   long ageMillis() {

@@ -3,6 +3,7 @@ package io.halcyon.router.transact;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import java.nio.ByteBuffer;
@@ -46,8 +47,23 @@ final class TransactionNames {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /// Returns what a name says; null if it is none.
+  /// Returns whom a name stands for, in whichever attempt and at whatever anchor; null if it is
+  /// none.
+  static @Nullable Owner owner(String name) {
+    Named named = read(name);
+    return named == null ? null : named.id().owner();
+  }
+
+  /// Returns what a name says, unless that is an anchor which is no user's key; null if it is none.
   static @Nullable Named parse(String name) {
+    Named named = read(name);
+    Key anchor = named == null ? null : named.anchor();
+    return anchor == null || StoredKey.isUser(anchor.bytes(), 0, anchor.bytes().length)
+        ? named
+        : null;
+  }
+
+  private static @Nullable Named read(String name) {
     if (name.length() > TEXT_MAX) {
       return null;
     }
@@ -65,8 +81,7 @@ final class TransactionNames {
     TxnId id = new TxnId(request, buffer.getLong(), buffer.getInt());
     byte[] anchor = new byte[buffer.remaining()];
     buffer.get(anchor);
-    boolean sound = request.createdMillis() >= 0 && id.attempt() >= 0;
-    if (!sound || (anchor.length > 0 && !StoredKey.isUser(anchor, 0, anchor.length))) {
+    if (request.createdMillis() < 0 || id.attempt() < 0) {
       return null;
     }
     return new Named(id, anchor.length == 0 ? null : new Key(anchor));

@@ -3,6 +3,7 @@ package io.halcyon.router.transact;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.watch.ChangedKeys;
 import io.halcyon.router.watch.Watches;
@@ -11,6 +12,7 @@ import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.TableUses;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
@@ -73,6 +75,11 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
+  public TableUses tableUses() {
+    return OpenSession.tablesOfThread();
+  }
+
+  @Override
   public KeyWatch watch(List<byte[]> prefixes, long after) {
     return ChangedKeys.after(watches, prefixes, after);
   }
@@ -89,8 +96,8 @@ public final class TransactionStorage implements Storage {
             transactions.nextRequest(), Transactions.nextCoordinator(), null, isolation, readAt);
     Strand strand = new Strand();
     boolean readOnly = mode.readOnly() || readAt != 0;
-    TransactionDriver driver =
-        transactions.begin(strand, settings, start, new Origin("", "sql", isolation, readOnly));
+    Origin origin = new Origin("", "sql", isolation, readOnly, OpenSession.ofThread());
+    TransactionDriver driver = transactions.begin(strand, settings, start, origin);
     return new StoredTransaction(transactions, driver, bulk);
   }
 

@@ -4,51 +4,26 @@ import io.halcyon.proto.v1.TxnInfo;
 import io.halcyon.proto.v1.TxnIsolation;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.record.Key;
-import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 
-/// Looks at transactions, each on its own strand, and hands the views on when it has all.
+/// Looks at transactions, each on its own strand.
 final class TransactionViews {
-  /// What one transaction was at when it was looked at.
-  ///
-  /// @param number its place by age
-  record View(long number, TxnId id, List<TxnRef> waitsFor, TxnInfo info) {}
+  private TransactionViews() {}
 
-  private final List<View> views = new ArrayList<>(); // guarded by itself
-  private final int expected;
-  private final Consumer<List<View>> then;
-
-  private TransactionViews(int expected, Consumer<List<View>> then) {
-    this.expected = expected;
-    this.then = then;
+  static CompletableFuture<List<TxnInfo>> of(Collection<TransactionDriver> drivers, String router) {
+    List<CompletableFuture<TxnInfo>> views =
+        drivers.stream()
+            .map(driver ->
+                CompletableFuture.supplyAsync(() -> view(driver, router), driver.strand()::execute))
+            .toList();
+    return CompletableFuture.allOf(views.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> views.stream().map(CompletableFuture::join).toList());
   }
 
-  static void of(Collection<TransactionDriver> drivers, String router, Consumer<List<View>> then) {
-    if (drivers.isEmpty()) {
-      then.accept(List.of());
-      return;
-    }
-    TransactionViews views = new TransactionViews(drivers.size(), then);
-    drivers.forEach(driver -> driver.strand().execute(() -> views.add(view(driver, router))));
-  }
-
-  private void add(View view) {
-    List<View> all;
-    synchronized (views) {
-      views.add(view);
-      if (views.size() < expected) {
-        return;
-      }
-      all = List.copyOf(views);
-    }
-    then.accept(all);
-  }
-
-  private static View view(TransactionDriver driver, String router) {
+  private static TxnInfo view(TransactionDriver driver, String router) {
     Coordinator coordinator = driver.coordinator();
     Origin origin = driver.origin();
     TxnInfo.Builder info =
@@ -65,6 +40,7 @@ final class TransactionViews {
             .setState(state(driver))
             .setLabel(origin.label())
             .setClientAddress(origin.client())
+            .setSession(origin.session())
             .setRouterAddress(router)
             .setAgeMillis(driver.ageMillis())
             .setIdleMillis(driver.idleMillis())
@@ -75,13 +51,12 @@ final class TransactionViews {
     if (txn != null) {
       info.setAnchor(Answers.user(txn.anchor()));
     }
-    List<TxnRef> waitsFor = coordinator.waitsFor();
-    waitsFor.forEach(other -> info.addWaitsFor(TransactionNames.of(other)));
+    coordinator.waitsFor().forEach(other -> info.addWaitsFor(TransactionNames.of(other)));
     Key key = coordinator.waitsOn();
     if (key != null) {
       info.setWaitsOnKey(Answers.user(key));
     }
-    return new View(driver.number(), coordinator.id(), waitsFor, info.build());
+    return info.build();
   }
 
   private static TxnInfo.State state(TransactionDriver driver) {

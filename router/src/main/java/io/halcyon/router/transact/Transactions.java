@@ -176,10 +176,6 @@ public final class Transactions {
     return Randomness.identity();
   }
 
-  long nextNumber() {
-    return numbers.incrementAndGet();
-  }
-
   @Nullable TransactionDriver find(Owner owner) {
     return open.get(owner);
   }

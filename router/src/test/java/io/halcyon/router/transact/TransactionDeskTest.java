@@ -65,9 +65,11 @@ class TransactionDeskTest {
   }
 
   private List<TxnInfo> list(ListTransactionsRequest.Builder request) {
-    Answer<ListTransactionsResponse> answer =
-        ask(reply -> router.desk.list(request.build(), reply));
-    return answer.response().getTransactionsList();
+    return page(request).getTransactionsList();
+  }
+
+  private ListTransactionsResponse page(ListTransactionsRequest.Builder request) {
+    return TransactionLists.page(request.build(), router.desk.all().resultNow());
   }
 
   private AbortTransactionResponse abort(TxnHarness.VirtualRouter where, String name) {
@@ -107,13 +109,8 @@ class TransactionDeskTest {
     assertThat(list(ListTransactionsRequest.newBuilder().setOnlyBlockedOrBlocking(true)))
         .hasSize(2);
     assertThat(list(ListTransactionsRequest.newBuilder().setMinAgeMillis(320))).hasSize(1);
-    Answer<ListTransactionsResponse> first =
-        ask(reply ->
-            router.desk.list(ListTransactionsRequest.newBuilder().setLimit(2).build(), reply));
-    assertThat(
-            list(
-                ListTransactionsRequest.newBuilder()
-                    .setPageToken(first.response().getNextPageToken())))
+    ListTransactionsResponse first = page(ListTransactionsRequest.newBuilder().setLimit(2));
+    assertThat(list(ListTransactionsRequest.newBuilder().setPageToken(first.getNextPageToken())))
         .hasSize(1);
     holder.say(commit());
     assertThat(waiter.answer(waits).hasRows()).isTrue();

@@ -3,8 +3,10 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
+import io.halcyon.sql.storage.TableUses;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,14 +21,20 @@ final class Claims implements AutoCloseable {
   // Guarded by this.
   private final Gates gates;
   private final Set<Integer> wanted = new HashSet<>();
+  private final TableUses shown;
+  private List<Integer> newest = List.of();
 
   Claims(Storage storage) {
+    this.shown = storage.tableUses();
     this.gates = new Gates(storage, LockStrength.SHARE);
   }
 
   /// Takes note of tables; returns whether there are any that are not locked.
   synchronized boolean want(Collection<Integer> tables) {
-    wanted.addAll(tables);
+    newest = tables.stream().filter(table -> !wanted.contains(table)).toList();
+    if (wanted.addAll(newest)) {
+      shown.note(this, TableUses.Kind.USES, wanted);
+    }
     return !gates.holds(wanted);
   }
 
@@ -34,13 +42,27 @@ final class Claims implements AutoCloseable {
   ///
   /// @param waiting called now and then meanwhile; may throw
   synchronized void lock(Runnable waiting) {
-    var _ =
-        gates.take(
-            wanted,
-            () -> {
-              waiting.run();
-              return true;
-            });
+    try {
+      var _ =
+          gates.take(
+              wanted,
+              () -> {
+                showWaiting();
+                waiting.run();
+                return true;
+              });
+    } finally {
+      shown.forget(gates);
+      shown.note(this, TableUses.Kind.USES, wanted);
+    }
+  }
+
+  private void showWaiting() {
+    shown.note(
+        this,
+        TableUses.Kind.USES,
+        wanted.stream().filter(table -> !newest.contains(table)).toList());
+    shown.note(gates, TableUses.Kind.AWAITS_USE, newest);
   }
 
   /// Locks those that no change has yet.
@@ -55,6 +77,7 @@ final class Claims implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    shown.forget(this);
     wanted.clear();
     gates.close();
   }

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.LeaseStore;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
+import io.halcyon.sql.storage.TableUses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,6 +60,7 @@ final class SchemaChange implements AutoCloseable {
   private final BooleanSupplier locking;
   private final CountDownLatch over = new CountDownLatch(1);
   private final Set<Integer> closed = new HashSet<>();
+  private final TableUses shown;
   private boolean kept;
   private long notAfter;
 
@@ -70,6 +72,7 @@ final class SchemaChange implements AutoCloseable {
   ///   (docs/adr/0056); asked by any thread
   SchemaChange(Storage storage, CatalogLeases own, PhysicalClock clock, BooleanSupplier locking) {
     this.storage = storage;
+    this.shown = storage.tableUses();
     this.own = own;
     this.clock = clock;
     this.locking = locking;
@@ -124,13 +127,23 @@ final class SchemaChange implements AutoCloseable {
     }
     boolean once = impatient || !closed.isEmpty();
     List<Integer> open = tables.stream().filter(table -> !closed.contains(table)).toList();
-    Runnable waiting = patience.begin();
+    shown.note(open, TableUses.Kind.AWAITS_CHANGE, open);
+    try {
+      closeInTurns(open, once, patience.begin(), meanwhile);
+      closed.addAll(open);
+      shown.note(this, TableUses.Kind.CHANGES, closed);
+    } finally {
+      shown.forget(open);
+    }
+  }
+
+  private void closeInTurns(
+      List<Integer> open, boolean once, Runnable waiting, Runnable meanwhile) {
     Duration span = TRY_MIN;
     while (true) {
       keepLeasesAway(Duration.ZERO);
       meanwhile.run();
       if (tryToClose(open, within(span, waiting)) || once) {
-        closed.addAll(open);
         return;
       }
       lower();
@@ -229,6 +242,7 @@ final class SchemaChange implements AutoCloseable {
   private synchronized void openGates() {
     gates.forEach(Gates::close);
     gates.clear();
+    shown.forget(this);
   }
 
   /// Returns a snapshot in which no lease holds; 0 if one does.

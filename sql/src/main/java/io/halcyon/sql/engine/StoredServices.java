@@ -20,11 +20,13 @@ import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.PrivilegeQuestion;
+import io.halcyon.sql.role.SessionRights;
 import io.halcyon.sql.session.AdvisoryLock;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SessionServices.SequencePosition;
+import io.halcyon.sql.session.Sessions;
 import io.halcyon.sql.system.Rights;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
@@ -141,6 +143,21 @@ final class StoredServices implements SessionServices {
   @Override
   public List<JobReport> jobs(String user) {
     return engine.jobs().reports(Objects.requireNonNull(authority), user);
+  }
+
+  @Override
+  public Sessions sessions() {
+    return above.sessions();
+  }
+
+  @Override
+  public SessionRights sessionRights(SessionContext session) {
+    return new SessionRights(view().snapshot(), session);
+  }
+
+  @Override
+  public List<Integer> blockers(int processId) {
+    return above.blockers(processId);
   }
 
   @Override

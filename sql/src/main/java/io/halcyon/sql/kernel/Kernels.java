@@ -33,6 +33,7 @@ public final class Kernels {
     EnumFunctions.define(TABLE);
     AdvisoryLockFunctions.define(TABLE);
     NotificationFunctions.define(TABLE);
+    SignalFunctions.define(TABLE);
     PrivilegeFunctions.define(TABLE);
     JsonbFunctions.define(TABLE);
     JsonBuildFunctions.define(TABLE);

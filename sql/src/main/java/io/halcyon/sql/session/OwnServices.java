@@ -1,16 +1,22 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.engine.EngineSession;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// What the session itself tells functions. Owned by its thread.
+/// What the session itself tells the functions of one statement. Owned by its thread.
 final class OwnServices implements SessionServices {
   private final EngineSession engine;
   private final Settings settings;
   private final Identity identity;
+  private final Sessions sessions;
+  private @Nullable Map<Integer, SortedSet<Integer>> blockers;
 
-  OwnServices(EngineSession engine, Settings settings, Identity identity) {
+  OwnServices(EngineSession engine, Settings settings, Identity identity, Sessions sessions) {
+    this.sessions = sessions;
     this.engine = engine;
     this.settings = settings;
     this.identity = identity;
@@ -61,6 +67,19 @@ final class OwnServices implements SessionServices {
   @Override
   public Oversight oversight() {
     return identity.oversight();
+  }
+
+  @Override
+  public Sessions sessions() {
+    return sessions;
+  }
+
+  @Override
+  public List<Integer> blockers(int processId) {
+    if (blockers == null) {
+      blockers = sessions.blockers();
+    }
+    return List.copyOf(blockers.getOrDefault(processId, Collections.emptySortedSet()));
   }
 
   @Override

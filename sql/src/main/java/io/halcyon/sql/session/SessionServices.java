@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.role.SessionRights;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
@@ -233,6 +234,21 @@ public interface SessionServices {
   /// @param part number of a column; 0 for the object
   default @Nullable String comment(long oid, String catalog, int part) {
     return null;
+  }
+
+  /// Returns the sessions of the cluster, whatever the user's rights.
+  default Sessions sessions() {
+    return Sessions.NONE;
+  }
+
+  /// Returns what the user may do with them.
+  default SessionRights sessionRights(SessionContext session) {
+    throw SqlError.unsupported("a signal outside of a session");
+  }
+
+  /// Returns the sessions that one waits for, as it was when the statement first asked about any.
+  default List<Integer> blockers(int processId) {
+    return List.of();
   }
 
   /// Returns the number that a client needs to cancel what the session does.

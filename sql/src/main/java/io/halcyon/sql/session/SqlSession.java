@@ -56,6 +56,7 @@ public final class SqlSession implements AutoCloseable {
   private final RandomGenerator random = Randomness.unseeded();
   private final LongSupplier nowMicros;
   private final Timeouts timeouts;
+  private final Sessions sessions;
   private final Runs runs;
   private final NamedStatements named;
   private final CursorStatements cursors;
@@ -71,12 +72,14 @@ public final class SqlSession implements AutoCloseable {
       Settings settings,
       Identity identity,
       LongSupplier nowMicros,
-      Timeouts timeouts) {
+      Timeouts timeouts,
+      Sessions sessions) {
     this.engine = engine;
     this.settings = settings;
     this.identity = identity;
     this.nowMicros = nowMicros;
     this.timeouts = timeouts;
+    this.sessions = sessions;
     this.runs = new Runs(this, timeouts);
     this.named = new NamedStatements(this);
     this.cursors = new CursorStatements(this);
@@ -148,7 +151,7 @@ public final class SqlSession implements AutoCloseable {
         identity.database(),
         parsed.searchPath(),
         random,
-        new OwnServices(engine, settings, identity));
+        new OwnServices(engine, settings, identity, sessions));
   }
 
   private ParsedSettings parsed() {
@@ -359,17 +362,20 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Opens the rows of a prepared statement for the extended protocol.
-  public Rows open(Prepared prepared, @Nullable Object[] parameters) {
+  ///
+  /// @param described whether the client has been told what it returns, and relies on it
+  public Rows open(Prepared prepared, @Nullable Object[] parameters, boolean described) {
     statementBegins();
     requireSound();
     beginImplicit();
-    return open(new Runs.Filled(prepared, parameters, true));
+    return open(new Runs.Filled(prepared, parameters, described));
   }
 
   /// Runs a prepared statement of the extended protocol as a transaction by itself. When this
   /// returns or throws, none is under way.
-  public void runAlone(Prepared prepared, @Nullable Object[] parameters, Client client) {
-    runWhole(() -> new Runs.Filled(prepared, parameters, true), client);
+  public void runAlone(
+      Prepared prepared, @Nullable Object[] parameters, boolean described, Client client) {
+    runWhole(() -> new Runs.Filled(prepared, parameters, described), client);
   }
 
   void beginImplicit() {

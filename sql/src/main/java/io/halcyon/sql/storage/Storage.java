@@ -96,4 +96,9 @@ public interface Storage {
       transaction.rollback();
     }
   }
+
+  /// Returns those of the session that the calling thread serves, if anybody can ask for them.
+  default TableUses tableUses() {
+    return new TableUses();
+  }
 }

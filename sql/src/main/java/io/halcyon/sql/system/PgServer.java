@@ -20,7 +20,7 @@ final class PgServer {
   static final long PG_CATALOG = 11;
   static final long DEFAULT_COLLATION = 100;
   private static final long INFORMATION_SCHEMA = 13_000;
-  private static final long DATABASE = 5;
+  static final long DATABASE = 5;
 
   private PgServer() {}
 

@@ -40,6 +40,7 @@ public final class SystemTables implements Tables {
               PgDefaultAcl.tables(),
               PgEmpty.tables(),
               JobRows.tables(),
+              ActivityRows.tables(),
               InformationSchema.tables(),
               InformationColumns.tables(),
               InformationConstraints.tables())

@@ -11,6 +11,7 @@ import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Oversight;
+import io.halcyon.sql.session.Sessions;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
@@ -37,7 +38,8 @@ class LosingStatementTest implements Timeouts {
           new Settings("alice", Map.of()),
           new Identity("alice", "test", 1, true, Oversight.NONE),
           () -> 0,
-          this);
+          this,
+          Sessions.NONE);
   private Runnable betweenAttempts = () -> {};
   private int attempts;
 

@@ -8,6 +8,7 @@ import io.halcyon.sql.session.Client;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.KeptStatement;
 import io.halcyon.sql.session.Oversight;
+import io.halcyon.sql.session.Sessions;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
@@ -50,7 +51,8 @@ public final class SessionRunner implements Client {
             new Settings("test", Map.of()),
             new Identity("test", "test", 1, false, Oversight.NONE),
             () -> 0,
-            NEVER);
+            NEVER,
+            Sessions.NONE);
   }
 
   /// Runs a text. Returns its rows, each as its texts with commas between.

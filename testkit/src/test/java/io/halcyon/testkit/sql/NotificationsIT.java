@@ -1,5 +1,6 @@
 package io.halcyon.testkit.sql;
 
+import static io.halcyon.testkit.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,7 +57,8 @@ class NotificationsIT {
                     usual.connectionsMax(),
                     usual.messageBytesMax(),
                     WAITING_BYTES_MAX,
-                    usual.startupTimeout()));
+                    usual.startupTimeout(),
+                    usual.keepAlive()));
     second = Router.start(config);
   }
 
@@ -76,14 +78,6 @@ class NotificationsIT {
 
   private static Connection other() throws SQLException {
     return connect(second.postgresAddress());
-  }
-
-  private static void run(Connection connection, String... texts) throws SQLException {
-    for (String sql : texts) {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute(sql);
-      }
-    }
   }
 
   private static List<String> ask(Connection connection, String sql) throws SQLException {

@@ -1,5 +1,6 @@
 package io.halcyon.testkit.sql;
 
+import static io.halcyon.testkit.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -62,12 +63,6 @@ class SchemaChangeIT {
 
   private static Connection connect(String address) throws SQLException {
     return DriverManager.getConnection("jdbc:postgresql://" + address + "/halcyon?user=test");
-  }
-
-  private static void run(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 
   private static String ask(Connection connection, String sql) throws SQLException {

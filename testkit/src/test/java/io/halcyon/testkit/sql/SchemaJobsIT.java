@@ -1,5 +1,6 @@
 package io.halcyon.testkit.sql;
 
+import static io.halcyon.testkit.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -106,12 +107,6 @@ class SchemaJobsIT {
         DriverManager.getConnection("jdbc:postgresql://" + address + "/halcyon?user=test");
     run(connection, "set search_path = " + schema);
     return connection;
-  }
-
-  private static void run(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 
   /// Returns the first value.

@@ -1,5 +1,6 @@
 package io.halcyon.testkit.sql;
 
+import static io.halcyon.testkit.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,12 +42,6 @@ class SessionsIT {
   private static Connection connect() throws SQLException {
     return DriverManager.getConnection(
         "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
-  }
-
-  private static void run(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 
   private static String ask(Connection connection, String sql) throws SQLException {

@@ -1,5 +1,6 @@
 package io.halcyon.testkit.sql;
 
+import static io.halcyon.testkit.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -83,12 +84,6 @@ class TransactionsBesideChangesIT {
     changer.close();
     third.close();
     threads.close();
-  }
-
-  private static void run(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 
   /// Returns the rows, with blanks between values and commas between rows.

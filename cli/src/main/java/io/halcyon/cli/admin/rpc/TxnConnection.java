@@ -12,7 +12,9 @@ import io.halcyon.proto.v1.TxnInfo;
 import io.halcyon.rpc.Endpoints;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Calls the operators' part of the Transactions service of the first of several routers that
 /// answers.
@@ -28,11 +30,15 @@ public final class TxnConnection implements AutoCloseable {
     this.calls = new RouterCalls(routers, timeout);
   }
 
+  /// @param silent servers that have not answered, so that transactions may be missing
+  public record Listing(List<TxnInfo> transactions, List<String> silent) {}
+
   /// Lists transactions under way at all routers, oldest first.
   ///
   /// @param limit most of them
-  public List<TxnInfo> list(Duration minAge, boolean onlyBlocked, int limit) {
+  public Listing list(Duration minAge, boolean onlyBlocked, int limit) {
     List<TxnInfo> all = new ArrayList<>();
+    Set<String> silent = new LinkedHashSet<>();
     ListTransactionsRequest.Builder request =
         ListTransactionsRequest.newBuilder()
             .setMinAgeMillis(minAge.toMillis())
@@ -42,12 +48,13 @@ public final class TxnConnection implements AutoCloseable {
       ListTransactionsResponse response =
           calls.call(TransactionsGrpc::newBlockingStub, stub -> stub.listTransactions(page));
       all.addAll(response.getTransactionsList());
+      silent.addAll(response.getSilentList());
       if (response.getNextPageToken().isEmpty()) {
         break;
       }
       request.setPageToken(response.getNextPageToken());
     }
-    return all;
+    return new Listing(all, List.copyOf(silent));
   }
 
   public GetTransactionResponse get(String transaction) {

@@ -1,0 +1,123 @@
+package io.halcyon.node.rpc;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.proto.internal.v1.RelayedAnswer;
+import io.halcyon.proto.internal.v1.RelayedQuestion;
+import io.halcyon.proto.internal.v1.RouterName;
+import io.halcyon.proto.internal.v1.RoutersGrpc;
+import io.halcyon.rpc.Failures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Passes a router's question on to the other routers that attend this node, and their answers back
+/// (ADR 57). It reads neither. Thread-safe; blocks.
+final class RoutersService extends RoutersGrpc.RoutersImplBase {
+  /// Less than routers wait for a node, so that they learn which router it was that kept silent.
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+
+  private final OpenStreams streams;
+  private final Map<Long, Attendant> attendants = new ConcurrentHashMap<>();
+  private final AtomicLong numbers = new AtomicLong();
+
+  RoutersService(OpenStreams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public StreamObserver<RelayedAnswer> attend(StreamObserver<RelayedQuestion> questions) {
+    var stream = (ServerCallStreamObserver<RelayedQuestion>) questions;
+    Attendant attendant = new Attendant(streams.open(stream));
+    stream.setOnCloseHandler(attendant::gone);
+    stream.setOnCancelHandler(attendant::gone);
+    return attendant;
+  }
+
+  @Override
+  public void ask(RelayedQuestion asked, StreamObserver<RelayedAnswer> responses) {
+    // Who has heard enough cancels; with a handler set, what is still sent then does not throw.
+    ((ServerCallStreamObserver<RelayedAnswer>) responses).setOnCancelHandler(() -> {});
+    RelayedQuestion question = asked.toBuilder().setNumber(numbers.incrementAndGet()).build();
+    List<Attendant> others =
+        attendants.entrySet().stream()
+            .filter(each -> each.getKey() != asked.getAsker().getId())
+            .map(Map.Entry::getValue)
+            .toList();
+    BlockingQueue<RelayedAnswer> answers = new LinkedBlockingQueue<>();
+    for (Attendant other : others) {
+      var _ = other.ask(question).thenAccept(answers::add);
+    }
+    try {
+      for (int left = others.size(); left > 0; left--) {
+        responses.onNext(answers.take());
+      }
+      responses.onCompleted();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      responses.onError(Failures.exception(new Failure.Unavailable("the node is closing")));
+    }
+  }
+
+  /// One router's call.
+  private final class Attendant implements StreamObserver<RelayedAnswer> {
+    private final OpenStreams.Outgoing<RelayedQuestion> questions;
+    private final Map<Long, CompletableFuture<RelayedAnswer>> awaited = new ConcurrentHashMap<>();
+    private volatile @Nullable RouterName name;
+
+    Attendant(OpenStreams.Outgoing<RelayedQuestion> questions) {
+      this.questions = questions;
+    }
+
+    /// Returns what completes with the answer, or in time without one.
+    CompletableFuture<RelayedAnswer> ask(RelayedQuestion question) {
+      RelayedAnswer silence = RelayedAnswer.newBuilder().setRouter(name).build();
+      // Questions must not pile up for a router that reads none.
+      if (!questions.ready()) {
+        return CompletableFuture.completedFuture(silence);
+      }
+      CompletableFuture<RelayedAnswer> answer = new CompletableFuture<>();
+      awaited.put(question.getNumber(), answer);
+      questions.send(question);
+      return answer
+          .completeOnTimeout(silence, ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+          .whenComplete((_, _) -> awaited.remove(question.getNumber()));
+    }
+
+    @Override
+    public void onNext(RelayedAnswer message) {
+      if (name == null) {
+        name = message.getRouter();
+        attendants.put(message.getRouter().getId(), this);
+        return;
+      }
+      CompletableFuture<RelayedAnswer> answer = awaited.get(message.getNumber());
+      if (answer != null) {
+        answer.complete(message);
+      }
+    }
+
+    @Override
+    public void onError(Throwable broken) {
+      gone();
+    }
+
+    @Override
+    public void onCompleted() {
+      questions.fail(new Failure.Invalid("a router attends until it cancels the call"));
+    }
+
+    void gone() {
+      attendants.values().remove(this);
+      streams.ended(questions);
+    }
+  }
+}

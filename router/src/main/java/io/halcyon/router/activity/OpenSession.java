@@ -1,0 +1,210 @@
+package io.halcyon.router.activity;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.proto.internal.v1.SessionInfo;
+import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.storage.TableUses;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// A session of SQL as others see it, and their hold on it.
+///
+/// The session's thread tells it what goes on, and closes it; any thread may ask for {@link #info},
+/// use its {@link #control} and {@link #terminate} it.
+public final class OpenSession implements AutoCloseable {
+  private static final ThreadLocal<@Nullable OpenSession> OF_THREAD = new ThreadLocal<>();
+
+  /// PostgreSQL's `track_activity_query_size`.
+  private static final int STATEMENT_CHARS_MAX = 1_024;
+
+  private static final int NAME_CHARS_MAX = 63;
+  private static final long URGE_MILLIS = 100;
+
+  /// How often a session is urged to end before its client is no longer waited for.
+  private static final int URGES_MAX = 20;
+
+  /// What can be done to a session from outside. Any thread; nothing blocks.
+  public interface Control {
+    /// Returns whether this is what a cancel request has to know.
+    boolean hasSecret(int secret);
+
+    /// Makes the statement under way fail, if there is one.
+    void cancel();
+
+    /// Like {@link #cancel}; and then the client is told that the session is over.
+    void terminate();
+
+    /// Ends what is left of the conversation, without a word to a client that does not listen.
+    void cutOff();
+  }
+
+  private final OpenSessions all;
+  private final SqlSession session;
+  private final Identity who;
+  private final String client;
+  private final Control control;
+  private final long openedMillis;
+  private final TableUses tables = new TableUses();
+  private volatile boolean closed;
+
+  @GuardedBy("this")
+  private @Nullable RunningStatement running;
+
+  @GuardedBy("this")
+  private SqlSession.State state = SqlSession.State.IDLE;
+
+  @GuardedBy("this")
+  private String application = "";
+
+  @GuardedBy("this")
+  private String statement = "";
+
+  @GuardedBy("this")
+  private long transactionMillis;
+
+  @GuardedBy("this")
+  private long statementMillis;
+
+  @GuardedBy("this")
+  private long changedMillis;
+
+  OpenSession(OpenSessions all, SqlSession session, String client, Control control) {
+    this.all = all;
+    this.session = session;
+    this.who = session.identity();
+    this.client = client;
+    this.control = control;
+    this.openedMillis = all.clock.millis();
+    idle();
+    OF_THREAD.set(this);
+  }
+
+  /// Returns the number of the session that the calling thread serves; 0 if it serves none.
+  public static int ofThread() {
+    OpenSession open = OF_THREAD.get();
+    return open == null ? 0 : open.who.processId();
+  }
+
+  /// Returns what the session that the calling thread serves has to do with tables.
+  public static TableUses tablesOfThread() {
+    OpenSession open = OF_THREAD.get();
+    return open == null ? new TableUses() : open.tables;
+  }
+
+  /// A statement runs, until the result is closed.
+  public synchronized RunningStatement begin(String sql) {
+    RunningStatement begun = all.statements.begin(who, sql);
+    running = begun;
+    // It is kept while the session is idle, and may be megabytes long.
+    statement = cut(sql, STATEMENT_CHARS_MAX);
+    statementMillis = all.clock.millis();
+    changedMillis = statementMillis;
+    if (session.state() == SqlSession.State.IDLE) {
+      transactionMillis = statementMillis;
+    }
+    return begun;
+  }
+
+  /// The transaction around the statements so far is committed, until the result is closed. The
+  /// last of them stays the session's statement.
+  public synchronized RunningStatement commit() {
+    RunningStatement begun = all.statements.begin(who, "COMMIT");
+    running = begun;
+    return begun;
+  }
+
+  /// All that the client has asked for is done. To be called before it is told so.
+  public synchronized void idle() {
+    running = null;
+    state = session.state();
+    application = session.settings().get("application_name");
+    changedMillis = all.clock.millis();
+    if (state == SqlSession.State.IDLE) {
+      transactionMillis = 0;
+    }
+  }
+
+  /// @param blocked whether a transaction of the session of a number waits for another
+  public SessionInfo info(IntPredicate blocked) {
+    SessionInfo.Builder info =
+        SessionInfo.newBuilder()
+            .setProcessId(who.processId())
+            .setUser(cut(who.user(), NAME_CHARS_MAX))
+            .setDatabase(cut(who.database(), NAME_CHARS_MAX))
+            .setClientHost(client)
+            .setRouter(all.router.get())
+            .setOpenedMillis(openedMillis)
+            .addAllUses(tables.tables(TableUses.Kind.USES))
+            .addAllAwaitsUse(tables.tables(TableUses.Kind.AWAITS_USE))
+            .addAllChanges(tables.tables(TableUses.Kind.CHANGES))
+            .addAllAwaitsChange(tables.tables(TableUses.Kind.AWAITS_CHANGE));
+    String sql;
+    synchronized (this) {
+      sql = statement;
+      info.setApplication(cut(application, NAME_CHARS_MAX))
+          .setState(running == null ? idleState(state) : "active")
+          .setWaitsFor(
+              running == null ? "client" : waitsFor(running.phase(), blocked.test(who.processId())))
+          .setTransactionMillis(transactionMillis)
+          .setStatementMillis(statementMillis)
+          .setChangedMillis(changedMillis);
+    }
+    if (info.getAwaitsUseCount() + info.getAwaitsChangeCount() > 0) {
+      info.setWaitsFor("table");
+    }
+    return info.setStatement(Redaction.of(sql)).build();
+  }
+
+  private static String idleState(SqlSession.State state) {
+    return switch (state) {
+      case IDLE -> "idle";
+      case IMPLICIT, BLOCK -> "idle in transaction";
+      case FAILED -> "idle in transaction (aborted)";
+    };
+  }
+
+  private static String waitsFor(Phase phase, boolean blocked) {
+    return blocked
+        ? "lock"
+        : switch (phase) {
+          case ROUTER -> "";
+          case READ, LOCK -> "read";
+          case WRITE -> "write";
+        };
+  }
+
+  private static String cut(String text, int chars) {
+    return text.length() > chars ? text.substring(0, chars) : text;
+  }
+
+  public Control control() {
+    return control;
+  }
+
+  /// Ends the session soon; what it has not committed is rolled back.
+  public void terminate() {
+    urge(0);
+  }
+
+  // More than once: a statement that is just beginning forgets the cancels of the one before.
+  private void urge(int urges) {
+    if (closed) {
+      return;
+    }
+    control.terminate();
+    if (urges == URGES_MAX) {
+      control.cutOff();
+    } else {
+      Timeouts.Watch _ = all.timeouts.watch(URGE_MILLIS, () -> urge(urges + 1));
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    OF_THREAD.remove();
+    all.closed(who.processId());
+  }
+}

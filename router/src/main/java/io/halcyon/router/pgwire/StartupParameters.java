@@ -1,0 +1,93 @@
+package io.halcyon.router.pgwire;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/// What a client asks for in its first message.
+record StartupParameters(Map<String, String> asked) {
+  private static final int VERSION_3 = 3;
+
+  /// Reads the rest of the message, and tells the client what of its protocol is not spoken here.
+  ///
+  /// @throws SqlError if no session can come of it
+  static StartupParameters read(Message message, int version, MessageWriter writer) {
+    if (version >>> 16 != VERSION_3) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "unsupported frontend protocol %d.%d: server supports 3.0"
+              .formatted(version >>> 16, version & 0xFFFF));
+    }
+    Map<String, String> asked = new HashMap<>();
+    int unknown = 0;
+    StringBuilder names = new StringBuilder();
+    for (String name = message.text(); !name.isEmpty(); name = message.text()) {
+      String value = message.text();
+      if (name.startsWith("_pq_.")) {
+        unknown++;
+        names.append(name).append('\0');
+      } else {
+        asked.put(name, value);
+      }
+    }
+    if ((version & 0xFFFF) > 0 || unknown > 0) {
+      writer
+          .begin('v')
+          .int32(VERSION_3 << 16)
+          .int32(unknown)
+          .bytes(names.toString().getBytes(StandardCharsets.UTF_8))
+          .end();
+    }
+    if (!asked.containsKey("user")) {
+      throw new SqlError(
+          SqlState.INVALID_AUTHORIZATION, "no PostgreSQL user name specified in startup packet");
+    }
+    return new StartupParameters(asked);
+  }
+
+  String user() {
+    return asked.getOrDefault("user", "");
+  }
+
+  String database() {
+    return asked.getOrDefault("database", user());
+  }
+
+  /// Returns the settings that the session is to begin with.
+  ///
+  /// @throws SqlError if it is to be one for replication
+  Map<String, String> settings() {
+    if (asked.containsKey("replication") && !asked.get("replication").equals("false")) {
+      throw SqlError.unsupported("the replication protocol");
+    }
+    Map<String, String> wanted = new HashMap<>(asked);
+    wanted.keySet().removeAll(Set.of("user", "database", "options", "replication"));
+    wanted.putAll(options(asked.getOrDefault("options", "")));
+    return wanted;
+  }
+
+  /// Takes `-c name=value` and `--name=value` apart.
+  private static Map<String, String> options(String text) {
+    Map<String, String> options = new HashMap<>();
+    String[] words = text.strip().split("(?<!\\\\)\\s+");
+    for (int i = 0; i < words.length; i++) {
+      String word = words[i];
+      if (word.equals("-c") && i + 1 < words.length) {
+        word = words[++i];
+      } else if (word.startsWith("-c")) {
+        word = word.substring(2);
+      } else if (word.startsWith("--")) {
+        word = word.substring(2);
+      }
+      int equals = word.indexOf('=');
+      if (equals > 0) {
+        String value = word.substring(equals + 1).replaceAll("\\\\(.)", "$1");
+        options.put(word.substring(0, equals).replace('-', '_'), value);
+      }
+    }
+    return options;
+  }
+}

@@ -1,0 +1,159 @@
+package io.halcyon.router.rpc;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.RelayedAnswer;
+import io.halcyon.proto.internal.v1.RelayedQuestion;
+import io.halcyon.proto.internal.v1.RouterAnswer;
+import io.halcyon.proto.internal.v1.RouterName;
+import io.halcyon.proto.internal.v1.RouterQuestion;
+import io.halcyon.proto.internal.v1.RoutersGrpc;
+import io.halcyon.router.dispatch.Backoff;
+import io.halcyon.router.dispatch.LoopTimer;
+import io.halcyon.router.shardmap.ClusterView;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps this router within reach of the others' questions: attends one active node, and turns to
+/// the next when the call ends or the node is active no more (ADR 57).
+///
+/// Owned by its event loop; {@link #start} and {@link #close} may come from any thread.
+final class Attendance implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Attendance.class);
+
+  /// Questions that are being answered, at most.
+  private static final int ANSWERING_MAX = 64;
+
+  private final RouterName name;
+  private final Function<RouterQuestion, RouterAnswer> answers;
+  private final NodeChannels channels;
+  private final ClusterView view;
+  private final ScheduledExecutorService loop;
+  private final Backoff backoff;
+
+  private @Nullable Stream current;
+  private int turn;
+  private int failures;
+  private boolean closed;
+
+  /// @param answers may block
+  Attendance(
+      RouterName name,
+      Function<RouterQuestion, RouterAnswer> answers,
+      NodeChannels channels,
+      ClusterView view,
+      ScheduledExecutorService loop,
+      Backoff backoff) {
+    this.name = name;
+    this.answers = answers;
+    this.channels = channels;
+    this.view = view;
+    this.loop = loop;
+    this.backoff = backoff;
+    this.turn = backoff.spread();
+  }
+
+  void start() {
+    view.onChange(_ -> soon(this::viewChanged));
+    soon(this::attend);
+  }
+
+  private void soon(Runnable task) {
+    var _ = LoopTimer.after(loop, 0, task);
+  }
+
+  private void viewChanged() {
+    failures = 0;
+    attend();
+  }
+
+  private void attend() {
+    List<String> active = view.current().activeAddresses();
+    if (current != null && (closed || !active.contains(current.address))) {
+      current.call.cancel("the router attends this node no more", null);
+      current = null;
+    }
+    if (current == null && !closed && !active.isEmpty()) {
+      current = new Stream(active.get(Math.floorMod(turn++, active.size())));
+      current.begin();
+    }
+  }
+
+  private RelayedAnswer answer(RelayedQuestion asked) {
+    RelayedAnswer.Builder answer =
+        RelayedAnswer.newBuilder().setNumber(asked.getNumber()).setRouter(name);
+    try {
+      answer.setAnswer(answers.apply(RouterQuestion.parseFrom(asked.getQuestion())).toByteString());
+    } catch (InvalidProtocolBufferException | HalcyonException e) {
+      log.atInfo()
+          .addKeyValue("asker", asked.getAsker().getAddress())
+          .addKeyValue("problem", e.getMessage())
+          .log("another router's question could not be answered");
+    }
+    return answer.build();
+  }
+
+  @Override
+  public void close() {
+    soon(() -> {
+      closed = true;
+      attend();
+    });
+  }
+
+  /// One `Attend` call.
+  private final class Stream extends ClientCall.Listener<RelayedQuestion> {
+    private final String address;
+    private final ClientCall<RelayedAnswer, RelayedQuestion> call;
+
+    Stream(String address) {
+      this.address = address;
+      this.call = channels.to(address).newCall(RoutersGrpc.getAttendMethod(), CallOptions.DEFAULT);
+    }
+
+    void begin() {
+      call.start(this, new Metadata());
+      call.request(ANSWERING_MAX);
+      call.sendMessage(RelayedAnswer.newBuilder().setRouter(name).build());
+    }
+
+    @Override
+    public void onMessage(RelayedQuestion question) {
+      Thread.ofVirtual()
+          .name("halcyon-sibling")
+          .start(() -> {
+            RelayedAnswer answer = answer(question);
+            soon(() -> send(answer));
+          });
+    }
+
+    private void send(RelayedAnswer answer) {
+      if (this.equals(current)) {
+        call.sendMessage(answer);
+        call.request(1);
+      }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      soon(() -> {
+        if (this.equals(current)) {
+          current = null;
+          log.atDebug()
+              .addKeyValue("address", address)
+              .addKeyValue("status", status.getCode())
+              .log("attendance ended");
+          var _ = LoopTimer.after(loop, backoff.nanos(failures++), Attendance.this::attend);
+        }
+      });
+    }
+  }
+}

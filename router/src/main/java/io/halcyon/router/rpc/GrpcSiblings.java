@@ -1,0 +1,127 @@
+package io.halcyon.router.rpc;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.RelayedAnswer;
+import io.halcyon.proto.internal.v1.RelayedQuestion;
+import io.halcyon.proto.internal.v1.RouterAnswer;
+import io.halcyon.proto.internal.v1.RouterName;
+import io.halcyon.proto.internal.v1.RouterQuestion;
+import io.halcyon.proto.internal.v1.RoutersGrpc;
+import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.router.siblings.Siblings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Asks the other routers by way of all active nodes, of which each router attends one.
+record GrpcSiblings(NodeChannels channels, ClusterView view, Supplier<RouterName> asker)
+    implements Siblings {
+  private static final Duration NODE_MAX = Duration.ofSeconds(3);
+
+  @Override
+  public Answers ask(RouterQuestion question, Predicate<RouterAnswer> enough) {
+    List<String> nodes = view.current().activeAddresses();
+    if (nodes.isEmpty()) {
+      return new Answers(List.of(), List.of("any node"));
+    }
+    RelayedQuestion relayed =
+        RelayedQuestion.newBuilder()
+            .setAsker(asker.get())
+            .setQuestion(question.toByteString())
+            .build();
+    Gathering gathering = new Gathering(nodes.size(), enough);
+    for (String node : nodes) {
+      ClientCall<RelayedQuestion, RelayedAnswer> call =
+          channels
+              .to(node)
+              .newCall(RoutersGrpc.getAskMethod(), CallOptions.DEFAULT.withDeadlineAfter(NODE_MAX));
+      call.start(gathering.from(node), new Metadata());
+      call.request(Integer.MAX_VALUE);
+      call.sendMessage(relayed);
+      call.halfClose();
+    }
+    Answers answers = gathering.result.join();
+    if (!answers.silent().isEmpty()) {
+      // It may be the very node that would have told that it is down.
+      view.refresh();
+    }
+    return answers;
+  }
+
+  /// The answers to one question. Guarded by its own lock.
+  private static final class Gathering {
+    private final CompletableFuture<Answers> result = new CompletableFuture<>();
+    private final Predicate<RouterAnswer> enough;
+    // By the router's id: one that is turning to another node may be asked by both.
+    private final Map<Long, RouterAnswer> answers = new HashMap<>();
+    private final Map<Long, String> silentRouters = new HashMap<>();
+    private final List<String> silentNodes = new ArrayList<>();
+    private int open;
+
+    Gathering(int nodes, Predicate<RouterAnswer> enough) {
+      this.open = nodes;
+      this.enough = enough;
+    }
+
+    ClientCall.Listener<RelayedAnswer> from(String node) {
+      return new ClientCall.Listener<>() {
+        @Override
+        public void onMessage(RelayedAnswer answer) {
+          heard(answer);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+          ended(node, status);
+        }
+      };
+    }
+
+    private synchronized void heard(RelayedAnswer relayed) {
+      RouterName router = relayed.getRouter();
+      if (!relayed.hasAnswer()) {
+        silentRouters.put(router.getId(), "router " + router.getAddress());
+        return;
+      }
+      RouterAnswer answer;
+      try {
+        answer = RouterAnswer.parseFrom(relayed.getAnswer());
+      } catch (InvalidProtocolBufferException e) {
+        // Ends the call, so that its node counts as silent.
+        throw new HalcyonException(new Failure.Internal("a router's answer is malformed"), e);
+      }
+      answers.put(router.getId(), answer);
+      if (enough.test(answer)) {
+        finish();
+      }
+    }
+
+    private synchronized void ended(String node, Status status) {
+      // No router attends a node of an earlier release.
+      if (!status.isOk() && status.getCode() != Status.Code.UNIMPLEMENTED) {
+        silentNodes.add("node " + node);
+      }
+      if (--open == 0) {
+        finish();
+      }
+    }
+
+    private void finish() {
+      silentRouters.keySet().removeAll(answers.keySet());
+      List<String> silent = new ArrayList<>(silentRouters.values());
+      silent.addAll(silentNodes);
+      result.complete(new Answers(List.copyOf(answers.values()), silent));
+    }
+  }
+}

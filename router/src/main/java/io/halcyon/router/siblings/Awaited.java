@@ -1,0 +1,34 @@
+package io.halcyon.router.siblings;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.router.transact.TransactionDesk;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// A reply of the desk, for a thread that waits for it.
+final class Awaited<R> implements TransactionDesk.Reply<R> {
+  private final CompletableFuture<Supplier<R>> outcome = new CompletableFuture<>();
+
+  private Awaited() {}
+
+  /// @throws HalcyonException with what the call has failed
+  static <R> R of(Consumer<TransactionDesk.Reply<R>> call) {
+    Awaited<R> reply = new Awaited<>();
+    call.accept(reply);
+    return reply.outcome.join().get();
+  }
+
+  @Override
+  public void answered(R response) {
+    outcome.complete(() -> response);
+  }
+
+  @Override
+  public void failed(Failure failure) {
+    outcome.complete(() -> {
+      throw new HalcyonException(failure);
+    });
+  }
+}

@@ -1,0 +1,80 @@
+package io.halcyon.router.siblings;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.RouterAnswer;
+import io.halcyon.proto.internal.v1.RouterQuestion;
+import io.halcyon.proto.internal.v1.SessionInfo;
+import io.halcyon.proto.v1.AbortTransactionResponse;
+import io.halcyon.proto.v1.TxnInfo;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.activity.OpenSessions;
+import io.halcyon.router.transact.TransactionDesk;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// What this router answers about its own sessions and transactions, to itself and to the others.
+/// Thread-safe; blocks.
+public final class OwnAnswers implements Function<RouterQuestion, RouterAnswer> {
+  private final OpenSessions sessions;
+  private final TransactionDesk desk;
+
+  public OwnAnswers(OpenSessions sessions, TransactionDesk desk) {
+    this.sessions = sessions;
+    this.desk = desk;
+  }
+
+  /// @throws HalcyonException if it is a question of a later release, or an abort has failed
+  @Override
+  public RouterAnswer apply(RouterQuestion question) {
+    RouterAnswer.Builder answer = RouterAnswer.newBuilder();
+    switch (question.getKindCase()) {
+      case LIST_SESSIONS -> answer.addAllSessions(list(question.getListSessions()));
+      case SIGNAL_SESSION -> answer.setSignalled(signal(question.getSignalSession()));
+      case LIST_TRANSACTIONS -> answer.addAllTransactions(desk.all().join());
+      case GET_TRANSACTION ->
+          answer.addAllTransactions(desk.own(question.getGetTransaction().getTransaction()).join());
+      case ABORT_TRANSACTION -> {
+        String name = question.getAbortTransaction().getTransaction();
+        if (desk.coordinates(name)) {
+          AbortTransactionResponse aborted = Awaited.of(reply -> desk.abort(name, 0, reply));
+          answer.setEnd(aborted.getEnd());
+        }
+      }
+      case KIND_NOT_SET ->
+          throw new HalcyonException(new Failure.Unsupported("a question of a later release"));
+    }
+    return answer.build();
+  }
+
+  private List<SessionInfo> list(RouterQuestion.ListSessions list) {
+    List<OpenSession> wanted =
+        (list.hasProcessId() ? sessions.find(list.getProcessId()).stream() : sessions.all())
+            .toList();
+    if (wanted.isEmpty()) {
+      return List.of();
+    }
+    Set<Integer> blocked =
+        desk.all().join().stream()
+            .filter(info -> info.getWaitsForCount() > 0)
+            .map(TxnInfo::getSession)
+            .collect(Collectors.toSet());
+    return wanted.stream().map(session -> session.info(blocked::contains)).toList();
+  }
+
+  private boolean signal(RouterQuestion.SignalSession signal) {
+    OpenSession session = sessions.find(signal.getProcessId()).orElse(null);
+    if (session == null
+        || (signal.hasSecret() && !session.control().hasSecret(signal.getSecret()))) {
+      return false;
+    }
+    if (signal.getTerminate()) {
+      session.terminate();
+    } else {
+      session.control().cancel();
+    }
+    return true;
+  }
+}
