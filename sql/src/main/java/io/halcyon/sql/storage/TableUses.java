@@ -3,7 +3,6 @@ package io.halcyon.sql.storage;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// What one session has to do with tables, so that an operator can be told for whom a change of the
 /// schema waits, and who waits for it. The locks do not tell: a lease stands for many sessions, and
@@ -20,7 +19,7 @@ public final class TableUses {
 
   private record Use(Kind kind, List<Integer> tables) {}
 
-  private final Map<Object, Use> byHolder = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, Use> byHolder = new IdentityHashMap<>();
 
   /// Replaces what a holder has noted before.
   public synchronized void note(Object holder, Kind kind, Collection<Integer> tables) {
