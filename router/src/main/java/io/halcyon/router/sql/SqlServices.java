@@ -10,7 +10,7 @@ import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
-import java.time.Duration;
+import io.halcyon.sql.text.Calendar;
 import java.util.function.IntSupplier;
 
 /// What sessions of SQL are served with, over whichever protocol. Thread-safe.
@@ -27,11 +27,9 @@ public record SqlServices(
     Access access,
     OpenSessions open,
     ClusterSessions everywhere) {
-  private static final long EPOCH_MICROS = Duration.ofDays(10_957).toMillis() * 1_000;
-
   /// Makes a session of what {@link #engine} has opened.
   public SqlSession session(EngineSession opened, Settings settings, Identity who) {
     return new SqlSession(
-        opened, settings, who, () -> clock.millis() * 1_000 - EPOCH_MICROS, timeouts, everywhere);
+        opened, settings, who, () -> Calendar.ofUnixMillis(clock.millis()), timeouts, everywhere);
   }
 }

@@ -27,11 +27,13 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SessionServices.SequencePosition;
 import io.halcyon.sql.session.Sessions;
+import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.system.Rights;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.system.ViewText;
 import io.halcyon.sql.table.IndexEntries;
+import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import java.util.HashMap;
@@ -101,6 +103,17 @@ final class StoredServices implements SessionServices {
       requireNotCancelled();
       locks.pause(1 + (long) Math.min(PAUSE_MILLIS_MAX, seconds * 1_000));
     }
+  }
+
+  @Override
+  public long nowMicros() {
+    return Calendar.ofUnixMillis(engine.clock().millis());
+  }
+
+  @Override
+  public long analyzedRows(long table) {
+    TableStatistics known = engine.statistics().of(table);
+    return known == null ? -1 : known.rows();
   }
 
   @Override

@@ -18,21 +18,38 @@ import org.jspecify.annotations.Nullable;
 /// Keeps functions that change something (a sequence, a lock, another session) from being called
 /// for rows that nobody takes, as whole batches would. Stateless.
 final class Effects {
-  /// Volatile, but nobody can tell how often they were called.
-  private static final Set<String> HARMLESS =
-      Set.of("random", "gen_random_uuid", "clock_timestamp", "timeofday");
+  /// Volatile, but nobody can tell how often they were called, or when.
+  private static final Set<String> RANDOM = Set.of("random", "gen_random_uuid");
+
+  /// These do not see each other; and they fill large tables, with a commit for each batch of
+  /// values.
+  private static final Set<String> BLIND = Set.of("nextval", "clock_timestamp");
 
   private Effects() {}
 
+  /// Adds the names of the calls that change something, or see what others have changed.
+  private static void collect(BoundExpression expression, List<String> found) {
+    if (expression instanceof BoundExpression.Call call
+        && call.function().volatility() == Function.Volatility.VOLATILE
+        && !RANDOM.contains(call.function().name())) {
+      found.add(call.function().name());
+    }
+    BoundTrees.children(expression).forEach(child -> collect(child, found));
+  }
+
+  private static List<String> calls(List<BoundExpression> expressions) {
+    List<String> found = new ArrayList<>();
+    expressions.forEach(expression -> collect(expression, found));
+    return found;
+  }
+
   private static boolean in(BoundExpression expression) {
-    return (expression instanceof BoundExpression.Call call
-            && call.function().volatility() == Function.Volatility.VOLATILE
-            && !HARMLESS.contains(call.function().name()))
-        || BoundTrees.children(expression).stream().anyMatch(Effects::in);
+    return !calls(List.of(expression)).isEmpty();
   }
 
   /// Returns what a step makes of rows, each of which becomes one row at most. If it has effects
-  /// and only the first rows are wanted, it gets no more at a time than may still be.
+  /// and only the first rows are wanted, it gets no more at a time than may still be; one, if its
+  /// calls may see each other, like `nextval` and `currval`.
   ///
   /// @param evaluated by the step
   /// @param sorted whether the rows come in the order that the request welcomes
@@ -43,10 +60,12 @@ final class Effects {
       Request request,
       boolean sorted) {
     boolean first = request.rowsMax() < Long.MAX_VALUE && (sorted || request.order().isEmpty());
-    if (!first || evaluated.stream().noneMatch(Effects::in)) {
+    List<String> calls = calls(evaluated);
+    boolean inTurn = calls.size() > 1 && !BLIND.containsAll(calls);
+    if (calls.isEmpty() || !(first || inTurn)) {
       return step.apply(input);
     }
-    Rations rations = new Rations(input, request.rowsMax());
+    Rations rations = new Rations(input, inTurn ? 0 : request.rowsMax());
     return Sources.mapped(step.apply(rations), rations::delivered);
   }
 

@@ -12,6 +12,8 @@ final class PrivilegeFunctions {
     for (Asked kind : List.of(Asked.TABLE, Asked.SEQUENCE, Asked.SCHEMA, Asked.DATABASE)) {
       define(table, "has_" + kind.name().toLowerCase(java.util.Locale.ROOT) + "_privilege", kind);
     }
+    // Nothing is granted on single columns.
+    define(table, "has_any_column_privilege", Asked.TABLE);
     define(table, "pg_has_role", Asked.ROLE);
   }
 

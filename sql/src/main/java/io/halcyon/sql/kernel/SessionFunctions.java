@@ -7,6 +7,7 @@ import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
@@ -68,13 +69,16 @@ final class SessionFunctions {
     for (String name : List.of("pg_get_viewdef", "pg_get_viewdef_ext", "pg_get_viewdef_wrap")) {
       table.any(name, (a, session) -> session.services().viewDefinition((Long) of(a[0]), session));
     }
-    table.any(
-        "pg_sleep",
-        (a, session) -> {
-          session.services().sleep((Double) of(a[0]));
-          // What returns void is an empty text.
-          return "";
-        });
+    table.oneIn("pg_sleep", (Double seconds, SessionContext session) -> sleep(seconds, session));
+    table.oneIn(
+        "pg_sleep_for(interval)",
+        (Interval time, SessionContext session) ->
+            sleepUntil(
+                Timestamps.addZoned(session.services().nowMicros(), time, session.zone()),
+                session));
+    table.oneIn("pg_sleep_until(timestamp with time zone)", SessionFunctions::sleepUntil);
+    table.any("pg_client_encoding", (_, _) -> "UTF8");
+    table.any("getdatabaseencoding", (_, _) -> "UTF8");
     table.any("pg_is_in_recovery", (_, _) -> false);
     // There are no triggers, rules, partitions, tablespaces and extended statistics, and nobody
     // can define functions.
@@ -142,6 +146,17 @@ final class SessionFunctions {
           @Nullable String name = session.services().typeName(oid, modifier);
           return name != null ? name : oid == 0 ? "-" : "???";
         });
+  }
+
+  private static String sleep(double seconds, SessionContext session) {
+    session.services().sleep(seconds);
+    // What returns void is an empty text.
+    return "";
+  }
+
+  private static String sleepUntil(Long micros, SessionContext session) {
+    // Not as whole numbers: infinity is the greatest of them.
+    return sleep((micros.doubleValue() - (double) session.services().nowMicros()) / 1e6, session);
   }
 
   /// Returns the schemas of the search path that there are.

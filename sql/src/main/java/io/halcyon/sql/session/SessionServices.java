@@ -172,6 +172,16 @@ public interface SessionServices {
     throw SqlError.unsupported("checking an index outside of a session");
   }
 
+  /// Returns the time, in microseconds since 2000-01-01 UTC.
+  default long nowMicros() {
+    throw SqlError.unsupported("the time of day outside of a session");
+  }
+
+  /// Returns how many rows a table had when it was last analyzed; -1 if that is not known.
+  default long analyzedRows(long table) {
+    return -1;
+  }
+
   /// Waits, unless the statement is cancelled.
   default void sleep(double seconds) {
     throw SqlError.unsupported("sleeping outside of a session");

@@ -76,8 +76,6 @@ final class ActivityRows {
   }
 
   private static @Nullable Long time(long millis) {
-    return millis == 0
-        ? null
-        : millis * 1_000 - Calendar.EPOCH_SECONDS * Calendar.MICROS_PER_SECOND;
+    return millis == 0 ? null : Calendar.ofUnixMillis(millis);
   }
 }

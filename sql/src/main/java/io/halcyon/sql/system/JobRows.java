@@ -42,10 +42,7 @@ final class JobRows {
       var _ =
           rows.set("rows_done", end.rows())
               .set("fraction_completed", problem == null ? 1.0 : null)
-              .set(
-                  "finished",
-                  HlcTimestamp.millisOf(end.timestamp()) * 1_000
-                      - Calendar.EPOCH_SECONDS * Calendar.MICROS_PER_SECOND)
+              .set("finished", Calendar.ofUnixMillis(HlcTimestamp.millisOf(end.timestamp())))
               .set("error", problem == null ? null : problem.message());
     } else if (run != null) {
       var _ =

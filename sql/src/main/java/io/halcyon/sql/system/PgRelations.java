@@ -79,6 +79,7 @@ final class PgRelations {
     rights(rows, table.id(), "r", catalog, session);
     var _ =
         rows.set("relam", HEAP)
+            .set("reltuples", (double) (float) session.services().analyzedRows(table.id()))
             .set("relispopulated", view == null || view.populated())
             .set("relchecks", table.checks().size())
             .set("relhasindex", !SystemTexts.indexesOf(table).isEmpty())

@@ -113,4 +113,9 @@ public final class Calendar {
   public static long toLocal(long utcMicros, ZoneId zone) {
     return utcMicros + offsetSeconds(utcMicros, zone) * MICROS_PER_SECOND;
   }
+
+  /// Returns the timestamp of a time in milliseconds since 1970.
+  public static long ofUnixMillis(long millis) {
+    return millis * 1_000 - EPOCH_SECONDS * MICROS_PER_SECOND;
+  }
 }

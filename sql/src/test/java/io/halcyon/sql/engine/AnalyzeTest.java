@@ -32,6 +32,8 @@ class AnalyzeTest {
     assertThat(first("select * from events")).isEqualTo("Seq Scan on events  (rows=1000)");
     sql.run("analyze events");
     assertThat(first("select * from events")).isEqualTo("Seq Scan on events  (rows=2000)");
+    assertThat(sql.run("select reltuples from pg_class where relname = 'events'"))
+        .containsExactly("2000");
     sql.run("delete from events where id > 500");
     sql.run("analyze");
     assertThat(first("select * from events")).isEqualTo("Seq Scan on events  (rows=500)");

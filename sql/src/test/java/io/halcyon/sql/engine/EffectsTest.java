@@ -53,6 +53,17 @@ class EffectsTest {
   }
 
   @Test
+  void rowByRowWhereOneSeesWhatAnotherDoes() {
+    assertThat(session.run("select nextval('s'), currval('s') from generate_series(1, 2)"))
+        .containsExactly("1,1", "2,2");
+    assertThat(
+            session.run(
+                "select count(distinct at), bool_and(at > now())"
+                    + " from (select pg_sleep_for('5 ms'), clock_timestamp() at from t where id < 4) x"))
+        .containsExactly("3,t");
+  }
+
+  @Test
   void aLimitEndsARecursionThatHasNoEnd() {
     assertThat(
             session.run(

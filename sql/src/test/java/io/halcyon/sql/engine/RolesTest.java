@@ -341,7 +341,7 @@ class RolesTest {
     owner.run("grant readers to alice");
     assertThat(
             alice.run(
-                "select has_table_privilege('orders', 'select'),"
+                "select has_table_privilege('orders', 'select') and has_any_column_privilege('orders', 'select'),"
                     + " has_table_privilege('orders', 'insert, delete'),"
                     + " has_table_privilege('halcyon', 'orders', 'INSERT'),"
                     + " has_schema_privilege('public', 'usage'),"
