@@ -75,7 +75,7 @@ final class SqlAnswer {
       }
       case SqlStream.Item.Ended ended -> {
         broken();
-        throw failure(ended.failure());
+        throw ended.orderly() ? new HalcyonException(ended.failure()) : failure(ended.failure());
       }
     };
   }

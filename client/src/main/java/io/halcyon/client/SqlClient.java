@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Statements that fail throw {@link SqlException}; {@link HalcyonException} says that no router
-/// could be reached in time, or that one was lost (`Ambiguous`: what it was told may have been
-/// done). Thread-safe: each call takes a session of its own, which is kept for the next.
+/// could be reached in time, or that one was lost and may have done what it was told (`Ambiguous`).
+/// What it cannot have done is asked of another. Thread-safe: each call takes a session of its own,
+/// which is kept for the next.
 public final class SqlClient {
   private static final int IDLE_MAX = 64;
 
@@ -104,9 +105,9 @@ public final class SqlClient {
 
   /// Runs a transaction: serializable unless it says otherwise.
   ///
-  /// The body is run again when the transaction loses to another, with jittered pauses and within
-  /// the client's timeout; so it must have no effects but through its session, and must let
-  /// `SqlException` pass. An exception rolls back, and is thrown.
+  /// The body is run again when the transaction loses to another or its router is lost before the
+  /// commit, with jittered pauses and within the client's timeout; so it must have no effects but
+  /// through its session, and must let `SqlException` pass. An exception rolls back, and is thrown.
   ///
   /// @return what the body returned in the attempt that took effect
   /// @throws HalcyonException `Ambiguous` if the router was lost while it committed
@@ -116,10 +117,7 @@ public final class SqlClient {
       try {
         return with(each -> attempt(each, body));
       } catch (SqlException e) {
-        long pause = session.jittered(session.retry().pauseNanos(attempt));
-        boolean again =
-            e.isRetryable() && session.nowNanos() + pause - until < 0 && session.pause(pause);
-        if (!again) {
+        if (!e.isRetryable() || !pause(attempt, until)) {
           throw e;
         }
       }
@@ -141,25 +139,44 @@ public final class SqlClient {
     }
   }
 
+  /// Does work in a session; again in another, if that one has ended and nothing was done.
   private <T> T with(Function<SqlSession, T> work) {
-    SqlSession taken = take();
-    boolean reusable = false;
-    try {
-      T result = work.apply(taken);
-      reusable = true;
-      return result;
-    } catch (SqlException e) {
-      reusable = true;
-      throw e;
-    } finally {
-      boolean kept =
-          reusable
-              && !taken.isClosed()
-              && taken.transaction() == SqlSession.Transaction.NONE
-              && idle.offerFirst(taken);
-      if (!kept) {
-        taken.close();
+    long until = session.nowNanos() + timeout.toNanos();
+    for (int attempt = 0; ; attempt++) {
+      SqlSession taken = take();
+      boolean reusable = false;
+      try {
+        T result = work.apply(taken);
+        reusable = true;
+        return result;
+      } catch (SqlException e) {
+        reusable = true;
+        throw e;
+      } catch (HalcyonException e) {
+        boolean undone = taken.isClosed() && e.failure() instanceof Failure.Unavailable;
+        if (!undone || !pause(attempt, until)) {
+          throw e;
+        }
+      } finally {
+        putBack(taken, reusable);
       }
+    }
+  }
+
+  /// Waits before another attempt; returns false if there is to be none.
+  private boolean pause(int attempt, long until) {
+    long pause = session.jittered(session.retry().pauseNanos(attempt));
+    return session.nowNanos() + pause - until < 0 && session.pause(pause);
+  }
+
+  private void putBack(SqlSession taken, boolean reusable) {
+    boolean kept =
+        reusable
+            && !taken.isClosed()
+            && taken.transaction() == SqlSession.Transaction.NONE
+            && idle.offerFirst(taken);
+    if (!kept) {
+      taken.close();
     }
   }
 

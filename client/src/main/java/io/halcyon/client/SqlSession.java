@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A session of SQL on one router: statements one after another, in transactions as they say
@@ -266,7 +267,7 @@ public final class SqlSession implements AutoCloseable {
             || text.startsWith("VALUES")
             || text.startsWith("TABLE")
             || text.startsWith("BEGIN");
-    return !asks || text.contains(";");
+    return !asks || Stream.of(";", "INTO", "PG_NOTIFY").anyMatch(text::contains);
   }
 
   void set(SqlSetting setting) {

@@ -22,7 +22,8 @@ public final class SqlStream implements AutoCloseable {
   public sealed interface Item {
     record Message(SqlResponse response) implements Item {}
 
-    record Ended(Failure failure) implements Item {}
+    /// @param orderly whether the router has answered all that it had begun
+    record Ended(Failure failure, boolean orderly) implements Item {}
   }
 
   private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
@@ -94,13 +95,13 @@ public final class SqlStream implements AutoCloseable {
     synchronized (lock) {
       current = call;
     }
-    end(new Failure.Unavailable("the session is closed"));
+    end(new Failure.Unavailable("the session is closed"), false);
     if (current != null) {
       current.cancel("the session is closed", null);
     }
   }
 
-  private void end(Failure why) {
+  private void end(Failure why, boolean orderly) {
     synchronized (lock) {
       if (ended != null) {
         return;
@@ -108,7 +109,7 @@ public final class SqlStream implements AutoCloseable {
       ended = why;
       lock.notifyAll();
     }
-    items.add(new Item.Ended(why));
+    items.add(new Item.Ended(why, orderly));
   }
 
   ClientResponseObserver<SqlRequest, SqlResponse> observer() {
@@ -133,12 +134,12 @@ public final class SqlStream implements AutoCloseable {
 
       @Override
       public void onError(Throwable thrown) {
-        end(TransactionStream.failure(thrown, "SQL over gRPC"));
+        end(TransactionStream.failure(thrown, "SQL over gRPC"), false);
       }
 
       @Override
       public void onCompleted() {
-        end(TransactionStream.ENDED);
+        end(TransactionStream.ENDED, true);
       }
     };
   }

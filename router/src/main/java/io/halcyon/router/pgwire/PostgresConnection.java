@@ -1,5 +1,6 @@
 package io.halcyon.router.pgwire;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
@@ -36,9 +37,15 @@ final class PostgresConnection implements OpenSession.Control {
   private MessageReader reader;
   private MessageWriter writer;
   private volatile @Nullable SqlSession session;
-  private volatile boolean ending;
   private volatile boolean terminated;
   private volatile boolean busy;
+
+  @GuardedBy("this")
+  private boolean ending;
+
+  /// Whether it is between transactions, with all answered that the client has begun.
+  @GuardedBy("this")
+  private boolean resting = true;
 
   PostgresConnection(PostgresServer server, Socket accepted, int processId, int secret)
       throws IOException {
@@ -68,7 +75,6 @@ final class PostgresConnection implements OpenSession.Control {
   @Override
   public void terminate() {
     terminated = true;
-    ending = true;
     cancel();
     stopReading();
   }
@@ -82,12 +88,20 @@ final class PostgresConnection implements OpenSession.Control {
     }
   }
 
-  /// Ends the connection: at once if it is idle, else when its statement has ended. Any thread.
-  void end() {
+  /// Ends the connection as soon as it is between transactions. Any thread.
+  synchronized void end() {
     ending = true;
-    if (!busy) {
-      cutOff();
+    if (resting) {
+      stopReading();
     }
+  }
+
+  /// Takes note of whether it is between transactions; returns whether it has come to its end
+  /// before or by that.
+  private synchronized boolean ends(boolean restsNow) {
+    boolean over = terminated || (ending && (resting || restsNow));
+    resting = restsNow;
+    return over;
   }
 
   /// Tells the client that there are too many.
@@ -250,11 +264,8 @@ final class PostgresConnection implements OpenSession.Control {
     }
 
     void run() throws IOException {
-      while (!ending) {
-        Message message = next();
-        if (terminated) {
-          break;
-        }
+      Message message = next();
+      while (!ends(false)) {
         if (message == null || message.type() == 'X') {
           return;
         }
@@ -264,7 +275,13 @@ final class PostgresConnection implements OpenSession.Control {
         if (!goesOn) {
           return;
         }
+        if (ends(isLast(message) && session.state() == SqlSession.State.IDLE)) {
+          break;
+        }
+        message = next();
       }
+      // No notification is to be written beside this.
+      deliveries.clientSpeaks();
       client.error(
           "FATAL",
           new SqlError(
@@ -344,18 +361,23 @@ final class PostgresConnection implements OpenSession.Control {
         log.atError().setCause(e).log("a statement broke");
         failed(message, new SqlError(SqlState.INTERNAL_ERROR, "internal error: " + e), sql);
       }
-      if (message.type() == 'Q' || message.type() == 'S') {
+      if (isLast(message)) {
         open.idle();
         deliveries.ready(state());
       }
       return true;
     }
 
+    /// Returns whether the client is told, after a message, that it may say something new.
+    private static boolean isLast(Message message) {
+      return message.type() == 'Q' || message.type() == 'S';
+    }
+
     private void failed(Message message, SqlError error, String sql) {
       boolean simple = message.type() == 'Q';
       session.failed();
       client.error("ERROR", session.explained(error), simple ? sql : extended.text());
-      if (message.type() == 'S' || simple) {
+      if (isLast(message)) {
         extended.transactionEnded();
         client.skipToSync(false);
       } else {

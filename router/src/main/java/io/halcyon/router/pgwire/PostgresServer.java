@@ -141,7 +141,7 @@ public final class PostgresServer implements AutoCloseable {
         });
   }
 
-  /// Ends all connections: idle ones at once, others when their statement has ended, but after a
+  /// Ends all connections: idle ones at once, others when their transaction has ended, but after a
   /// grace whatever they do.
   public void close(Duration grace) {
     closed = true;

@@ -25,6 +25,7 @@ import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import java.io.EOFException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -120,9 +121,7 @@ public final class SqlConversation implements OpenSession.Control {
       if (session != null) {
         session.cancel();
         // Wakes it if it waits for data to copy.
-        requests.add(
-            Optional.of(
-                SqlRequest.newBuilder().setCancel(SqlCancel.newBuilder().setOf(current)).build()));
+        requests.add(Optional.of(cancelOf(current)));
       }
     }
   }
@@ -138,27 +137,36 @@ public final class SqlConversation implements OpenSession.Control {
     outlet.giveUp();
   }
 
+  private static SqlRequest cancelOf(long id) {
+    return SqlRequest.newBuilder().setCancel(SqlCancel.newBuilder().setOf(id)).build();
+  }
+
   private void dismiss(String why) {
     dismissal = why;
     requests.add(Optional.empty());
   }
 
-  /// Ends the session when the request under way has been answered.
+  /// Ends the session as soon as it is between transactions.
   void end() {
     ending = true;
-    requests.add(Optional.empty());
+    requests.add(Optional.of(cancelOf(0))); // wakes it; no request has this id
   }
 
   /// @param oversight watches over what the client does
   void run(Oversight oversight) {
     try {
-      converseToTheEnd(oversight);
-      String why = ending ? "the router is shutting down" : dismissal;
+      converse(oversight);
+      String why = dismissal;
       if (why == null) {
+        // Tells the client that what has no answer was not begun.
         outlet.complete();
       } else {
         outlet.fail(new Failure.Unavailable(why));
       }
+    } catch (ClientGone e) {
+      log.atDebug().setCause(e).log("a session of SQL ended");
+      String why = ending ? "the router is shutting down" : "the session was broken off";
+      outlet.fail(new Failure.Unavailable(Objects.requireNonNullElse(dismissal, why)));
     } catch (MessageClient.OutOfOrder e) {
       outlet.fail(new Failure.Invalid(String.valueOf(e.getMessage())));
     } catch (RuntimeException | LinkageError | InvariantViolation e) {
@@ -167,17 +175,9 @@ public final class SqlConversation implements OpenSession.Control {
     }
   }
 
-  private void converseToTheEnd(Oversight oversight) {
-    try {
-      converse(oversight);
-    } catch (ClientGone e) {
-      log.atDebug().setCause(e).log("a session of SQL ended");
-    }
-  }
-
   private void converse(Oversight oversight) {
     SqlRequest first = next();
-    if (first == null) {
+    if (first == null || ending) {
       return;
     }
     if (first.getKindCase() != SqlRequest.KindCase.OPEN) {
@@ -213,9 +213,6 @@ public final class SqlConversation implements OpenSession.Control {
 
   /// Waits for what the client says next; null at the end.
   private @Nullable SqlRequest next() {
-    if (ending && requests.isEmpty()) {
-      return null;
-    }
     try {
       SqlRequest request = requests.take().orElse(null);
       if (gone) {
@@ -257,7 +254,7 @@ public final class SqlConversation implements OpenSession.Control {
   }
 
   private void answerAll(SqlSession session, OpenSession shown, MessageClient client) {
-    while (true) {
+    while (!ending || session.state() != SqlSession.State.IDLE) {
       SqlRequest request;
       try (var _ =
           session.watchIdle(

@@ -64,8 +64,8 @@ public final class SqlSessions {
     return open.size();
   }
 
-  /// Ends all sessions: idle ones at once, others when their statement has ended, but after a grace
-  /// whatever they do. Blocks.
+  /// Ends all sessions: idle ones at once, others when their transaction has ended, but after a
+  /// grace whatever they do. Blocks.
   public void close(Duration grace) {
     closed = true;
     open.forEach(SqlConversation::end);
