@@ -179,6 +179,10 @@ public final class OpenSession implements AutoCloseable {
     return text.length() > chars ? text.substring(0, chars) : text;
   }
 
+  public SqlSession session() {
+    return session;
+  }
+
   public Control control() {
     return control;
   }
@@ -201,10 +205,16 @@ public final class OpenSession implements AutoCloseable {
     }
   }
 
+  /// Closes the session. It is shown until it has let go of all that it holds: somebody may be
+  /// waiting for that.
   @Override
   public void close() {
-    closed = true;
-    OF_THREAD.remove();
-    all.closed(who.processId());
+    try {
+      session.close();
+    } finally {
+      closed = true;
+      OF_THREAD.remove();
+      all.closed(who.processId());
+    }
   }
 }

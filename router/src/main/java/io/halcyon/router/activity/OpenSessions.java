@@ -26,7 +26,7 @@ public final class OpenSessions {
     this.router = router;
   }
 
-  /// The calling thread serves a session, until the result is closed.
+  /// The calling thread serves a session, until the result is closed, which closes that too.
   ///
   /// @param client the host that it comes from
   public OpenSession open(SqlSession session, String client, OpenSession.Control control) {

@@ -215,17 +215,11 @@ final class PostgresConnection implements OpenSession.Control {
     Access access = server.services().sql().access();
     Caller caller = new Caller(user, proved, accepted.getInetAddress().getHostAddress());
     EngineSession engine = server.services().sql().engine().open();
+    Identity who =
+        new Identity(user, asked.database(), processId, proved, access.oversight(caller));
     try (var _ = access.enter(caller);
-        SqlSession opened =
-            server
-                .services()
-                .sql()
-                .session(
-                    engine,
-                    settings,
-                    new Identity(
-                        user, asked.database(), processId, proved, access.oversight(caller)));
-        OpenSession open = server.services().sql().open().open(opened, caller.from(), this)) {
+        OpenSession open = server.services().sql().session(engine, settings, who, caller, this)) {
+      SqlSession opened = open.session();
       session = opened;
       WireClient client = new WireClient(reader, writer, opened::context);
       greet(client, settings);

@@ -130,6 +130,10 @@ public final class PostgresServer implements AutoCloseable {
       return;
     }
     connections.put(processId, connection);
+    if (closed) {
+      // It was accepted in the last moment, and may have been missed.
+      connection.end();
+    }
     Thread.ofVirtual()
         .name("halcyon-postgres-" + processId)
         .start(() -> {

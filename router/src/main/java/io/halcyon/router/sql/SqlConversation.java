@@ -197,12 +197,10 @@ public final class SqlConversation implements OpenSession.Control {
       send(first.getId(), SqlEnd.newBuilder().setError(Errors.detail(e, "")).build());
       return;
     }
-    try (SqlSession session =
-            services.session(
-                services.engine().open(),
-                settings,
-                new Identity(user, database, processId, caller.authenticated(), oversight));
-        OpenSession shown = services.open().open(session, caller.from(), this)) {
+    Identity who = new Identity(user, database, processId, caller.authenticated(), oversight);
+    try (OpenSession shown =
+        services.session(services.engine().open(), settings, who, caller, this)) {
+      SqlSession session = shown.session();
       MessageClient client = new MessageClient(outlet, this::nextOfCopy, session::context);
       client.answers(first.getId(), false);
       Settings.REPORTED.forEach(name -> client.setting(name, settings.get(name)));

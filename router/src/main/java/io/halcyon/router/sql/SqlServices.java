@@ -2,6 +2,8 @@ package io.halcyon.router.sql;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.router.access.Access;
+import io.halcyon.router.access.Caller;
+import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.siblings.ClusterSessions;
 import io.halcyon.sql.engine.EngineSession;
@@ -27,9 +29,21 @@ public record SqlServices(
     Access access,
     OpenSessions open,
     ClusterSessions everywhere) {
-  /// Makes a session of what {@link #engine} has opened.
-  public SqlSession session(EngineSession opened, Settings settings, Identity who) {
-    return new SqlSession(
-        opened, settings, who, () -> Calendar.ofUnixMillis(clock.millis()), timeouts, everywhere);
+  /// Makes a session of what {@link #engine} has opened, for the calling thread to serve.
+  public OpenSession session(
+      EngineSession opened,
+      Settings settings,
+      Identity who,
+      Caller caller,
+      OpenSession.Control control) {
+    SqlSession session =
+        new SqlSession(
+            opened,
+            settings,
+            who,
+            () -> Calendar.ofUnixMillis(clock.millis()),
+            timeouts,
+            everywhere);
+    return open.open(session, caller.from(), control);
   }
 }

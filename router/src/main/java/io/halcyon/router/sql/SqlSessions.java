@@ -43,6 +43,10 @@ public final class SqlSessions {
     int number = services.processIds().getAsInt();
     SqlConversation conversation = new SqlConversation(outlet, services, number, caller);
     open.add(conversation);
+    if (closed) {
+      // Since the look above; it may have been missed.
+      conversation.end();
+    }
     Thread.ofVirtual()
         .name("halcyon-sql-" + number)
         .start(() -> {

@@ -22,6 +22,7 @@ import io.halcyon.proto.v1.ListTransactionsRequest;
 import io.halcyon.proto.v1.TransactionsGrpc;
 import io.halcyon.proto.v1.TxnEnd;
 import io.halcyon.proto.v1.TxnInfo;
+import io.halcyon.proto.v1.TxnIsolation;
 import io.halcyon.router.ListenConfig;
 import io.halcyon.router.Router;
 import io.halcyon.router.RouterConfig;
@@ -105,7 +106,7 @@ class SessionsOfAllRoutersIT {
   @BeforeEach
   void theRoutersHearEachOther() throws Exception {
     operator = connect(cluster.routerPostgresAddress(), "test");
-    Connection probe = connect(far.postgresAddress(), "test");
+    Connection probe = farAway();
     awaitSessions(probe, 2);
     awaitSessions(operator, 2);
     probe.close();
@@ -127,8 +128,26 @@ class SessionsOfAllRoutersIT {
     return connection;
   }
 
-  private Connection farAway() throws SQLException {
-    return connect(far.postgresAddress(), "test");
+  private Connection farAway() throws Exception {
+    return farAway("test");
+  }
+
+  /// Sessions that have just ended may still have their places.
+  private Connection farAway(String user) throws Exception {
+    await(() -> admitted(user), true);
+    return connections.getLast();
+  }
+
+  private boolean admitted(String user) throws SQLException {
+    try {
+      var _ = connect(far.postgresAddress(), user);
+      return true;
+    } catch (SQLException e) {
+      if (!"53300".equals(e.getSQLState())) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private static int pid(Connection connection) throws SQLException {
@@ -212,7 +231,7 @@ class SessionsOfAllRoutersIT {
     for (int i = 1; i < FAR_CONNECTIONS_MAX; i++) {
       var _ = farAway();
     }
-    failsWith("53300", this::farAway);
+    assertThat(admitted("test")).isFalse();
     Future<?> sleep = sleeping(sleeper);
     requestCancel(far.postgresAddress(), sleeper, 0);
     failsWith("57014", sleep::get);
@@ -254,8 +273,8 @@ class SessionsOfAllRoutersIT {
     assertThat(rows(operator, "select pg_terminate_backend(" + pid(holder) + ", 100000)"))
         .containsExactly("t");
 
-    assertThat(waiting.get()).containsExactly("1");
     assertThat(rows(operator, "select pg_try_advisory_lock(7)")).containsExactly("t");
+    assertThat(waiting.get()).containsExactly("1");
     assertThat(rows(operator, "select pg_terminate_backend(" + pid(holder) + ")"))
         .containsExactly("f");
     failsWith("57P01", () -> run(holder, "commit"));
@@ -335,8 +354,8 @@ class SessionsOfAllRoutersIT {
   void aUserSeesAndSignalsTheSessionsOfHisRolesOnly() throws Exception {
     run(operator, "create role ann login; create role bob login; create role boss login superuser");
     Connection ann = connect(cluster.routerPostgresAddress(), "ann");
-    int bob = pid(connect(far.postgresAddress(), "bob"));
-    int boss = pid(connect(far.postgresAddress(), "boss"));
+    int bob = pid(farAway("bob"));
+    int boss = pid(farAway("boss"));
     assertThat(rows(ann, about(bob, "usename, state, client_addr, query")))
         .containsExactly("bob|null|null|<insufficient privilege>");
     failsWith("42501", () -> run(ann, "select pg_cancel_backend(" + bob + ")"));
@@ -361,6 +380,8 @@ class SessionsOfAllRoutersIT {
               .getTransactionsList()
               .stream()
               .filter(info -> info.getSession() == pid && info.getState() == TxnInfo.State.IDLE)
+              // Others of the session keep its table's gate.
+              .filter(info -> info.getIsolation() == TxnIsolation.SERIALIZABLE)
               .findAny()
               .orElseThrow();
       String name = listed.getTransaction();
