@@ -74,26 +74,30 @@ class SessionsOfAllRoutersIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(3).shards(2).readyWithin(PATIENCE).start();
-    PostgresConfig usual = PostgresConfig.DEFAULT;
-    far =
-        Router.start(
-            RouterConfig.DEFAULT
-                .withContacts(nodes())
-                .withListen(new ListenConfig("127.0.0.1", 0, 0, 0))
-                .withPostgres(
-                    new PostgresConfig(
-                        true,
-                        FAR_CONNECTIONS_MAX,
-                        usual.messageBytesMax(),
-                        usual.notificationBytesMax(),
-                        usual.startupTimeout(),
-                        usual.keepAlive())));
+    // Locks are lost with their leader: of several nodes, another may take over at any moment.
+    cluster = Halcyon.cluster(1).shards(2).readyWithin(PATIENCE).start();
+    far = secondRouter(cluster);
     loops = EventLoops.start(1);
   }
 
-  private static List<String> nodes() {
-    return cluster.ports().nodes().stream().map(node -> "127.0.0.1:" + node.rpc()).toList();
+  private static Router secondRouter(EmbeddedCluster of) throws IOException {
+    PostgresConfig usual = PostgresConfig.DEFAULT;
+    return Router.start(
+        RouterConfig.DEFAULT
+            .withContacts(nodes(of))
+            .withListen(new ListenConfig("127.0.0.1", 0, 0, 0))
+            .withPostgres(
+                new PostgresConfig(
+                    true,
+                    FAR_CONNECTIONS_MAX,
+                    usual.messageBytesMax(),
+                    usual.notificationBytesMax(),
+                    usual.startupTimeout(),
+                    usual.keepAlive())));
+  }
+
+  private static List<String> nodes(EmbeddedCluster of) {
+    return of.ports().nodes().stream().map(node -> "127.0.0.1:" + node.rpc()).toList();
   }
 
   @AfterAll
@@ -404,7 +408,7 @@ class SessionsOfAllRoutersIT {
 
   @Test
   void aRouterThatKeepsSilentIsNamed() throws Exception {
-    ManagedChannel channel = Channels.open(nodes().getFirst(), loops);
+    ManagedChannel channel = Channels.open(nodes(cluster).getFirst(), loops);
     try {
       var call = channel.newCall(RoutersGrpc.getAttendMethod(), CallOptions.DEFAULT);
       call.start(new ClientCall.Listener<>() {}, new Metadata());
@@ -424,12 +428,17 @@ class SessionsOfAllRoutersIT {
 
   @Test
   void routersHearEachOtherWhicheverNodeIsLost() throws Exception {
-    var _ = farAway();
-    for (EmbeddedNode node : cluster.nodes()) {
-      node.stop();
-      awaitSessions(operator, 2);
-      var _ = node.start();
-      cluster.awaitReady(PATIENCE);
+    try (EmbeddedCluster three = Halcyon.cluster(3).shards(1).readyWithin(PATIENCE).start();
+        Router second = secondRouter(three);
+        Connection asker = connect(three.routerPostgresAddress(), "test");
+        Connection _ = connect(second.postgresAddress(), "test")) {
+      for (EmbeddedNode node : three.nodes()) {
+        awaitSessions(asker, 2);
+        node.stop();
+        awaitSessions(asker, 2);
+        var _ = node.start();
+        three.awaitReady(PATIENCE);
+      }
     }
   }
 
