@@ -41,8 +41,6 @@ const source = new DataSource({
   username: process.env.PGUSER,
   database: process.env.PGDATABASE,
   schema: 'typeorm_suite',
-  uuidExtension: 'pgcrypto',
-  installExtensions: false,
   entities: [Author, Book, Topic],
 });
 await source.initialize();

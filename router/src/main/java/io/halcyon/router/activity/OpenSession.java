@@ -20,10 +20,9 @@ public final class OpenSession implements AutoCloseable {
   private static final int STATEMENT_CHARS_MAX = 1_024;
 
   private static final int NAME_CHARS_MAX = 63;
-  private static final long URGE_MILLIS = 100;
 
-  /// How often a session is urged to end before its client is no longer waited for.
-  private static final int URGES_MAX = 20;
+  /// How long the client of a session that is terminated has for listening to that.
+  private static final long GRACE_MILLIS = 2_000;
 
   /// What can be done to a session from outside. Any thread; nothing blocks.
   public interface Control {
@@ -189,19 +188,13 @@ public final class OpenSession implements AutoCloseable {
 
   /// Ends the session soon; what it has not committed is rolled back.
   public void terminate() {
-    urge(0);
+    control.terminate();
+    Timeouts.Watch _ = all.timeouts.watch(GRACE_MILLIS, this::cutOffIfOpen);
   }
 
-  // More than once: a statement that is just beginning forgets the cancels of the one before.
-  private void urge(int urges) {
-    if (closed) {
-      return;
-    }
-    control.terminate();
-    if (urges == URGES_MAX) {
+  private void cutOffIfOpen() {
+    if (!closed) {
       control.cutOff();
-    } else {
-      Timeouts.Watch _ = all.timeouts.watch(URGE_MILLIS, () -> urge(urges + 1));
     }
   }
 

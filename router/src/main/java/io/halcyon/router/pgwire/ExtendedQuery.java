@@ -8,6 +8,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.session.Cursor;
+import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.ClientText;
@@ -88,7 +89,7 @@ final class ExtendedQuery {
       }
       declared.add(type);
     }
-    Script script = SqlSession.parse(sql);
+    Script script = Scripts.parse(sql);
     if (script.parts().size() > 1) {
       throw new SqlError(
           SqlState.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement");
@@ -282,6 +283,7 @@ final class ExtendedQuery {
     while (count < most) {
       Batch batch = cursor.next(most - count);
       if (batch == null) {
+        session.tellNotices(client);
         client.done(cursor.tag());
         close(portal);
         return;

@@ -38,7 +38,6 @@ final class PostgresConnection implements OpenSession.Control {
   private MessageWriter writer;
   private volatile @Nullable SqlSession session;
   private volatile boolean terminated;
-  private volatile boolean busy;
 
   @GuardedBy("this")
   private boolean ending;
@@ -63,11 +62,10 @@ final class PostgresConnection implements OpenSession.Control {
     return known == secret;
   }
 
-  /// A session that does nothing is left alone, as its transaction would be lost.
   @Override
   public void cancel() {
     SqlSession now = session;
-    if (now != null && busy) {
+    if (now != null) {
       now.cancel();
     }
   }
@@ -259,15 +257,17 @@ final class PostgresConnection implements OpenSession.Control {
 
     void run() throws IOException {
       Message message = next();
-      while (!ends(false)) {
-        if (message == null || message.type() == 'X') {
+      while (true) {
+        // In this order: who terminates the session later finds something to cancel.
+        session.asked();
+        if (ends(false)) {
+          break;
+        }
+        if (message == null || message.type() == 'X' || !handle(message)) {
           return;
         }
-        busy = true;
-        boolean goesOn = handle(message);
-        busy = false;
-        if (!goesOn) {
-          return;
+        if (isLast(message) || reader.isEmpty()) {
+          session.answered();
         }
         if (ends(isLast(message) && session.state() == SqlSession.State.IDLE)) {
           break;

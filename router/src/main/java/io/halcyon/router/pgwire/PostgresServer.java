@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,6 @@ public final class PostgresServer implements AutoCloseable {
   private final PostgresConfig config;
   private final Services services;
   private final ServerSocket listening;
-  private final RandomGenerator random = Randomness.unseeded();
   private final Map<Integer, PostgresConnection> connections = new ConcurrentHashMap<>();
   private final Semaphore places;
   private volatile boolean closed;
@@ -120,10 +118,7 @@ public final class PostgresServer implements AutoCloseable {
 
   private void serve(Socket socket) throws IOException {
     int processId = services.sql().processIds().getAsInt();
-    int secret;
-    synchronized (random) {
-      secret = random.nextInt();
-    }
+    int secret = (int) Randomness.identity();
     PostgresConnection connection = new PostgresConnection(this, socket, processId, secret);
     if (connections.size() - SPARE >= config.connectionsMax()) {
       connection.refuse();

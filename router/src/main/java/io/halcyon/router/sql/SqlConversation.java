@@ -21,6 +21,7 @@ import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.session.Client.ClientGone;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Oversight;
+import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import java.io.EOFException;
@@ -286,11 +287,13 @@ public final class SqlConversation implements OpenSession.Control {
     String sql = request.hasExecute() ? execute.getSql() : request.getDescribe().getSql();
     SqlEnd.Builder end = SqlEnd.newBuilder();
     synchronized (lock) {
+      session.asked();
       running = session;
       current = id;
     }
     try {
-      if (cancelled.remove(id)) {
+      // Who has come since the request was taken has found nothing to cancel.
+      if (cancelled.remove(id) || gone || dismissal != null) {
         throw SqlError.cancelled();
       }
       if (request.hasExecute()) {
@@ -314,6 +317,7 @@ public final class SqlConversation implements OpenSession.Control {
     } finally {
       synchronized (lock) {
         running = null;
+        session.answered();
       }
     }
     shown.idle();
@@ -333,7 +337,7 @@ public final class SqlConversation implements OpenSession.Control {
   }
 
   private static SqlDescription describe(SqlDescribe describe, SqlSession session) {
-    Script script = SqlSession.parse(describe.getSql());
+    Script script = Scripts.parse(describe.getSql());
     if (script.parts().size() != 1) {
       throw new SqlError(SqlState.SYNTAX_ERROR, "exactly one statement can be described");
     }

@@ -13,6 +13,7 @@ import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableUses;
+import io.halcyon.sql.text.Calendar;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
@@ -23,9 +24,6 @@ import java.util.function.LongSupplier;
 
 /// SQL's transactions over the router's. Thread-safe; blocks until keys can be located.
 public final class TransactionStorage implements Storage {
-  /// Between PostgreSQL's epoch, 2000-01-01, and 1970-01-01.
-  private static final long EPOCH_MILLIS = Duration.ofDays(10_957).toMillis();
-
   private final Transactions transactions;
   private final BulkAccess bulk;
   private final Watches watches;
@@ -119,7 +117,7 @@ public final class TransactionStorage implements Storage {
   }
 
   private long past(long micros) {
-    long millis = Math.floorDiv(micros, 1_000L) + EPOCH_MILLIS;
+    long millis = Math.floorDiv(micros, 1_000L) + Calendar.EPOCH_SECONDS * 1_000;
     if (millis <= 0 || millis > transactions.clock().millis()) {
       throw new HalcyonException(new Failure.OutOfRange("a time to read at must lie in the past"));
     }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
@@ -53,7 +54,8 @@ public interface Catalog {
               name.size() == 2
                   && name.getFirst().equals("information_schema")
                   && name.getLast().startsWith("_pg_");
-          return isBuiltIn(name) || standard ? Functions.named(name.getLast()) : List.of();
+          boolean found = isBuiltIn(name) || standard || Extension.hasFunction(name.getLast());
+          return found ? Functions.named(name.getLast()) : List.of();
         }
 
         @Override

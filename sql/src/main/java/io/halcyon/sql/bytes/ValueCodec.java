@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | text and its kin, json | UTF-8 |
 /// | bytea | as they are |
+/// | inet, cidr | as {@link io.halcyon.sql.value.Network} says |
 /// | uuid | 16 |
 /// | numeric | `00 \| scale \| unscaled value, two's complement`, or 01, 02, 03: Infinity, -Infinity, NaN |
 /// | interval | months, days, microseconds |
@@ -46,6 +47,8 @@ public final class ValueCodec {
           "bpchar",
           "json",
           "bytea",
+          "inet",
+          "cidr",
           "uuid",
           "numeric",
           "interval",
@@ -136,7 +139,7 @@ public final class ValueCodec {
       return array(type, in);
     }
     return switch (type.name()) {
-      case "bytea" -> new Bytes(in.rest());
+      case "bytea", "inet", "cidr" -> new Bytes(in.rest());
       case "uuid" -> new UUID(in.fixed64(), in.fixed64());
       case "numeric" -> numeric(in);
       case "interval" -> new Interval((int) in.signed(), (int) in.signed(), in.signed());

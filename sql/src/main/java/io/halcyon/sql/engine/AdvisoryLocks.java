@@ -13,9 +13,12 @@ import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -26,7 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /// The advisory locks of one session. They are stored, with a term that is renewed as long as the
 /// session lives: those of a process that dies are free again when it has passed. A session whose
-/// locks could not be renewed in time may have lost them to others, and can do nothing more.
+/// locks could not be renewed in time may have lost them to others, and can do nothing more. It may
+/// learn of that too late, so its commits are bound to the terms as well (see {@link #until}).
 ///
 /// Owned by the session's thread, but for the renewal, which has a thread of its own.
 final class AdvisoryLocks implements AutoCloseable {
@@ -43,6 +47,9 @@ final class AdvisoryLocks implements AutoCloseable {
   private final Map<Name, Held> held = new LinkedHashMap<>();
   private boolean renewing;
   private volatile long renewedNanos;
+
+  /// The timestamps to which the terms of what is held are known to last.
+  private final Map<Name, Long> terms = new ConcurrentHashMap<>();
 
   private record Name(int space, long number) {}
 
@@ -86,6 +93,12 @@ final class AdvisoryLocks implements AutoCloseable {
           SqlState.ADMIN_SHUTDOWN,
           "the session's advisory locks could not be renewed and may be lost: connect again");
     }
+  }
+
+  /// Returns the greatest timestamp at which the session still has all its locks. Whoever takes one
+  /// of them for lost does so at a later one, and sees what was written up to this.
+  long until() {
+    return terms.isEmpty() ? Long.MAX_VALUE : Collections.min(terms.values());
   }
 
   /// Takes a lock as soon as nobody is in the way.
@@ -158,16 +171,19 @@ final class AdvisoryLocks implements AutoCloseable {
   }
 
   private boolean stored(Name name, Change change) {
-    return repeated(transaction -> {
-      List<Holder> holders =
-          new ArrayList<>(AdvisoryLockStore.holders(transaction, name.space(), name.number()));
-      long until = transaction.readTimestamp() + HlcTimestamp.packMillis(TERM.toMillis());
-      boolean changed = change.apply(holders, until);
-      if (changed) {
-        AdvisoryLockStore.write(transaction, name.space(), name.number(), holders);
-      }
-      return changed;
-    });
+    OptionalLong term =
+        repeated(transaction -> {
+          List<Holder> holders =
+              new ArrayList<>(AdvisoryLockStore.holders(transaction, name.space(), name.number()));
+          long until = transaction.readTimestamp() + HlcTimestamp.packMillis(TERM.toMillis());
+          boolean changed = change.apply(holders, until);
+          if (changed) {
+            AdvisoryLockStore.write(transaction, name.space(), name.number(), holders);
+          }
+          return changed ? OptionalLong.of(until) : OptionalLong.empty();
+        });
+    term.ifPresent(until -> terms.put(name, until));
+    return term.isPresent();
   }
 
   private <R> R repeated(Function<StorageTransaction, R> work) {
@@ -231,6 +247,8 @@ final class AdvisoryLocks implements AutoCloseable {
     } catch (HalcyonException e) {
       // Its term passes.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("an advisory lock was left behind");
+    } finally {
+      terms.remove(name);
     }
   }
 

@@ -80,10 +80,11 @@ public interface EngineSession extends AutoCloseable {
   /// of type `regclass`.
   SessionServices names();
 
-  /// Makes the statement under way fail with 57014, soon. Any thread.
+  /// Makes the statement under way fail with 57014, soon, and all until {@link #resume}. Any
+  /// thread.
   void cancel();
 
-  /// Another statement begins, which nobody has cancelled.
+  /// Another request begins, which nobody has cancelled.
   void resume();
 
   @Override

@@ -260,12 +260,14 @@ public final class EngineTransaction {
   }
 
   /// Commits, and returns the timestamp.
-  long commit() {
+  ///
+  /// @param notAfter the greatest timestamp at which it may write
+  long commit(long notAfter) {
     if (!edit.changed()) {
       if (!precedes()) {
         giveUpRoom();
       }
-      return storage.commit();
+      return storage.commit(notAfter);
     }
     var _ = storage.validateReads(true);
     for (int draft : drafts) {
@@ -277,7 +279,7 @@ public final class EngineTransaction {
     Set<Integer> concerned = Concerned.tables(committed.snapshot(), edit.snapshot());
     room().closeGates(concerned, storage.hasLocked(), patience(), () -> {});
     room().keepLeasesAway(Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos));
-    return storage.commit(room().notAfter());
+    return storage.commit(Math.min(notAfter, room().notAfter()));
   }
 
   /// Ends it, without effect unless it has committed.

@@ -228,7 +228,7 @@ final class JobAttempt implements AutoCloseable {
       }
       runner.complete(before, changed, pass, session);
       JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), null);
-      var _ = transaction.commit();
+      var _ = transaction.commit(Long.MAX_VALUE);
       engine.upkeep().changed(transaction.changes().counts());
     } catch (HalcyonException e) {
       // Writers have waited all that time: it is not tried again.

@@ -159,7 +159,8 @@ public final class Jobs implements AutoCloseable {
       // Not the message, which may tell of rows.
       log.atInfo()
           .addKeyValue("job", job.id())
-          .addKeyValue("sqlstate", problem == null ? "00000" : problem.sqlState())
+          .addKeyValue(
+              "sqlstate", problem == null ? SqlState.SUCCESSFUL_COMPLETION : problem.sqlState())
           .log(problem != null && isPassing(problem) ? "job interrupted" : "job ended");
     } catch (JobLease.Lost | HalcyonException e) {
       log.atInfo()

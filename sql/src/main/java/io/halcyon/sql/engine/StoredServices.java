@@ -164,6 +164,11 @@ final class StoredServices implements SessionServices {
   }
 
   @Override
+  public void notice(SqlError notice) {
+    above.notice(notice);
+  }
+
+  @Override
   public SessionRights sessionRights(SessionContext session) {
     return new SessionRights(view().snapshot(), session);
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -106,6 +107,9 @@ final class StoredSession implements EngineSession {
   @Override
   public Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext above) {
     return guarded(() -> {
+      if (cancelled) {
+        throw SqlError.cancelled();
+      }
       above.services().oversight().begins();
       services.locks().requireHeld();
       PreparedStatement given = (PreparedStatement) prepared;
@@ -269,7 +273,6 @@ final class StoredSession implements EngineSession {
     mode = newMode;
     implicit = isImplicit;
     begun = true;
-    cancelled = false;
   }
 
   @Override
@@ -328,7 +331,7 @@ final class StoredSession implements EngineSession {
         }
         temporary.committing(now);
         notifications().committing(now.storage(), now.mode().readOnly());
-        long at = now.commit();
+        long at = now.commit(services.locks().until());
         temporary.committed(now);
         notifications().committed(at);
         open.committed();
@@ -471,7 +474,8 @@ final class StoredSession implements EngineSession {
     try {
       return work.get();
     } catch (HalcyonException e) {
-      if (cancelled) {
+      // A client that is told 57014 takes it that nothing was committed.
+      if (cancelled && !(e.failure() instanceof Failure.Ambiguous)) {
         throw SqlError.cancelled();
       }
       EngineTransaction now = transaction;

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// for rows that nobody takes, as whole batches would. Stateless.
 final class Effects {
   /// Volatile, but nobody can tell how often they were called, or when.
-  private static final Set<String> RANDOM = Set.of("random", "gen_random_uuid");
+  private static final Set<String> RANDOM =
+      Set.of("drandom", "gen_random_uuid", "uuid_generate_v1mc", "pg_random_bytes");
 
   /// These do not see each other; and they fill large tables, with a commit for each batch of
   /// values.
@@ -31,7 +32,7 @@ final class Effects {
   private static void collect(BoundExpression expression, List<String> found) {
     if (expression instanceof BoundExpression.Call call
         && call.function().volatility() == Function.Volatility.VOLATILE
-        && !RANDOM.contains(call.function().name())) {
+        && !RANDOM.contains(call.function().implementation())) {
       found.add(call.function().name());
     }
     BoundTrees.children(expression).forEach(child -> collect(child, found));
@@ -65,8 +66,14 @@ final class Effects {
     if (calls.isEmpty() || !(first || inTurn)) {
       return step.apply(input);
     }
-    Rations rations = new Rations(input, inTurn ? 0 : request.rowsMax());
-    return Sources.mapped(step.apply(rations), rations::delivered);
+    long[] wanted = {inTurn ? 0 : request.rowsMax()};
+    BatchSource rations = Sources.sliced(input, () -> Math.clamp(wanted[0], 1, Batch.ROWS));
+    return Sources.mapped(
+        step.apply(rations),
+        rows -> {
+          wanted[0] -= rows.size();
+          return rows;
+        });
   }
 
   /// Returns the same rows with a select list's effects behind the sort, where PostgreSQL has them
@@ -124,40 +131,5 @@ final class Effects {
               : new BoundExpression.Constant(column.at(), column.type(), column.modifier(), null));
     }
     return carried;
-  }
-
-  /// Gives as many rows as are still wanted, and one at a time to who wants more than he has said.
-  private static final class Rations implements BatchSource {
-    private final BatchSource input;
-    private long wanted;
-    private @Nullable Batch begun;
-    private int at;
-
-    Rations(BatchSource input, long wanted) {
-      this.input = input;
-      this.wanted = wanted;
-    }
-
-    Batch delivered(Batch rows) {
-      wanted -= rows.size();
-      return rows;
-    }
-
-    @Override
-    public @Nullable Batch next() {
-      Batch rows = begun == null ? input.next() : begun;
-      if (rows == null) {
-        return null;
-      }
-      int[] ration = IntStream.range(at, at + Math.clamp(wanted, 1, rows.size() - at)).toArray();
-      at = (at + ration.length) % rows.size();
-      begun = at == 0 ? null : rows;
-      return rows.select(ration, ration.length);
-    }
-
-    @Override
-    public void close() {
-      input.close();
-    }
   }
 }

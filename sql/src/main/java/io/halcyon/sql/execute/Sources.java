@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -163,6 +164,11 @@ final class Sources {
   /// Returns the same rows in batches of the usual size at most: a sort's or a window's are all in
   /// one, and what is computed of them would be, too.
   static BatchSource sliced(BatchSource input) {
+    return sliced(input, () -> Batch.ROWS);
+  }
+
+  /// Returns the same rows in batches that are no larger than what is said before each, from 1 on.
+  static BatchSource sliced(BatchSource input, IntSupplier rowsMax) {
     return new BatchSource() {
       private @Nullable Batch large;
       private int at;
@@ -170,10 +176,11 @@ final class Sources {
       @Override
       public @Nullable Batch next() {
         Batch rows = large == null ? input.next() : large;
-        if (rows == null || rows.size() <= Batch.ROWS) {
+        int most = rowsMax.getAsInt();
+        if (rows == null || (at == 0 && rows.size() <= most)) {
           return rows;
         }
-        int[] slice = IntStream.range(at, Math.min(rows.size(), at + Batch.ROWS)).toArray();
+        int[] slice = IntStream.range(at, Math.min(rows.size(), at + most)).toArray();
         at = (at + slice.length) % rows.size();
         large = at == 0 ? null : rows;
         return rows.select(slice, slice.length);

@@ -4,12 +4,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.BytesText;
 import io.halcyon.sql.value.Bytes;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 
 /// Functions of byte strings.
 final class BytesFunctions {
@@ -36,7 +32,6 @@ final class BytesFunctions {
     table.two("byteartrim", (Bytes a, Bytes set) -> trimmed(a, set, false, true));
     table.one("bytea_bit_count", (Bytes a) -> bitCount(a));
     encodings(table);
-    digests(table);
   }
 
   private static Bytes joined(byte[] a, byte[] b) {
@@ -160,25 +155,5 @@ final class BytesFunctions {
       case "escape" -> BytesText.readEscaped(text);
       default -> throw unknownEncoding(format);
     };
-  }
-
-  private static void digests(KernelTable table) {
-    table.one("md5_text", (String a) -> hex("MD5", a.getBytes(StandardCharsets.UTF_8)));
-    table.one("md5_bytea", (Bytes a) -> hex("MD5", a.array()));
-    for (String size : List.of("224", "256", "384", "512")) {
-      table.one("sha" + size + "_bytea", (Bytes a) -> new Bytes(digest("SHA-" + size, a.array())));
-    }
-  }
-
-  private static String hex(String algorithm, byte[] bytes) {
-    return HexFormat.of().formatHex(digest(algorithm, bytes));
-  }
-
-  private static byte[] digest(String algorithm, byte[] bytes) {
-    try {
-      return MessageDigest.getInstance(algorithm).digest(bytes);
-    } catch (NoSuchAlgorithmException missing) {
-      throw new IllegalStateException("every Java has " + algorithm, missing);
-    }
   }
 }

@@ -46,6 +46,7 @@ final class ComparisonFunctions {
       Map.ofEntries(
           Map.entry("bpchar", Types.BPCHAR),
           Map.entry("bytea", Types.BYTEA),
+          Map.entry("network_", Types.INET),
           Map.entry("uuid_", Types.UUID),
           Map.entry("numeric_", Types.NUMERIC),
           Map.entry("interval_", Types.INTERVAL),

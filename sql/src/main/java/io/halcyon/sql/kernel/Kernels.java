@@ -39,6 +39,9 @@ public final class Kernels {
     JsonBuildFunctions.define(TABLE);
     PartFunctions.define(TABLE);
     BytesFunctions.define(TABLE);
+    DigestFunctions.define(TABLE);
+    UuidFunctions.define(TABLE);
+    NetworkFunctions.define(TABLE);
     BitFunctions.define(TABLE);
     FormatFunctions.define(TABLE);
     RegexFunctions.define(TABLE);

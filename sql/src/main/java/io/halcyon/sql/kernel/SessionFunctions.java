@@ -14,7 +14,6 @@ import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// What a session says of itself, and what is made at random.
@@ -125,13 +124,6 @@ final class SessionFunctions {
     table.any(
         "show_config_by_name_missing_ok",
         (a, session) -> session.services().setting((String) of(a[0])));
-    table.any(
-        "gen_random_uuid",
-        (_, session) -> {
-          long high = (session.random().nextLong() & ~0xf000L) | 0x4000L;
-          long low = (session.random().nextLong() & 0x3fff_ffff_ffff_ffffL) | Long.MIN_VALUE;
-          return new UUID(high, low);
-        });
     table.any(
         "format_type",
         (a, session) -> {

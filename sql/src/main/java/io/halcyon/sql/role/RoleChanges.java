@@ -17,6 +17,7 @@ import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.Skips;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -281,6 +282,8 @@ public final class RoleChanges {
       if (drop.ifExists()
           && spec.kind() == RoleSpec.Kind.NAMED
           && catalog().role(spec.name()) == null) {
+        String missing = "role \"%s\" does not exist".formatted(spec.name());
+        Skips.skipIf(true, new SqlError(SqlState.UNDEFINED_OBJECT, missing), session);
         continue;
       }
       drop(role(catalog(), session, spec));

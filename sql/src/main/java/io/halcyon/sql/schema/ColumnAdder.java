@@ -25,13 +25,13 @@ record ColumnAdder(Schema schema, TableDescriptor table) {
   /// Adds the column, and returns its constraints, which are still to be added.
   List<Constraint> add(AlterAction.AddColumn add) {
     if (table.column(add.column().name()) != null) {
-      if (add.ifNotExists()) {
-        return List.of();
-      }
-      throw new SqlError(
-          SqlState.DUPLICATE_COLUMN,
-          "column \"%s\" of relation \"%s\" already exists"
-              .formatted(add.column().name(), table.name()));
+      schema.skipIf(
+          add.ifNotExists(),
+          new SqlError(
+              SqlState.DUPLICATE_COLUMN,
+              "column \"%s\" of relation \"%s\" already exists"
+                  .formatted(add.column().name(), table.name())));
+      return List.of();
     }
     SchemaDescriptor place =
         (SchemaDescriptor) Objects.requireNonNull(schema.snapshot().find(table.schema()));

@@ -209,12 +209,11 @@ final class DomainMaker {
     };
   }
 
-  private static DomainDescriptor without(
-      DomainDescriptor domain, AlterAction.DropConstraint drop) {
+  private DomainDescriptor without(DomainDescriptor domain, AlterAction.DropConstraint drop) {
     List<CheckDescriptor> kept =
         domain.checks().stream().filter(check -> !check.name().equals(drop.name())).toList();
-    if (kept.size() == domain.checks().size() && !drop.ifExists()) {
-      throw noConstraint(domain, drop.name());
+    if (kept.size() == domain.checks().size()) {
+      schema.skipIf(drop.ifExists(), noConstraint(domain, drop.name()));
     }
     return domain.withChecks(kept);
   }

@@ -89,12 +89,12 @@ final class Dropper {
     String kind = drop.kind().words().toLowerCase(Locale.ROOT);
     Relation found = schema.view().find(name.parts());
     if (found == null) {
-      if (drop.ifExists()) {
-        return;
-      }
-      throw new SqlError(
-          SqlState.UNDEFINED_TABLE,
-          "%s \"%s\" does not exist".formatted(kind, String.join(".", name.parts())));
+      schema.skipIf(
+          drop.ifExists(),
+          new SqlError(
+              SqlState.UNDEFINED_TABLE,
+              "%s \"%s\" does not exist".formatted(kind, String.join(".", name.parts()))));
+      return;
     }
     if (found.statedAs() != drop.kind()) {
       String other = found.statedAs().words();
@@ -126,7 +126,7 @@ final class Dropper {
                 && view.uses().contains(relation.id())
                 && !together.contains(view.id())
                 && schema.snapshot().find(view.id()) != null ->
-            remove(view, true, together);
+            cascadeTo(view, together);
         case TableDescriptor table
             when table.id() != relation.id() && !together.contains(table.id()) ->
             referring(
@@ -151,6 +151,12 @@ final class Dropper {
     if (relation instanceof TableDescriptor table) {
       StorageNumbers.drop(schema.transaction().storage(), table);
     }
+  }
+
+  /// Removes a relation because what it reads goes.
+  void cascadeTo(Relation dependent, Set<Integer> together) {
+    schema.cascadesTo(dependent.described());
+    remove(dependent, true, together);
   }
 
   private static void requireNone(List<String> dependents, String of) {
@@ -186,7 +192,10 @@ final class Dropper {
         if (!Texts.takesFrom(column, sequence.id())) {
           continue;
         }
+        String what =
+            "default value for column %s of table %s".formatted(column.name(), table.name());
         if (cascade && !column.identity()) {
+          schema.cascadesTo(what);
           TableDescriptor now = schema.snapshot().table(table.id());
           schema
               .transaction()
@@ -195,9 +204,7 @@ final class Dropper {
                   now.changing(column.id(), known -> known.withDefault(null, known.generated()))
                       .next());
         } else {
-          dependents.add(
-              "default value for column %s of table %s depends on sequence %s"
-                  .formatted(column.name(), table.name(), sequence.name()));
+          dependents.add(what + " depends on sequence " + sequence.name());
         }
       }
     }
@@ -224,7 +231,7 @@ final class Dropper {
         dependents.add(view.described() + " depends on " + part);
         dependents.addAll(viewsOf(view, Set.of()));
       } else if (schema.snapshot().find(view.id()) != null) {
-        remove(view, true, Set.of());
+        cascadeTo(view, Set.of());
       }
     }
     requireNone(dependents, part);
@@ -270,11 +277,13 @@ final class Dropper {
       List<String> dependents) {
     List<ForeignKeyDescriptor> kept = new ArrayList<>();
     for (ForeignKeyDescriptor key : table.foreignKeys()) {
+      String what = "constraint %s on table %s".formatted(key.name(), table.name());
       if (!needing.test(key)) {
         kept.add(key);
-      } else if (!cascade) {
-        dependents.add(
-            "constraint %s on table %s depends on %s".formatted(key.name(), table.name(), gone));
+      } else if (cascade) {
+        schema.cascadesTo(what);
+      } else {
+        dependents.add(what + " depends on " + gone);
       }
     }
     if (cascade && kept.size() < table.foreignKeys().size()) {
@@ -285,11 +294,11 @@ final class Dropper {
   private void schema(QualifiedName name, ObjectStatement.Drop drop) {
     SchemaDescriptor found = schema.snapshot().schema(name.last());
     if (found == null) {
-      if (drop.ifExists()) {
-        return;
-      }
-      throw new SqlError(
-          SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name.last()));
+      schema.skipIf(
+          drop.ifExists(),
+          new SqlError(
+              SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name.last())));
+      return;
     }
     remove(found, drop.cascade(), drop.at());
   }
@@ -307,6 +316,12 @@ final class Dropper {
               "cannot drop schema %s because other objects depend on it".formatted(found.name()))
           .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
+    for (Descriptor object : inside) {
+      if (!(object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0)) {
+        schema.cascadesTo(
+            object instanceof Relation relation ? relation.described() : "type " + object.name());
+      }
+    }
     removeAll(inside, true, at);
     if (found.id() == SchemaDescriptor.PUBLIC_ID) {
       throw SqlError.unsupported("dropping schema public", at);
@@ -317,11 +332,11 @@ final class Dropper {
   private void index(QualifiedName name, ObjectStatement.Drop drop) {
     TableDescriptor table = schema.view().tableOfIndex(name.parts());
     if (table == null) {
-      if (drop.ifExists()) {
-        return;
-      }
-      throw new SqlError(
-          SqlState.UNDEFINED_OBJECT, "index \"%s\" does not exist".formatted(name.last()));
+      schema.skipIf(
+          drop.ifExists(),
+          new SqlError(
+              SqlState.UNDEFINED_OBJECT, "index \"%s\" does not exist".formatted(name.last())));
+      return;
     }
     IndexDescriptor index = java.util.Objects.requireNonNull(table.index(name.last()));
     if (index.constraint() || index.primary()) {
@@ -370,6 +385,7 @@ final class Dropper {
                   "Truncate table \"%s\" at the same time, or use TRUNCATE ... CASCADE."
                       .formatted(child.name()));
         }
+        schema.remark("truncate cascades to table \"%s\"".formatted(child.name()));
         chosen.add(child.id());
         tables.add(child);
       }

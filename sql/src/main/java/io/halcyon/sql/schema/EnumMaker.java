@@ -93,10 +93,8 @@ final class EnumMaker {
     requireShort(add.value());
     List<Label> labels = new ArrayList<>(found.labels());
     if (indexOf(labels, add.value()) >= 0) {
-      if (add.ifNotExists()) {
-        return "ALTER TYPE";
-      }
-      throw duplicate(add.value());
+      schema.skipIf(add.ifNotExists(), duplicate(add.value()));
+      return "ALTER TYPE";
     }
     int at = labels.size();
     String neighbor = add.neighbor();

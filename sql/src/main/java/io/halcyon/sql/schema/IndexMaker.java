@@ -60,11 +60,8 @@ final class IndexMaker {
         (SchemaDescriptor) java.util.Objects.requireNonNull(schema.snapshot().find(table.schema()));
     IndexDescriptor index = described(create, table, place);
     if (schema.snapshot().taken(place.id(), index.name())) {
-      if (create.ifNotExists()) {
-        return "CREATE INDEX";
-      }
-      throw new SqlError(
-          SqlState.DUPLICATE_TABLE, "relation \"%s\" already exists".formatted(index.name()));
+      schema.skipIf(create.ifNotExists(), Schema.taken(index.name()));
+      return "CREATE INDEX";
     }
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.add(index);

@@ -57,10 +57,8 @@ final class Renamer {
     }
     Relation found = schema.view().find(name.parts());
     if (found == null) {
-      if (rename.ifExists()) {
-        return tag;
-      }
-      throw Schema.missing(name);
+      schema.skipIf(rename.ifExists(), Schema.missing(name));
+      return tag;
     }
     requireKind(found, kind);
     if (rename.part() != null) {
@@ -131,10 +129,8 @@ final class Renamer {
   private void renameIndex(QualifiedName name, ObjectStatement.Rename rename) {
     TableDescriptor table = schema.view().tableOfIndex(name.parts());
     if (table == null) {
-      if (rename.ifExists()) {
-        return;
-      }
-      throw Schema.missing(name);
+      schema.skipIf(rename.ifExists(), Schema.missing(name));
+      return;
     }
     requireFree(table.schema(), rename.newName());
     IndexDescriptor index = Objects.requireNonNull(table.index(name.last()));

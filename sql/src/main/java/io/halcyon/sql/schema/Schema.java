@@ -28,6 +28,7 @@ import io.halcyon.sql.role.ChangeGuard;
 import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.role.RoleChanges;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.Skips;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.RowWork;
@@ -43,6 +44,7 @@ public final class Schema {
   private final SessionContext session;
   private final Storage storage;
   private final IntSupplier positions;
+  private final List<String> cascaded = new ArrayList<>();
   private @Nullable RowPlan plan;
   // Whether the statement makes a temporary table.
   private boolean temporary;
@@ -81,6 +83,37 @@ public final class Schema {
 
   CatalogView view() {
     return transaction.view(session);
+  }
+
+  /// Tells the client something that is no error.
+  void remark(String message) {
+    session.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
+  }
+
+  /// Fails, unless the statement has said `IF [NOT] EXISTS`: then the client is told what is left
+  /// out.
+  void skipIf(boolean allowed, SqlError problem) {
+    Skips.skipIf(allowed, problem, session);
+  }
+
+  /// Takes note of something that is dropped because of `CASCADE`.
+  ///
+  /// @param object as in `view v`
+  void cascadesTo(String object) {
+    cascaded.add("drop cascades to " + object);
+  }
+
+  private void tellCascades() {
+    if (cascaded.size() == 1) {
+      remark(cascaded.getFirst());
+    } else if (!cascaded.isEmpty()) {
+      String count = "drop cascades to %d other objects".formatted(cascaded.size());
+      session
+          .services()
+          .notice(
+              new SqlError(SqlState.SUCCESSFUL_COMPLETION, count)
+                  .withDetail(String.join("\n", cascaded)));
+    }
   }
 
   /// Takes the id of a new object.
@@ -141,6 +174,12 @@ public final class Schema {
           case ObjectStatement.CreateType create -> new EnumMaker(this).create(create);
           case ObjectStatement.AddEnumValue add -> new EnumMaker(this).add(add);
           case ObjectStatement.RenameEnumValue rename -> new EnumMaker(this).rename(rename);
+          case ObjectStatement.CreateExtension create -> new Extensions(this).create(create);
+          case ObjectStatement.Drop drop when drop.kind() == ObjectKind.EXTENSION ->
+              new Extensions(this).drop(drop);
+          case ObjectStatement.Comment comment
+              when comment.target().kind() == ObjectKind.EXTENSION ->
+              new Extensions(this).comment(comment);
           case ObjectStatement.Drop drop -> new Dropper(this).drop(drop);
           case ObjectStatement.Rename rename -> new Renamer(this).rename(rename);
           case ObjectStatement.SetSchema move -> new Renamer(this).move(move);
@@ -156,6 +195,7 @@ public final class Schema {
                       .replaceAll("(?<!^)([A-Z])", " $1")
                       .toUpperCase(java.util.Locale.ROOT));
         };
+    tellCascades();
     if (plan != null) {
       plan.settle(this);
     }
@@ -257,11 +297,12 @@ public final class Schema {
     if (!snapshot().taken(schema.id(), name.last())) {
       return schema;
     }
-    if (ifNot) {
-      return null;
-    }
-    throw new SqlError(
-        SqlState.DUPLICATE_TABLE, "relation \"%s\" already exists".formatted(name.last()));
+    skipIf(ifNot, taken(name.last()));
+    return null;
+  }
+
+  static SqlError taken(String name) {
+    return new SqlError(SqlState.DUPLICATE_TABLE, "relation \"%s\" already exists".formatted(name));
   }
 
   private String createSchema(ObjectStatement.CreateSchema create) {
@@ -271,8 +312,10 @@ public final class Schema {
     }
     if (isFreeForSchema(name)) {
       transaction.edit().put(new SchemaDescriptor(newId(), name, null));
-    } else if (!create.ifNotExists()) {
-      throw new SqlError(SqlState.DUPLICATE_SCHEMA, "schema \"%s\" already exists".formatted(name));
+    } else {
+      skipIf(
+          create.ifNotExists(),
+          new SqlError(SqlState.DUPLICATE_SCHEMA, "schema \"%s\" already exists".formatted(name)));
     }
     return "CREATE SCHEMA";
   }

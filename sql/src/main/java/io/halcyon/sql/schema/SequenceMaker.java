@@ -88,6 +88,7 @@ final class SequenceMaker {
   String alter(TableStatement.AlterSequence alter) {
     Relation found = schema.view().find(alter.name().parts());
     if (found == null && alter.ifExists()) {
+      schema.skipIf(true, Schema.missing(alter.name()));
       return "ALTER SEQUENCE";
     }
     if (!(found instanceof SequenceDescriptor sequence)) {

@@ -47,6 +47,7 @@ final class TableAlterer {
   String alter(TableStatement.AlterTable alter) {
     String tag = "ALTER " + alter.kind().words();
     if (schema.view().find(alter.name().parts()) == null && alter.ifExists()) {
+      schema.skipIf(true, Schema.missing(alter.name()));
       return tag;
     }
     Set<String> retyped = new HashSet<>();
@@ -165,10 +166,8 @@ final class TableAlterer {
   private void dropColumn(TableDescriptor table, AlterAction.DropColumn drop) {
     ColumnDescriptor column = table.column(drop.name());
     if (column == null) {
-      if (drop.ifExists()) {
-        return;
-      }
-      throw noColumn(table, drop.name());
+      schema.skipIf(drop.ifExists(), noColumn(table, drop.name()));
+      return;
     }
     new Dropper(schema).removeUsesOf(table, column, drop.cascade());
     if (table.primary().columns().contains(column.id())) {
@@ -302,10 +301,8 @@ final class TableAlterer {
     List<ForeignKeyDescriptor> keys =
         table.foreignKeys().stream().filter(key -> !key.name().equals(drop.name())).toList();
     if (checks.size() == table.checks().size() && keys.size() == table.foreignKeys().size()) {
-      if (drop.ifExists()) {
-        return;
-      }
-      throw noConstraint(table, drop.name());
+      schema.skipIf(drop.ifExists(), noConstraint(table, drop.name()));
+      return;
     }
     schema.put(table.withChecks(checks).withForeignKeys(keys));
   }

@@ -10,6 +10,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
@@ -222,7 +223,8 @@ final class TableMaker {
           SqlState.INVALID_TABLE_DEFINITION,
           "column \"%s\" has pseudo-type %s".formatted(column, type));
     }
-    if (type.kind() != SqlType.Kind.BASE && type.kind() != SqlType.Kind.ENUM) {
+    boolean plain = type.kind() == SqlType.Kind.BASE || type.kind() == SqlType.Kind.ENUM;
+    if (!plain || !ValueCodec.writes(type)) {
       throw SqlError.unsupported("a column of type " + type, at);
     }
   }

@@ -60,6 +60,9 @@ final class TypeEditor {
   String drop(ObjectStatement.Drop drop) {
     for (ObjectRef object : drop.objects()) {
       if (drop.ifExists() && schema.view().type(name(object).parts()) == null) {
+        String missing =
+            "type \"%s\" does not exist".formatted(String.join(".", name(object).parts()));
+        schema.skipIf(true, new SqlError(SqlState.UNDEFINED_OBJECT, missing));
         continue;
       }
       OwnType type = schema.view().ownType(name(object).parts());
@@ -121,15 +124,17 @@ final class TypeEditor {
         continue; // gone with another one
       }
       if (other instanceof Relation relation && reads(relation, type)) {
-        new Dropper(schema).remove(relation, true, Set.of());
+        new Dropper(schema).cascadeTo(relation, Set.of());
       }
       if (other instanceof DomainDescriptor domain && type.is(domain.type())) {
+        schema.cascadesTo("type " + domain.name());
         remove(domain, true, at);
       }
     }
     for (TableDescriptor table : schema.snapshot().having(type)) {
       for (ColumnDescriptor column : table.columns()) {
         if (type.is(column.declaredType())) {
+          schema.cascadesTo("column %s of table %s".formatted(column.name(), table.name()));
           removeColumn(table, column, at);
         }
       }

@@ -120,17 +120,23 @@ final class BlockRunner {
     if (raise.level().equals("EXCEPTION")) {
       throw new SqlError("P0001", message.toString());
     }
-    session.settings().notice(client, raise.level(), new SqlError("00000", message.toString()));
+    session
+        .settings()
+        .notice(
+            client,
+            raise.level(),
+            new SqlError(SqlState.SUCCESSFUL_COMPLETION, message.toString()));
   }
 
   /// Runs statements to their end, and returns the first value of the last.
   private @Nullable Object first(String sql) {
     Object first = null;
-    for (Statement statement : SqlSession.parse(sql).statements()) {
+    for (Statement statement : Scripts.parse(sql).statements()) {
       if (SqlSession.isOwn(statement)) {
         throw SqlError.unsupported("this statement in DO", statement.at());
       }
       first = OwnQuery.run(session, statement).value();
+      session.tellNotices(client);
     }
     return first;
   }

@@ -28,7 +28,7 @@ public final class KeptStatement {
   /// @param declared types of the first parameters; `unknown` where they are to be found
   /// @throws SqlError if it is something else
   public static KeptStatement of(String sql, List<SqlType> declared) {
-    Script script = SqlSession.parse(sql);
+    Script script = Scripts.parse(sql);
     if (script.parts().size() != 1) {
       throw new SqlError(
           SqlState.SYNTAX_ERROR, "a text with parameters must have exactly one statement");

@@ -46,7 +46,7 @@ final class NamedStatements {
 
   private SqlType type(TypeName name) {
     Expression cast = new Expression.Cast(name.at(), new Expression.Null(name.at()), name);
-    Statement query = SqlSession.parse("SELECT " + Printer.print(cast)).statements().getFirst();
+    Statement query = Scripts.parse("SELECT " + Printer.print(cast)).statements().getFirst();
     return prepared(new Named(query, List.of())).columns().getFirst().type();
   }
 

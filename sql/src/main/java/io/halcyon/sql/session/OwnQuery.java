@@ -38,6 +38,6 @@ final class OwnQuery {
 
   /// Runs a query.
   static Answer run(SqlSession session, String sql) {
-    return run(session, SqlSession.parse(sql).statements().getFirst());
+    return run(session, Scripts.parse(sql).statements().getFirst());
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.engine.EngineSession;
+import io.halcyon.sql.error.SqlError;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +14,16 @@ final class OwnServices implements SessionServices {
   private final Settings settings;
   private final Identity identity;
   private final Sessions sessions;
+  private final Notices notices;
   private @Nullable Map<Integer, SortedSet<Integer>> blockers;
 
-  OwnServices(EngineSession engine, Settings settings, Identity identity, Sessions sessions) {
+  OwnServices(
+      EngineSession engine,
+      Settings settings,
+      Identity identity,
+      Sessions sessions,
+      Notices notices) {
+    this.notices = notices;
     this.sessions = sessions;
     this.engine = engine;
     this.settings = settings;
@@ -67,6 +75,11 @@ final class OwnServices implements SessionServices {
   @Override
   public Oversight oversight() {
     return identity.oversight();
+  }
+
+  @Override
+  public void notice(SqlError notice) {
+    notices.add(notice);
   }
 
   @Override

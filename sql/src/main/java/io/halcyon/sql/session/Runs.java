@@ -48,7 +48,6 @@ final class Runs {
       WithheldRows rows = new WithheldRows(client, repeatable);
       try {
         session.beginImplicit();
-        session.requireUncancelled();
         if (repeatable) {
           session.engine().standsAlone();
         }
@@ -81,6 +80,7 @@ final class Runs {
       if (last) {
         session.endImplicit();
       }
+      session.tellNotices(client);
       returned.send();
       client.done(rows.tag(count));
     }

@@ -24,6 +24,9 @@ public interface SessionServices {
     return Oversight.NONE;
   }
 
+  /// Tells the client something that is no error, if the statement succeeds.
+  default void notice(SqlError notice) {}
+
   /// What a question about privileges is about.
   enum Asked {
     TABLE,

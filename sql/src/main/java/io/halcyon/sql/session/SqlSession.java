@@ -14,9 +14,7 @@ import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.lexer.SyntaxError;
-import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.lexer.Notice;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
@@ -40,8 +38,6 @@ import org.jspecify.annotations.Nullable;
 /// A statement that is a transaction by itself and loses to another is run again, as long as
 /// nothing of it has been sent. Owned by the connection's thread, except {@link #cancel}.
 public final class SqlSession implements AutoCloseable {
-  private static final Parser PARSER = new Parser(ParserConfig.DEFAULT);
-
   /// How transactions stand.
   public enum State {
     IDLE,
@@ -60,8 +56,8 @@ public final class SqlSession implements AutoCloseable {
   private final Runs runs;
   private final NamedStatements named;
   private final CursorStatements cursors;
-  private volatile boolean late;
-  private volatile boolean cancelled;
+  private final Cancels cancels;
+  private final Notices notices = new Notices();
   private State state = State.IDLE;
   private long transactionMicros;
   private long statementMicros;
@@ -83,6 +79,7 @@ public final class SqlSession implements AutoCloseable {
     this.runs = new Runs(this, timeouts);
     this.named = new NamedStatements(this);
     this.cursors = new CursorStatements(this);
+    this.cancels = new Cancels(engine);
   }
 
   public Identity identity() {
@@ -97,29 +94,26 @@ public final class SqlSession implements AutoCloseable {
     return settings;
   }
 
-  /// Makes the statement under way fail, soon. Any thread.
-  public void cancel() {
-    cancelled = true;
-    engine.cancel();
+  /// The client has asked for something, which can be cancelled until it is {@link #answered}.
+  /// Without effect if the last request is not: then this is a part of it.
+  public void asked() {
+    cancels.asked();
   }
 
-  /// The engine forgets a cancel when a transaction begins; a statement may have several.
-  void requireUncancelled() {
-    if (cancelled) {
-      throw SqlError.cancelled();
-    }
+  /// The session waits for its client.
+  public void answered() {
+    cancels.answered();
+  }
+
+  /// Makes the request under way fail, soon, if there is one. A commit that has begun is carried
+  /// through: 57014 means that nothing was committed. Any thread.
+  public void cancel() {
+    cancels.cancel();
   }
 
   /// Watches the time of a statement until it is closed.
   public Timeouts.Watch watch() {
-    late = false;
-    cancelled = false;
-    return timeouts.watch(
-        parsed().statementTimeoutMillis(),
-        () -> {
-          late = true;
-          cancel();
-        });
+    return timeouts.watch(parsed().statementTimeoutMillis(), cancels.timeout());
   }
 
   /// Watches how long the client says nothing in a transaction, until it is closed.
@@ -133,7 +127,7 @@ public final class SqlSession implements AutoCloseable {
   /// Returns an error as the client is to see it: what was cancelled because it took too long says
   /// so.
   public SqlError explained(SqlError error) {
-    return late && error.sqlState().equals(SqlState.QUERY_CANCELED)
+    return error.sqlState().equals(SqlState.QUERY_CANCELED) && cancels.isLate()
         ? new SqlError(SqlState.QUERY_CANCELED, "canceling statement due to statement timeout")
         : error;
   }
@@ -151,28 +145,11 @@ public final class SqlSession implements AutoCloseable {
         identity.database(),
         parsed.searchPath(),
         random,
-        new OwnServices(engine, settings, identity, sessions));
+        new OwnServices(engine, settings, identity, sessions, notices));
   }
 
   private ParsedSettings parsed() {
     return settings.parsed(identity.user());
-  }
-
-  /// Parses a text.
-  ///
-  /// @throws SqlError if it is not grammatical
-  public static Script parse(String sql) {
-    try {
-      return PARSER.script(sql);
-    } catch (SyntaxError e) {
-      int offset = e.position() == 0 ? 0 : sql.offsetByCodePoints(0, e.position() - 1);
-      SqlError error =
-          new SqlError(
-              e.sqlState(),
-              String.valueOf(e.getMessage()),
-              new io.halcyon.sql.ast.Position(offset));
-      throw e.hint() == null ? error : error.withHint(e.hint());
-    }
   }
 
   /// Runs the statements of a text, as the simple protocol sends it. When this returns or throws,
@@ -180,7 +157,10 @@ public final class SqlSession implements AutoCloseable {
   public void query(String sql, Client client) {
     statementBegins();
     try {
-      Script script = parse(sql);
+      Script script = Scripts.parse(sql);
+      for (Notice each : script.notices()) {
+        settings.notice(client, "NOTICE", new SqlError(each.sqlState(), each.message()));
+      }
       if (script.parts().isEmpty()) {
         client.emptyQuery();
         return;
@@ -209,8 +189,14 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
+  /// Tells the client what the statement that has just succeeded has remarked.
+  public void tellNotices(Client client) {
+    notices.tell(client, settings);
+  }
+
   /// A statement has failed.
   public void failed() {
+    notices.forget();
     switch (state) {
       case IMPLICIT -> {
         engine.rollback();
@@ -224,7 +210,6 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private void statementBegins() {
-    engine.resume();
     statementMicros = nowMicros.getAsLong();
     if (state == State.IDLE) {
       transactionMicros = statementMicros;

@@ -8,11 +8,9 @@ final class PgEmpty {
       List.of(
           "pg_catalog.pg_amop",
           "pg_catalog.pg_amproc",
-          "pg_catalog.pg_available_extensions",
           "pg_catalog.pg_conversion",
           "pg_catalog.pg_db_role_setting",
           "pg_catalog.pg_event_trigger",
-          "pg_catalog.pg_extension",
           "pg_catalog.pg_foreign_data_wrapper",
           "pg_catalog.pg_foreign_server",
           "pg_catalog.pg_foreign_table",

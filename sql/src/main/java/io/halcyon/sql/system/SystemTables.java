@@ -38,6 +38,7 @@ public final class SystemTables implements Tables {
               PgServer.tables(),
               PgViews.tables(),
               PgDefaultAcl.tables(),
+              PgExtensions.tables(),
               PgEmpty.tables(),
               JobRows.tables(),
               ActivityRows.tables(),

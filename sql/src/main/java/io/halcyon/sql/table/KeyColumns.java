@@ -46,7 +46,7 @@ final class KeyColumns {
       case "float4", "float8" -> Scalar.FLOAT8;
       case "numeric" -> Scalar.NUMERIC;
       case "text", "varchar", "bpchar", "name", "char" -> Scalar.TEXT;
-      case "bytea" -> Scalar.BYTEA;
+      case "bytea", "inet", "cidr" -> Scalar.BYTEA;
       case "uuid" -> Scalar.UUID;
       case "timetz" -> Scalar.TIMETZ;
       case "interval" -> Scalar.INTERVAL;

@@ -8,6 +8,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
@@ -50,6 +51,7 @@ public final class BinaryFormats {
               ? ByteBuffer.allocate(4).putFloat(number.floatValue()).array()
               : ByteBuffer.allocate(8).putDouble(number).array();
       case String text -> text.getBytes(StandardCharsets.UTF_8);
+      case Bytes bytes when Types.isNetwork(type) -> network(type, Network.of(bytes));
       case Bytes(byte[] bytes) -> bytes;
       case UUID uuid ->
           ByteBuffer.allocate(16)
@@ -169,6 +171,7 @@ public final class BinaryFormats {
       case "oid", "regclass", "regtype", "regproc" -> in.getInt() & 0xFFFF_FFFFL;
       case "text", "varchar", "bpchar", "name", "unknown", "char" -> utf8(in);
       case "bytea" -> new Bytes(rest(in));
+      case "inet", "cidr" -> readNetwork(type, in);
       case "uuid" -> new UUID(in.getLong(), in.getLong());
       case "numeric" -> readNumeric(in);
       case "interval" -> readInterval(in);
@@ -181,6 +184,41 @@ public final class BinaryFormats {
       }
       default -> throw SqlError.unsupported("type " + type + " in binary format");
     };
+  }
+
+  /// `family | bits | whether cidr | length | address`.
+  private static byte[] network(SqlType type, Network value) {
+    byte[] address = value.addressBytes();
+    return ByteBuffer.allocate(4 + address.length)
+        .put(family(address))
+        .put((byte) value.bits())
+        .put((byte) (type.equals(Types.CIDR) ? 1 : 0))
+        .put((byte) address.length)
+        .put(address)
+        .array();
+  }
+
+  private static byte family(byte[] address) {
+    return switch (address.length * Byte.SIZE) {
+      case Network.V4 -> 2;
+      case Network.V6 -> 3;
+      default -> throw malformed();
+    };
+  }
+
+  private static Bytes readNetwork(SqlType type, ByteBuffer in) {
+    byte[] head = new byte[4];
+    in.get(head);
+    byte[] address = rest(in);
+    if (head[0] != family(address) || head[3] != address.length) {
+      throw malformed();
+    }
+    Network value = Network.of(address, head[1] & 0xff);
+    if (value.bits() > value.width()
+        || (type.equals(Types.CIDR) && !value.equals(value.network()))) {
+      throw malformed();
+    }
+    return value.carried();
   }
 
   private static byte[] rest(ByteBuffer in) {

@@ -10,6 +10,7 @@ import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
@@ -50,8 +51,8 @@ public final class TextFormats {
       case "char" -> StringText.singleByte(text);
       case "bytea" -> BytesText.read(text);
       case "uuid" -> UuidText.read(text);
-      case "bit" -> BitText.read(text);
-      case "varbit" -> BitText.read(text);
+      case "inet", "cidr" -> NetworkText.read(type, text);
+      case "bit", "varbit" -> BitText.read(text);
       case "json" -> JsonText.validated(text);
       case "jsonb" -> JsonText.read(text);
       case "jsonpath" -> JsonPath.parse(text);
@@ -118,6 +119,8 @@ public final class TextFormats {
               : FloatText.writeDouble(number, session);
       case String text -> type.equals(Types.CHAR) ? StringText.writeSingleByte(text) : text;
       case Numeric numeric -> numeric.toString();
+      case Bytes bytes when Types.isNetwork(type) ->
+          NetworkText.write(Network.of(bytes), type.equals(Types.CIDR));
       case Bytes bytes -> BytesText.write(bytes);
       case UUID uuid -> uuid.toString();
       case BitString bits -> bits.digits();

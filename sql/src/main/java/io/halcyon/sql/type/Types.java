@@ -65,6 +65,8 @@ public final class Types {
   public static final SqlType VARBIT = named("varbit");
   public static final SqlType NUMERIC = named("numeric");
   public static final SqlType UUID = named("uuid");
+  public static final SqlType INET = named("inet");
+  public static final SqlType CIDR = named("cidr");
   public static final SqlType RECORD = named("record");
   public static final SqlType VOID = named("void");
   public static final SqlType ANY = named("any");
@@ -83,6 +85,11 @@ public final class Types {
   public static final SqlType OIDVECTOR = named("oidvector");
 
   private Types() {}
+
+  /// Returns whether a type is `inet` or `cidr`.
+  public static boolean isNetwork(SqlType type) {
+    return type.equals(INET) || type.equals(CIDR);
+  }
 
   /// Returns a built-in type by its name in `pg_type`, or null.
   public static @Nullable SqlType find(String name) {

@@ -49,7 +49,7 @@ public final class Order {
       case "numeric" -> (left, right) -> ((Numeric) left).compareTo((Numeric) right);
       case "interval" -> (left, right) -> ((Interval) left).compareTo((Interval) right);
       case "timetz" -> (left, right) -> ((TimeWithZone) left).compareTo((TimeWithZone) right);
-      case "bytea" -> (left, right) -> ((Bytes) left).compareTo((Bytes) right);
+      case "bytea", "inet", "cidr" -> (left, right) -> ((Bytes) left).compareTo((Bytes) right);
       case "bit", "varbit" -> (left, right) -> ((BitString) left).compareTo((BitString) right);
       case "uuid" -> (left, right) -> uuids((UUID) left, (UUID) right);
       case "jsonb" -> (left, right) -> ((Json) left).compareTo((Json) right);

@@ -36,6 +36,7 @@ final class AnswerCorpus {
           "query",
           "resolution",
           "format",
+          "network",
           "misc");
 
   /// Operators and functions with boundary values of all types, made by `AnswerGenerator`.
@@ -53,6 +54,7 @@ final class AnswerCorpus {
           "keys",
           "owners",
           "views",
+          "extensions",
           "rewrites");
 
   private AnswerCorpus() {}

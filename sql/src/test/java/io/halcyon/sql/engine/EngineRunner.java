@@ -160,6 +160,7 @@ final class EngineRunner {
   /// Ends what {@link #open} began.
   void rollback() {
     session.rollback();
+    session.resume();
   }
 
   private List<String> rows(String sql) {

@@ -1,5 +1,8 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyRange;
@@ -325,6 +328,11 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public long commit(long notAfter) {
+      if (readTimestamp() > notAfter) {
+        throw new HalcyonException(
+            new Failure.MustRestart(
+                new TxnConflict(TxnConflict.Cause.TOO_LATE, "", new byte[0], 0, "")));
+      }
       now.keySet().stream()
           .filter(key -> !Arrays.equals(base.get(key), now.get(key)))
           .forEach(committing);

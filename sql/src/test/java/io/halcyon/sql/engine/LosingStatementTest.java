@@ -73,8 +73,10 @@ class LosingStatementTest implements Timeouts {
   }
 
   private void assertFails(String sql, String state) {
+    session.asked();
     assertThatThrownBy(() -> session.query(sql, owner))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo(state));
+    session.answered();
   }
 
   @Test
@@ -165,6 +167,7 @@ class LosingStatementTest implements Timeouts {
     assertThat(alarms).hasSize(1);
 
     betweenAttempts = () -> {};
+    session.asked();
     session.query(SCANS, owner);
   }
 

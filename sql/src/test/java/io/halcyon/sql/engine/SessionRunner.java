@@ -137,7 +137,8 @@ public final class SessionRunner implements Client {
 
   @Override
   public void notice(String severity, SqlError notice) {
-    notices.add(severity + ": " + notice.getMessage());
+    String detail = notice.detail();
+    notices.add(severity + ": " + notice.getMessage() + (detail == null ? "" : "\n" + detail));
   }
 
   @Override

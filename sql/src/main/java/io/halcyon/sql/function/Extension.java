@@ -1,0 +1,64 @@
+package io.halcyon.sql.function;
+
+import io.halcyon.sql.type.CatalogResource;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The extensions of PostgreSQL that are built in: always there, in whichever schema they are
+/// looked for (ADR 58). Their functions are in `extension-functions.tsv`.
+public enum Extension {
+  AMCHECK("amcheck", "1.3", "functions for verifying relation integrity"),
+  PGCRYPTO("pgcrypto", "1.3", "cryptographic functions"),
+  PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language"),
+  UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)");
+
+  /// Below the first OID of what users make, so that `pg_dump` takes them for the system's.
+  private static final int OIDS_FROM = 15_000;
+
+  // PostgreSQL has gen_random_uuid both by itself and in pgcrypto.
+  private static final Set<String> FUNCTIONS =
+      Stream.concat(
+              CatalogResource.rows("extension-functions").stream().map(row -> row[1]),
+              Stream.of("gen_random_uuid"))
+          .collect(Collectors.toUnmodifiableSet());
+
+  private final String sqlName;
+  private final String version;
+  private final String comment;
+
+  Extension(String sqlName, String version, String comment) {
+    this.sqlName = sqlName;
+    this.version = version;
+    this.comment = comment;
+  }
+
+  public static Optional<Extension> named(String sqlName) {
+    return Arrays.stream(values()).filter(each -> each.sqlName.equals(sqlName)).findFirst();
+  }
+
+  /// Returns whether one of them has a function of a name.
+  public static boolean hasFunction(String name) {
+    return FUNCTIONS.contains(name);
+  }
+
+  @SuppressWarnings("EnumOrdinal") // nothing that is stored names it
+  public int oid() {
+    return OIDS_FROM + ordinal();
+  }
+
+  public String sqlName() {
+    return sqlName;
+  }
+
+  /// Returns the version that PostgreSQL 15 has.
+  public String version() {
+    return version;
+  }
+
+  public String comment() {
+    return comment;
+  }
+}

@@ -1,0 +1,24 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+
+/// What `IF EXISTS` and `IF NOT EXISTS` make of an error. Stateless.
+public final class Skips {
+  private Skips() {}
+
+  /// Fails, unless that is `allowed`: then the client is told what is left out. As in PostgreSQL,
+  /// the notice of something that is there already has the error's code.
+  public static void skipIf(boolean allowed, SqlError problem, SessionContext session) {
+    if (!allowed) {
+      throw problem;
+    }
+    boolean there = problem.message().endsWith("already exists");
+    session
+        .services()
+        .notice(
+            new SqlError(
+                there ? problem.sqlState() : SqlState.SUCCESSFUL_COMPLETION,
+                problem.message() + ", skipping"));
+  }
+}

@@ -1,0 +1,40 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.function.Extension;
+import io.halcyon.sql.session.SessionContext;
+import java.util.List;
+
+/// `pg_extension` and `pg_available_extensions`: those that are built in. Stateless.
+final class PgExtensions {
+  private PgExtensions() {}
+
+  static List<SystemTable> tables() {
+    return List.of(
+        SystemTable.of("pg_catalog.pg_extension", PgExtensions::installed),
+        SystemTable.of("pg_catalog.pg_available_extensions", PgExtensions::available));
+  }
+
+  private static void installed(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Extension extension : Extension.values()) {
+      var _ =
+          rows.next()
+              .set("oid", extension.oid())
+              .set("extname", extension.sqlName())
+              .set("extowner", PgServer.OWNER)
+              .set("extnamespace", PgServer.PG_CATALOG)
+              .set("extrelocatable", false)
+              .set("extversion", extension.version());
+    }
+  }
+
+  private static void available(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Extension extension : Extension.values()) {
+      var _ =
+          rows.next()
+              .set("name", extension.sqlName())
+              .all(extension.version(), "default_version", "installed_version")
+              .set("comment", extension.comment());
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package io.halcyon.sql.answer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What applications use as secrets cannot be computed by who knows the session's generator, of
+/// which `random()` tells.
+class SecretsTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"gen_random_uuid()", "uuid_generate_v4()", "gen_random_bytes(16)"})
+  void sessionsThatDrawTheSameNumbersHaveOtherSecrets(String call) {
+    assertThat(answer("random()")).isEqualTo(answer("random()"));
+    assertThat(answer(call)).isNotEqualTo(answer(call));
+  }
+
+  private static String answer(String call) {
+    return OwnAnswer.of("UTC", "SELECT " + call).lines().getLast();
+  }
+}

@@ -1,0 +1,51 @@
+package io.halcyon.sql.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.hlc.HlcTimestamp;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A session whose router has stood still for longer than its advisory locks last, and which does
+/// not know that yet.
+class AdvisoryLockTermTest {
+  private final SessionRunner first = new SessionRunner();
+  private final SessionRunner second = new SessionRunner(first.storage);
+
+  @BeforeEach
+  void makeTable() {
+    first.run("create table t (id int primary key)");
+  }
+
+  private void pass(long seconds) {
+    first.storage.now += HlcTimestamp.packMillis(seconds * 1_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select pg_advisory_xact_lock(1); insert into t values (1)",
+        "select pg_advisory_lock_shared(1); insert into t values (1)",
+        "select pg_advisory_lock(1); alter table t rename to u",
+      })
+  void nothingIsCommittedUnderALockThatAnotherHasByNow(String work) {
+    first.run("begin; " + work);
+    pass(31);
+    assertThat(second.run("select pg_try_advisory_lock(1)")).containsExactly("t");
+
+    assertThat(first.ask("commit").lines().toString()).contains("40001");
+    assertThat(second.run("select id from t")).isEmpty();
+  }
+
+  @Test
+  void aLockThatIsGivenBackBoundsNothing() {
+    first.run("select pg_advisory_lock(1), pg_advisory_unlock(1)");
+    pass(31);
+    first.run("begin; select pg_advisory_lock(2); insert into t values (1)");
+    pass(29);
+    first.run("commit");
+    assertThat(second.run("select id from t")).containsExactly("1");
+  }
+}
