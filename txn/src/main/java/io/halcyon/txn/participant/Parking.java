@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// The calls that wait, by what they wait for; each in one place, in the order of coming.
 final class Parking {
@@ -52,6 +53,25 @@ final class Parking {
     List<Call> all = forBound;
     forBound = new ArrayList<>();
     return all;
+  }
+
+  /// Takes out some of those who wait for one of some keys, in whichever way, or for the bound.
+  List<Call> withdraw(Collection<Key> keys, Predicate<Call> which) {
+    List<Call> taken = new ArrayList<>();
+    Predicate<Call> taking = call -> which.test(call) && taken.add(call);
+    for (Key key : keys) {
+      remove(forLock, key, taking);
+      remove(forKey, key, taking);
+    }
+    forBound.removeIf(taking);
+    return taken;
+  }
+
+  private static void remove(Map<Key, List<Call>> waiting, Key key, Predicate<Call> which) {
+    List<Call> calls = waiting.get(key);
+    if (calls != null && calls.removeIf(which) && calls.isEmpty()) {
+      waiting.remove(key);
+    }
   }
 
   /// Takes out those who have waited for a lock since before `beforeMillis`.

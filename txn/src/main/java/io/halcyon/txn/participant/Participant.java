@@ -9,6 +9,7 @@ import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -177,8 +178,20 @@ public final class Participant {
   private Wait release(Turn turn, Call call, Request.Release release) {
     Set<Key> moved = locks.release(release.txn().id());
     turn.reply(call, new Response.Done(), 0);
+    // Evaluated again, they would take locks that nobody releases until they expire.
+    for (Call left : parking.withdraw(moved, parked -> locksFor(parked, release.txn().id()))) {
+      Key first = ((Request.Lock) left.request).keys().getFirst();
+      turn.reply(left, new Response.Waiting(first, List.of(), 0), 0);
+    }
     unlocked(turn, moved);
     return Turn.SETTLED;
+  }
+
+  /// Returns whether a call asks for locks for an attempt, or for an earlier one of its owner.
+  private static boolean locksFor(Call call, TxnId attempt) {
+    return call.request instanceof Request.Lock lock
+        && lock.txn().id().owner().equals(attempt.owner())
+        && lock.txn().id().attempt() <= attempt.attempt();
   }
 
   private void landed(Turn turn, Input.Landed landed) {
