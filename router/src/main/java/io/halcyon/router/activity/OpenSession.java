@@ -7,6 +7,7 @@ import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.storage.TableUses;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session of SQL as others see it, and their hold on it.
@@ -47,6 +48,7 @@ public final class OpenSession implements AutoCloseable {
   private final long openedMillis;
   private final TableUses tables = new TableUses();
   private volatile boolean closed;
+  private volatile @Nullable Runnable awaited;
 
   @GuardedBy("this")
   private @Nullable RunningStatement running;
@@ -77,7 +79,30 @@ public final class OpenSession implements AutoCloseable {
     this.control = control;
     this.openedMillis = all.clock.millis();
     idle();
+    session.whileCancelled(this::remind);
     OF_THREAD.set(this);
+  }
+
+  /// Waits for something. If the calling thread serves a session whose request is cancelled,
+  /// `reminded` is called once a second meanwhile, by any thread.
+  public static <T> T awaiting(Supplier<T> waiting, Runnable reminded) {
+    OpenSession open = OF_THREAD.get();
+    if (open == null) {
+      return waiting.get();
+    }
+    open.awaited = reminded;
+    try {
+      return waiting.get();
+    } finally {
+      open.awaited = null;
+    }
+  }
+
+  private void remind() {
+    Runnable reminded = awaited;
+    if (reminded != null) {
+      reminded.run();
+    }
   }
 
   /// Returns the number of the session that the calling thread serves; 0 if it serves none.

@@ -6,8 +6,6 @@ import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Tokens;
-import io.halcyon.router.activity.Phase;
-import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
@@ -34,39 +32,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// One transaction of SQL: says its statements to the driver on its strand, and waits for what they
-/// are answered. Owned by the session's thread; {@link #cancel} by anyone.
+/// One transaction of SQL: turns what it does into statements of a coordinator, and waits for their
+/// answers (see {@link Asker}). Owned by the session's thread; {@link #cancel} by anyone.
 final class StoredTransaction implements StorageTransaction {
   private static final int WRITE_BYTES = 64;
 
   private final PhysicalClock clock;
   private final BulkAccess bulk;
   private final TransactionDriver driver;
+  private final Asker asker;
   private final Coordinator coordinator;
   private long readTimestamp;
   private boolean validating;
   private final List<Check> reliedOn = new ArrayList<>();
   private volatile @Nullable RunningScan atShards;
-  private volatile boolean cancelled;
   private @Nullable TrafficMeter meter;
-
-  // On the strand: who waits for the statement under way, and what that is.
-  private @Nullable CompletableFuture<Answer> waiter;
-  private @Nullable Statement underWay;
-
-  // On the strand: what is said as soon as a read has ended that nobody waits for any more.
-  private @Nullable Runnable next;
 
   StoredTransaction(Transactions transactions, TransactionDriver driver, BulkAccess bulk) {
     this.clock = transactions.clock();
     this.bulk = bulk;
     this.driver = driver;
+    this.asker = new Asker(driver);
     this.coordinator = driver.coordinator();
   }
 
@@ -88,12 +78,12 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public void advance(long timestamp) {
-    expect(ask(new Statement.Advance(timestamp)), Answer.Done.class);
+    expect(asker.ask(new Statement.Advance(timestamp)), Answer.Done.class);
   }
 
   @Override
   public void newSnapshot() {
-    expect(ask(new Statement.NewSnapshot()), Answer.Done.class);
+    expect(asker.ask(new Statement.NewSnapshot()), Answer.Done.class);
   }
 
   @Override
@@ -106,7 +96,7 @@ final class StoredTransaction implements StorageTransaction {
   /// Returns null if the values are too many bytes for one statement.
   private @Nullable List<byte @Nullable []> get(List<byte[]> keys, Validation validation) {
     List<Key> wanted = keys.stream().map(Key::new).toList();
-    Answer answer = ask(new Statement.Get(wanted, Statements.READ_BYTES_MAX, validation));
+    Answer answer = asker.ask(new Statement.Get(wanted, Statements.READ_BYTES_MAX, validation));
     if (tooLarge(answer, keys)) {
       return null;
     }
@@ -141,7 +131,7 @@ final class StoredTransaction implements StorageTransaction {
     }
     Answer.Rows answer =
         expect(
-            ask(
+            asker.ask(
                 new Statement.Ranges(
                     spans, request.limit(), request.limitEach(), request.reverse(), validating)),
             Answer.Rows.class);
@@ -178,7 +168,7 @@ final class StoredTransaction implements StorageTransaction {
   public @Nullable ShardScan scanAtShards(
       byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
     Span span = new Span(new Key(start), new Key(end));
-    if (onStrand(() -> coordinator.writesIn(span))) {
+    if (asker.onStrand(() -> coordinator.writesIn(span))) {
       return null;
     }
     colocated(span, part);
@@ -186,7 +176,8 @@ final class StoredTransaction implements StorageTransaction {
     // below the snapshot.
     Answer.Rows rows =
         expect(
-            ask(new Statement.Scan(span, 1, false, Statements.READ_BYTES_MAX, validating, true)),
+            asker.ask(
+                new Statement.Scan(span, 1, false, Statements.READ_BYTES_MAX, validating, true)),
             Answer.Rows.class);
     readTimestamp = rows.readAt();
     BulkAccess.Range range = new BulkAccess.Range(start, end, part, readTimestamp);
@@ -201,7 +192,7 @@ final class StoredTransaction implements StorageTransaction {
     colocated(span, request.part());
     // One row more than wanted tells whether there are more.
     Answer answer =
-        ask(
+        asker.ask(
             new Statement.Scan(
                 span,
                 request.limit() + 1,
@@ -246,7 +237,7 @@ final class StoredTransaction implements StorageTransaction {
           case NOWAIT -> WaitPolicy.NOWAIT;
           case SKIP -> WaitPolicy.SKIP_LOCKED;
         };
-    Answer answer = ask(new Statement.Lock(wanted, mode, policy));
+    Answer answer = asker.ask(new Statement.Lock(wanted, mode, policy));
     if (tooLarge(answer, keys)) {
       return null;
     }
@@ -299,22 +290,22 @@ final class StoredTransaction implements StorageTransaction {
     if (full != null) {
       throw new HalcyonException(full);
     }
-    expect(ask(new Statement.Put(new Key(key), value, derived)), Answer.Done.class);
+    expect(asker.ask(new Statement.Put(new Key(key), value, derived)), Answer.Done.class);
   }
 
   @Override
   public void savepoint(String name) {
-    expect(ask(new Statement.Savepoint(name)), Answer.Done.class);
+    expect(asker.ask(new Statement.Savepoint(name)), Answer.Done.class);
   }
 
   @Override
   public void rollbackTo(String name) {
-    expect(ask(new Statement.RollbackTo(name)), Answer.Done.class);
+    expect(asker.ask(new Statement.RollbackTo(name)), Answer.Done.class);
   }
 
   @Override
   public void release(String name) {
-    expect(ask(new Statement.ReleaseSavepoint(name)), Answer.Done.class);
+    expect(asker.ask(new Statement.ReleaseSavepoint(name)), Answer.Done.class);
   }
 
   @Override
@@ -327,13 +318,13 @@ final class StoredTransaction implements StorageTransaction {
   @Override
   public long commit(long notAfter) {
     boolean writes = coordinator.writes() > 0;
-    Answer answer = ask(new Statement.Commit(Value.EMPTY, false, notAfter, reliedOn));
+    Answer answer = asker.ask(new Statement.Commit(Value.EMPTY, false, notAfter, reliedOn));
     return writes ? expect(answer, Answer.Committed.class).at() : 0;
   }
 
   @Override
   public void rollback() {
-    var _ = onStrand(() -> driver.end(rolledBack()));
+    asker.rollback();
   }
 
   @Override
@@ -343,13 +334,9 @@ final class StoredTransaction implements StorageTransaction {
     driver.strand().execute(() -> driver.meter(begun));
     return () ->
         begun.read(
-            onStrand(coordinator::shardsWritten).stream()
+            asker.onStrand(coordinator::shardsWritten).stream()
                 .map(ShardId::value)
                 .collect(Collectors.toSet()));
-  }
-
-  private <T> T onStrand(Supplier<T> task) {
-    return await(CompletableFuture.supplyAsync(task, driver.strand()::execute));
   }
 
   @Override
@@ -359,96 +346,16 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public void cancel() {
-    cancelled = true;
+    asker.cancel();
     RunningScan scan = atShards;
     if (scan != null) {
       scan.cancel();
-    }
-    driver.strand().execute(this::stopWaiting);
-  }
-
-  /// A read is left to end by itself, so that the transaction can go on from a savepoint.
-  private void stopWaiting() {
-    if (!cancelled || underWay == null || waiter == null || coordinator.committing()) {
-      return;
-    }
-    if (phase(underWay) == Phase.READ && next == null) {
-      waiter.completeExceptionally(new HalcyonException(cancellation()));
-    } else {
-      var _ = driver.end(rolledBack());
     }
   }
 
   @Override
   public void resume() {
-    cancelled = false;
-  }
-
-  private static Failure cancellation() {
-    return new Failure.Unavailable("the statement was cancelled");
-  }
-
-  private static Failure rolledBack() {
-    return new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
-  }
-
-  private Answer ask(Statement statement) {
-    CompletableFuture<Answer> answered = new CompletableFuture<>();
-    driver.strand().execute(() -> say(statement, answered));
-    return RunningStatement.during(phase(statement), () -> await(answered));
-  }
-
-  private static Phase phase(Statement statement) {
-    return switch (statement) {
-      case Statement.Get _, Statement.Scan _, Statement.Ranges _, Statement.Advance _ -> Phase.READ;
-      case Statement.Lock _ -> Phase.LOCK;
-      case Statement.Commit _ -> Phase.WRITE;
-      case Statement.Put _,
-          Statement.NewSnapshot _,
-          Statement.Savepoint _,
-          Statement.RollbackTo _,
-          Statement.ReleaseSavepoint _,
-          Statement.Restart _,
-          Statement.Rollback _ ->
-          Phase.ROUTER;
-    };
-  }
-
-  private void say(Statement statement, CompletableFuture<Answer> answered) {
-    Failure refused = cancelled ? cancellation() : driver.ended();
-    if (refused != null) {
-      answered.completeExceptionally(new HalcyonException(refused));
-      return;
-    }
-    if (underWay != null) {
-      next = () -> say(statement, answered);
-      return;
-    }
-    underWay = statement;
-    waiter = answered;
-    driver.say(
-        statement,
-        new TransactionDriver.Hearer() {
-          @Override
-          public void answered(Answer answer) {
-            heard();
-            answered.complete(answer);
-          }
-
-          @Override
-          public void refused(Failure failure) {
-            heard();
-            answered.completeExceptionally(new HalcyonException(failure));
-          }
-        });
-  }
-
-  private void heard() {
-    underWay = null;
-    if (next != null) {
-      driver.strand().execute(next);
-      next = null;
-    }
+    asker.resume();
   }
 
   private <A extends Answer> A expect(Answer answer, Class<A> type) {
@@ -464,23 +371,9 @@ final class StoredTransaction implements StorageTransaction {
       case Answer.MustRestart restart -> new Failure.MustRestart(Conflicts.of(restart.conflict()));
       case Answer.Failed failed -> Answers.failure(failed, coordinator.over());
       case Answer.Ambiguous ambiguous -> new Failure.Ambiguous(Answers.lost(ambiguous.txn()));
-      case Answer.RolledBack _ -> rolledBack();
+      case Answer.RolledBack _ -> Asker.rolledBack();
       case Answer.Rows _, Answer.Locked _, Answer.Done _, Answer.Committed _ ->
           throw new InvariantViolation("a statement was answered with " + answer);
     };
-  }
-
-  static <T> T await(CompletableFuture<T> future) {
-    try {
-      return future.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new HalcyonException(new Failure.Unavailable("interrupted"));
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof HalcyonException failure) {
-        throw failure;
-      }
-      throw new InvariantViolation("a statement broke: " + e.getCause());
-    }
   }
 }

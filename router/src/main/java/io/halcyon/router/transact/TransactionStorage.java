@@ -104,7 +104,7 @@ public final class TransactionStorage implements Storage {
     transactions.whenRouting(
         () -> routed.complete(null),
         failure -> routed.completeExceptionally(new HalcyonException(failure)));
-    StoredTransaction.await(routed);
+    Asker.await(routed);
   }
 
   private static Isolation isolation(TransactionMode mode, boolean past) {

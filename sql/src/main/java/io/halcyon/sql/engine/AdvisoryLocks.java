@@ -30,12 +30,13 @@ import org.slf4j.LoggerFactory;
 /// The advisory locks of one session. They are stored, with a term that is renewed as long as the
 /// session lives: those of a process that dies are free again when it has passed. A session whose
 /// locks could not be renewed in time may have lost them to others, and can do nothing more. It may
-/// learn of that too late, so its commits are bound to the terms as well (see {@link #until}).
+/// learn of that too late, so its commits are bound to the terms as well (see {@link #commit}).
 ///
 /// Owned by the session's thread, but for the renewal, which has a thread of its own.
 final class AdvisoryLocks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AdvisoryLocks.class);
   private static final Duration TERM = Duration.ofSeconds(30);
+  private static final long TERM_TICKS = HlcTimestamp.packMillis(TERM.toMillis());
   private static final long PAUSE_MILLIS_MAX = 100;
   private static final int TRIES = 50;
 
@@ -50,6 +51,10 @@ final class AdvisoryLocks implements AutoCloseable {
 
   /// The timestamps to which the terms of what is held are known to last.
   private final Map<Name, Long> terms = new ConcurrentHashMap<>();
+
+  // The session's thread's. Up to the timestamp a commit under the locks may still happen.
+  private long unsettledUntil;
+  private boolean ofTransaction;
 
   private record Name(int space, long number) {}
 
@@ -95,10 +100,21 @@ final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  /// Returns the greatest timestamp at which the session still has all its locks. Whoever takes one
-  /// of them for lost does so at a later one, and sees what was written up to this.
-  long until() {
-    return terms.isEmpty() ? Long.MAX_VALUE : Collections.min(terms.values());
+  /// Commits at a timestamp at which the session still has all its locks, and returns that. Whoever
+  /// takes one of them for lost does so at a later one, and sees what was written.
+  long commit(EngineTransaction transaction) {
+    if (terms.isEmpty()) {
+      return transaction.commit(Long.MAX_VALUE);
+    }
+    long until = Collections.min(terms.values());
+    try {
+      return transaction.commit(until);
+    } catch (HalcyonException e) {
+      if (e.failure() instanceof Failure.Ambiguous) {
+        unsettledUntil = Math.max(unsettledUntil, until);
+      }
+      throw e;
+    }
   }
 
   /// Takes a lock as soon as nobody is in the way.
@@ -135,6 +151,7 @@ final class AdvisoryLocks implements AutoCloseable {
       return false;
     }
     held.computeIfAbsent(name, _ -> new Held()).add(lock, 1);
+    ofTransaction |= lock.ofTransaction();
     if (!renewing) {
       renewing = true;
       Thread.ofVirtual().name("halcyon-sql-advisory-locks").start(this::renew);
@@ -175,7 +192,7 @@ final class AdvisoryLocks implements AutoCloseable {
         repeated(transaction -> {
           List<Holder> holders =
               new ArrayList<>(AdvisoryLockStore.holders(transaction, name.space(), name.number()));
-          long until = transaction.readTimestamp() + HlcTimestamp.packMillis(TERM.toMillis());
+          long until = transaction.readTimestamp() + TERM_TICKS;
           boolean changed = change.apply(holders, until);
           if (changed) {
             AdvisoryLockStore.write(transaction, name.space(), name.number(), holders);
@@ -224,8 +241,13 @@ final class AdvisoryLocks implements AutoCloseable {
   }
 
   /// The transaction has ended.
-  synchronized void transactionEnded() {
-    if (!held.isEmpty()) {
+  void transactionEnded() {
+    // A renewal keeps the monitor for as long as the cluster does not answer.
+    if (!ofTransaction) {
+      return;
+    }
+    ofTransaction = false;
+    synchronized (this) {
       Map.copyOf(held)
           .forEach((name, known) -> {
             if (known.exclusiveOfTransaction + known.sharedOfTransaction > 0) {
@@ -243,7 +265,13 @@ final class AdvisoryLocks implements AutoCloseable {
     }
     held.remove(name);
     try {
-      var _ = stored(name, (holders, _) -> holders.removeIf(holder -> holder.id() == id));
+      // Else its term passes.
+      var _ =
+          stored(
+              name,
+              (holders, until) ->
+                  until - TERM_TICKS > unsettledUntil
+                      && holders.removeIf(holder -> holder.id() == id));
     } catch (HalcyonException e) {
       // Its term passes.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("an advisory lock was left behind");

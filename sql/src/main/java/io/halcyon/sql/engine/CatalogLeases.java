@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -39,7 +40,8 @@ final class CatalogLeases {
   // Guarded by `row`: who changes what is stored for this process.
   private final Object row = new Object();
   private final Set<Lease> draining = new HashSet<>();
-  private long unsettledUntil;
+  // Not under `row`, which is held while the cluster is waited for. Raised before a lease is left.
+  private final AtomicLong unsettledUntil = new AtomicLong();
   private volatile @Nullable Lease current;
   private volatile long notBeforeNanos;
 
@@ -181,9 +183,7 @@ final class CatalogLeases {
 
   /// A commit under a lease may still happen: nothing may be given back before it has passed.
   void unsettled(Lease lease) {
-    synchronized (row) {
-      unsettledUntil = Math.max(unsettledUntil, lease.until());
-    }
+    unsettledUntil.accumulateAndGet(lease.until(), Math::max);
   }
 
   /// Makes this process use its lease no more, for a change of the schema, and gives it back if it
@@ -221,8 +221,9 @@ final class CatalogLeases {
     // Whatever was read or committed under the lease is below the snapshot that is taken here, and
     // so below the removal.
     var _ = LeaseStore.leases(transaction);
-    if (unsettledUntil >= transaction.readTimestamp()) {
-      LeaseStore.putLease(transaction, holder, unsettledUntil);
+    long unsettled = unsettledUntil.get();
+    if (unsettled >= transaction.readTimestamp()) {
+      LeaseStore.putLease(transaction, holder, unsettled);
     } else {
       LeaseStore.removeLease(transaction, holder);
     }

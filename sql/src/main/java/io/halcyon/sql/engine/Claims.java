@@ -18,6 +18,8 @@ import org.slf4j.LoggerFactory;
 final class Claims implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Claims.class);
 
+  private final Storage storage;
+
   // Guarded by this.
   private final Gates gates;
   private final Set<Integer> wanted = new HashSet<>();
@@ -25,6 +27,7 @@ final class Claims implements AutoCloseable {
   private List<Integer> newest = List.of();
 
   Claims(Storage storage) {
+    this.storage = storage;
     this.shown = storage.tableUses();
     this.gates = new Gates(storage, LockStrength.SHARE);
   }
@@ -65,14 +68,25 @@ final class Claims implements AutoCloseable {
     shown.note(gates, TableUses.Kind.AWAITS_USE, newest);
   }
 
-  /// Locks those that no change has yet.
-  synchronized void lockFree() {
-    try {
-      var _ = gates.takeFree(wanted);
+  /// Locks those that no change has yet. The transaction can end meanwhile, however long the
+  /// cluster takes.
+  void lockFree() {
+    List<Integer> missing = missing();
+    try (Gates more = new Gates(storage, LockStrength.SHARE)) {
+      var _ = more.takeFree(missing);
+      synchronized (this) {
+        if (wanted.containsAll(missing)) {
+          gates.takeOver(more);
+        }
+      }
     } catch (HalcyonException e) {
       // The next statement tries again; until then the transaction may lose to a change.
       log.atDebug().addKeyValue("problem", e.getMessage()).log("tables could not be claimed");
     }
+  }
+
+  private synchronized List<Integer> missing() {
+    return wanted.stream().filter(table -> !gates.holds(List.of(table))).toList();
   }
 
   @Override

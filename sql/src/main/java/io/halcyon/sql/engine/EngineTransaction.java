@@ -279,7 +279,7 @@ public final class EngineTransaction {
     Set<Integer> concerned = Concerned.tables(committed.snapshot(), edit.snapshot());
     room().closeGates(concerned, storage.hasLocked(), patience(), () -> {});
     room().keepLeasesAway(Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos));
-    return storage.commit(Math.min(notAfter, room().notAfter()));
+    return room().commit(storage, notAfter);
   }
 
   /// Ends it, without effect unless it has committed.

@@ -81,6 +81,14 @@ final class Gates implements AutoCloseable {
     }
   }
 
+  /// Keeps what others of the same strength have taken, which have none then.
+  void takeOver(Gates others) {
+    keepers.addAll(others.keepers);
+    held.addAll(others.held);
+    others.keepers.clear();
+    others.held.clear();
+  }
+
   private StorageTransaction keeper() {
     StorageTransaction keeper = storage.keeper(SLICE);
     keepers.add(keeper);

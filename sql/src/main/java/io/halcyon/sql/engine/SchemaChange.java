@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -8,6 +9,7 @@ import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.LeaseStore;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.TableUses;
 import java.time.Duration;
@@ -63,6 +65,7 @@ final class SchemaChange implements AutoCloseable {
   private final TableUses shown;
   private boolean kept;
   private long notAfter;
+  private boolean unsettled;
 
   // Guarded by this. The fence is as it is stored; 0 if it is not.
   private final List<Gates> gates = new ArrayList<>();
@@ -188,9 +191,18 @@ final class SchemaChange implements AutoCloseable {
     }
   }
 
-  /// Returns the timestamp by which the change must commit.
-  long notAfter() {
-    return notAfter;
+  /// Commits the change, before its fence has passed, and returns the timestamp. If it may still
+  /// commit after this has thrown, the fence is left to pass by itself: a lease that was taken
+  /// meanwhile would not know of it.
+  ///
+  /// @param bound the greatest timestamp at which it may, for other reasons
+  long commit(StorageTransaction change, long bound) {
+    try {
+      return change.commit(Math.min(notAfter, bound));
+    } catch (HalcyonException e) {
+      unsettled = e.failure() instanceof Failure.Ambiguous;
+      throw e;
+    }
   }
 
   private synchronized long raise(long ticks) {
@@ -261,7 +273,9 @@ final class SchemaChange implements AutoCloseable {
   public void close() {
     over.countDown();
     openGates();
-    lower();
+    if (!unsettled) {
+      lower();
+    }
   }
 
   private synchronized void lower() {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Sequences {
   private static final int INDEX = 1;
   private static final int TRIES = 50;
+  private static final long LOOK_MILLIS = 100;
 
   private final Storage storage;
   private final Map<Integer, Counter> counters = new ConcurrentHashMap<>();
@@ -77,9 +78,10 @@ final class Sequences {
     private long settings;
 
     /// Returns when an order is filled, with nobody, or it is its turn to take values for some.
-    synchronized List<Order> await(Order own) throws InterruptedException {
+    synchronized List<Order> await(Order own, Runnable meanwhile) throws InterruptedException {
       while (taking && own.missing() > 0) {
-        wait();
+        meanwhile.run();
+        wait(LOOK_MILLIS);
       }
       if (cached != null && cached.sequence.equals(own.sequence)) {
         cached.fill(own);
@@ -107,14 +109,18 @@ final class Sequences {
   }
 
   /// Returns the next values.
-  long[] next(SequenceDescriptor sequence, int count) {
+  ///
+  /// @param meanwhile is run now and then while another caller takes values; may throw
+  long[] next(SequenceDescriptor sequence, int count, Runnable meanwhile) {
     Counter counter = counter(sequence);
     Order own = new Order(sequence, count);
     synchronized (counter) {
       counter.waiting.add(own);
     }
     try {
-      for (List<Order> due = counter.await(own); !due.isEmpty(); due = counter.await(own)) {
+      for (List<Order> due = counter.await(own, meanwhile);
+          !due.isEmpty();
+          due = counter.await(own, meanwhile)) {
         takeFor(due, counter, sequence);
       }
       return own.values;
@@ -142,6 +148,11 @@ final class Sequences {
     Block taken = null;
     try {
       taken = take(sequence, wanted);
+    } catch (HalcyonException e) {
+      // Values that may have been taken are a gap; the caller's own outcome is not in doubt.
+      throw e.failure() instanceof Failure.Ambiguous(String why)
+          ? new HalcyonException(new Failure.Unavailable(why), e)
+          : e;
     } finally {
       counter.share(taken, due, settings);
     }

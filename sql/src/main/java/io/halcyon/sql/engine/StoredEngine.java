@@ -98,7 +98,7 @@ public final class StoredEngine implements SqlEngine {
       StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
       try {
         R result = change.apply(transaction);
-        transaction.commit(making.notAfter());
+        making.commit(transaction, Long.MAX_VALUE);
         return result;
       } finally {
         transaction.rollback();

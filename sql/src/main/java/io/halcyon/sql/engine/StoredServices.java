@@ -257,7 +257,7 @@ final class StoredServices implements SessionServices {
     SequenceDescriptor sequence = sequence(oid);
     requireWritable("nextval()");
     requireUse(sequence);
-    long[] values = engine.sequences().next(sequence, count);
+    long[] values = engine.sequences().next(sequence, count, this::requireNotCancelled);
     last = values[count - 1];
     taken.put(sequence.id(), last);
     return values;

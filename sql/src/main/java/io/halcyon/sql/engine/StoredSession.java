@@ -331,7 +331,7 @@ final class StoredSession implements EngineSession {
         }
         temporary.committing(now);
         notifications().committing(now.storage(), now.mode().readOnly());
-        long at = now.commit(services.locks().until());
+        long at = services.locks().commit(now);
         temporary.committed(now);
         notifications().committed(at);
         open.committed();

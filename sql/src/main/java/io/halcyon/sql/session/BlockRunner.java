@@ -34,10 +34,8 @@ final class BlockRunner {
       throw new SqlError(SqlState.SYNTAX_ERROR, "no inline code specified", statement.at());
     }
     Step.Block block = BlockReader.read(code);
-    try (var _ = session.watch()) {
-      session.beginImplicit();
-      run(block);
-    }
+    session.beginImplicit();
+    run(block);
   }
 
   private void run(Step.Block block) {

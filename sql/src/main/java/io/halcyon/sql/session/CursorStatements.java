@@ -71,17 +71,15 @@ final class CursorStatements {
           .withHint("Only FETCH NEXT, FORWARD n, RELATIVE n and ALL are supported.");
     }
     session.beginImplicit();
-    try (var _ = session.watch()) {
-      if (fetch.direction() == SessionStatement.Direction.RELATIVE && count > 1) {
-        take(cursor, count - 1, _ -> {});
-        count = 1;
-      }
-      if (fetch.move()) {
-        client.done("MOVE " + take(cursor, count, _ -> {}));
-      } else {
-        client.columns(cursor.columns());
-        client.done("FETCH " + take(cursor, count, rows -> client.rows(cursor.columns(), rows)));
-      }
+    if (fetch.direction() == SessionStatement.Direction.RELATIVE && count > 1) {
+      take(cursor, count - 1, _ -> {});
+      count = 1;
+    }
+    if (fetch.move()) {
+      client.done("MOVE " + take(cursor, count, _ -> {}));
+    } else {
+      client.columns(cursor.columns());
+      client.done("FETCH " + take(cursor, count, rows -> client.rows(cursor.columns(), rows)));
     }
   }
 

@@ -32,18 +32,11 @@ final class Runs {
   /// @param described whether the client has been told what it returns, and relies on it
   record Filled(Prepared prepared, @Nullable Object[] parameters, boolean described) {}
 
-  /// Runs a statement; its timeout is of all attempts together.
+  /// Runs a statement.
   ///
   /// @param repeatable whether it is a transaction by itself
   /// @param last whether the implicit transaction ends with it
   void execute(Supplier<Filled> statement, Client client, boolean repeatable, boolean last) {
-    try (var _ = session.watch()) {
-      attempt(statement, client, repeatable, last);
-    }
-  }
-
-  private void attempt(
-      Supplier<Filled> statement, Client client, boolean repeatable, boolean last) {
     for (int attempt = 0; ; attempt++) {
       WithheldRows rows = new WithheldRows(client, repeatable);
       try {

@@ -79,7 +79,7 @@ public final class SqlSession implements AutoCloseable {
     this.runs = new Runs(this, timeouts);
     this.named = new NamedStatements(this);
     this.cursors = new CursorStatements(this);
-    this.cancels = new Cancels(engine);
+    this.cancels = new Cancels(engine, timeouts);
   }
 
   public Identity identity() {
@@ -105,15 +105,23 @@ public final class SqlSession implements AutoCloseable {
     cancels.answered();
   }
 
-  /// Makes the request under way fail, soon, if there is one. A commit that has begun is carried
-  /// through: 57014 means that nothing was committed. Any thread.
+  /// Makes the request under way fail, soon, if there is one. A commit that has begun may still
+  /// succeed: 57014 means that nothing was committed. Any thread.
   public void cancel() {
     cancels.cancel();
   }
 
-  /// Watches the time of a statement until it is closed.
+  /// Has somebody told of a cancel, and again each second until the request is answered.
+  ///
+  /// @param reminded called by any thread; must not block
+  public void whileCancelled(Runnable reminded) {
+    cancels.whileCancelled(reminded);
+  }
+
+  /// Watches the time of a statement until it is closed, unless it is a part of one that is
+  /// watched.
   public Timeouts.Watch watch() {
-    return timeouts.watch(parsed().statementTimeoutMillis(), cancels.timeout());
+    return cancels.watch(parsed().statementTimeoutMillis());
   }
 
   /// Watches how long the client says nothing in a transaction, until it is closed.
@@ -217,6 +225,12 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private void run(Statement statement, Client client, boolean alone, boolean last) {
+    try (var _ = watch()) {
+      dispatch(statement, client, alone, last);
+    }
+  }
+
+  private void dispatch(Statement statement, Client client, boolean alone, boolean last) {
     switch (statement) {
       case TransactionStatement control -> new TransactionStatements(this, client).run(control);
       case SessionStatement.Execute execute -> {
@@ -238,10 +252,7 @@ public final class SqlSession implements AutoCloseable {
       case DataStatement.Copy copy -> {
         requireSound();
         beginImplicit();
-        String tag;
-        try (var _ = watch()) {
-          tag = new Copying(this, client).run(copy);
-        }
+        String tag = new Copying(this, client).run(copy);
         if (last) {
           endImplicit();
         }
@@ -273,7 +284,7 @@ public final class SqlSession implements AutoCloseable {
 
   private void runWhole(Supplier<Runs.Filled> statement, Client client) {
     statementBegins();
-    try {
+    try (var _ = watch()) {
       requireSound();
       runs.execute(statement, client, state == State.IDLE, true);
     } catch (SqlError e) {
@@ -323,7 +334,9 @@ public final class SqlSession implements AutoCloseable {
     if (isOwn(statement)) {
       return null;
     }
-    return engine.prepare(statement, declared, context());
+    try (var _ = watch()) {
+      return engine.prepare(statement, declared, context());
+    }
   }
 
   /// Returns whether a statement is the session's own, rather than the engine's.
@@ -395,7 +408,8 @@ public final class SqlSession implements AutoCloseable {
 
   void commit() {
     boolean committed = false;
-    try {
+    // Unlike in PostgreSQL, this is where rows are written and others are waited for.
+    try (var _ = watch()) {
       engine.commit();
       committed = true;
     } finally {

@@ -101,8 +101,9 @@ class CancelTest implements Timeouts {
 
   @Test
   void whatComesTooLateLeavesTheNextRequestAlone() {
+    assertThat(ask("begin")).isEqualTo(OK);
     afterAStatement = session::cancel;
-    assertThat(ask("begin; insert into t values (1)")).isEqualTo(OK);
+    assertThat(ask("insert into t values (1)")).isEqualTo(OK);
     afterAStatement = () -> {};
     session.cancel();
     whenAsked = alarms.getLast();

@@ -53,6 +53,9 @@ final class InMemoryStorage implements Storage {
   /// Is told each key that a commit is about to store; may throw.
   volatile Consumer<byte[]> committing = _ -> {};
 
+  /// Is run when a keeper begins; may block.
+  volatile Runnable keeping = () -> {};
+
   /// How often keepers have locked something exclusively.
   final AtomicInteger keptExclusively = new AtomicInteger();
 
@@ -76,6 +79,7 @@ final class InMemoryStorage implements Storage {
 
   @Override
   public StorageTransaction keeper(Duration lockTimeout) {
+    keeping.run();
     return new InMemoryTransaction(false);
   }
 

@@ -2,15 +2,20 @@ package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.LeaseStore;
+import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A session whose router has stood still for longer than its advisory locks last, and which does
-/// not know that yet.
-class AdvisoryLockTermTest {
+/// Commits that come later than their session knows: its router has stood still, or the answer was
+/// lost. What they rely on holds until they cannot happen any more.
+class LateCommitsTest {
   private final SessionRunner first = new SessionRunner();
   private final SessionRunner second = new SessionRunner(first.storage);
 
@@ -37,6 +42,35 @@ class AdvisoryLockTermTest {
 
     assertThat(first.ask("commit").lines().toString()).contains("40001");
     assertThat(second.run("select id from t")).isEmpty();
+  }
+
+  @Test
+  void aLockIsNotGivenBackWhileACommitUnderItMayStillHappen() {
+    first.run("begin; select pg_advisory_xact_lock(1); insert into t values (1)");
+    first.storage.committing =
+        _ -> {
+          first.storage.committing = _ -> {};
+          throw new HalcyonException(new Failure.Ambiguous("no answer"));
+        };
+    assertThat(first.ask("commit").lines().toString()).contains("40003");
+
+    assertThat(second.run("select pg_try_advisory_lock(1)")).containsExactly("f");
+    pass(31);
+    assertThat(second.run("select pg_try_advisory_lock(1)")).containsExactly("t");
+  }
+
+  @Test
+  void norIsTheFenceOfAChangeOfTheSchemaLowered() {
+    first.run("begin; alter table t add n int");
+    first.storage.committing =
+        key -> {
+          if (Arrays.equals(key, CatalogStore.versionKey())) {
+            throw new HalcyonException(new Failure.Ambiguous("no answer"));
+          }
+        };
+    assertThat(first.ask("commit").lines().toString()).contains("40003");
+
+    assertThat(first.storage.look(LeaseStore::fences)).hasSize(1);
   }
 
   @Test

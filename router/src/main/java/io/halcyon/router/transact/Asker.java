@@ -1,0 +1,168 @@
+package io.halcyon.router.transact;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.activity.Phase;
+import io.halcyon.router.activity.RunningStatement;
+import io.halcyon.txn.coordinator.Answer;
+import io.halcyon.txn.coordinator.Coordinator;
+import io.halcyon.txn.coordinator.Statement;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Says statements to a transaction's driver on its strand, and lets a thread wait for what they
+/// are answered, unless that is cancelled. Owned by that thread; {@link #cancel} by anyone.
+final class Asker {
+  private static final int DECISION_SECONDS = 5;
+
+  private final TransactionDriver driver;
+  private final Coordinator coordinator;
+  private volatile boolean cancelled;
+
+  // On the strand: who waits for the statement under way, and what that is.
+  private @Nullable CompletableFuture<Answer> waiter;
+  private @Nullable Statement underWay;
+  private int reminders;
+
+  // On the strand: what is said as soon as a read has ended that nobody waits for any more.
+  private @Nullable Runnable next;
+
+  Asker(TransactionDriver driver) {
+    this.driver = driver;
+    this.coordinator = driver.coordinator();
+  }
+
+  /// Makes statements fail until {@link #resume}, but for a commit that is under way.
+  void cancel() {
+    cancelled = true;
+    driver.strand().execute(this::stopWaiting);
+  }
+
+  /// A read is left to end by itself, so that the transaction can go on from a savepoint.
+  private void stopWaiting() {
+    if (!cancelled || underWay == null || waiter == null || coordinator.committing()) {
+      return;
+    }
+    if (phase(underWay) == Phase.READ && next == null) {
+      waiter.completeExceptionally(new HalcyonException(cancellation()));
+    } else {
+      var _ = driver.end(rolledBack());
+    }
+  }
+
+  void resume() {
+    cancelled = false;
+  }
+
+  void rollback() {
+    var _ = onStrand(() -> driver.end(rolledBack()));
+  }
+
+  <T> T onStrand(Supplier<T> task) {
+    return await(CompletableFuture.supplyAsync(task, driver.strand()::execute));
+  }
+
+  private static Failure cancellation() {
+    return new Failure.Unavailable("the statement was cancelled");
+  }
+
+  static Failure rolledBack() {
+    return new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
+  }
+
+  Answer ask(Statement statement) {
+    CompletableFuture<Answer> answered = new CompletableFuture<>();
+    driver.strand().execute(() -> say(statement, answered));
+    return OpenSession.awaiting(
+        () -> RunningStatement.during(phase(statement), () -> await(answered)),
+        () -> driver.strand().execute(this::reminded));
+  }
+
+  /// The session was cancelled, and still waits.
+  private void reminded() {
+    if (waiter == null || waiter.isDone() || reminders++ < patience()) {
+      return;
+    }
+    if (!driver.end(cancellation())) {
+      String why = "the statement was cancelled while its commit had no answer";
+      waiter.completeExceptionally(new HalcyonException(new Failure.Ambiguous(why)));
+    }
+  }
+
+  /// To leave an outcome unknown is worse than to be late: that waits out a change of leader.
+  private int patience() {
+    return coordinator.decisionOpen() ? DECISION_SECONDS : 1;
+  }
+
+  private static Phase phase(Statement statement) {
+    return switch (statement) {
+      case Statement.Get _, Statement.Scan _, Statement.Ranges _, Statement.Advance _ -> Phase.READ;
+      case Statement.Lock _ -> Phase.LOCK;
+      case Statement.Commit _ -> Phase.WRITE;
+      case Statement.Put _,
+          Statement.NewSnapshot _,
+          Statement.Savepoint _,
+          Statement.RollbackTo _,
+          Statement.ReleaseSavepoint _,
+          Statement.Restart _,
+          Statement.Rollback _ ->
+          Phase.ROUTER;
+    };
+  }
+
+  private void say(Statement statement, CompletableFuture<Answer> answered) {
+    Failure refused = cancelled ? cancellation() : driver.ended();
+    if (refused != null) {
+      answered.completeExceptionally(new HalcyonException(refused));
+      return;
+    }
+    if (underWay != null) {
+      next = () -> say(statement, answered);
+      return;
+    }
+    underWay = statement;
+    waiter = answered;
+    reminders = 0;
+    driver.say(
+        statement,
+        new TransactionDriver.Hearer() {
+          @Override
+          public void answered(Answer answer) {
+            heard();
+            answered.complete(answer);
+          }
+
+          @Override
+          public void refused(Failure failure) {
+            heard();
+            answered.completeExceptionally(new HalcyonException(failure));
+          }
+        });
+  }
+
+  private void heard() {
+    underWay = null;
+    if (next != null) {
+      driver.strand().execute(next);
+      next = null;
+    }
+  }
+
+  static <T> T await(CompletableFuture<T> future) {
+    try {
+      return future.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new HalcyonException(new Failure.Unavailable("interrupted"));
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof HalcyonException failure) {
+        throw failure;
+      }
+      throw new InvariantViolation("a statement broke: " + e.getCause());
+    }
+  }
+}
