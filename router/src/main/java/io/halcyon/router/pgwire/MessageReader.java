@@ -15,12 +15,23 @@ final class MessageReader {
   private static final int STARTUP_BYTES_MAX = 10_000;
   private static final int BUFFER_BYTES = 16 * 1024;
 
-  private final BufferedInputStream buffered;
+  private final Buffer buffered;
   private final DataInputStream in;
   private final int bytesMax;
 
+  private static final class Buffer extends BufferedInputStream {
+    Buffer(InputStream in) {
+      super(in, BUFFER_BYTES);
+    }
+
+    /// Unlike `available`, asks the socket only if the buffer has nothing: that is a system call.
+    boolean isEmpty() throws IOException {
+      return pos >= count && available() == 0;
+    }
+  }
+
   MessageReader(InputStream in, int bytesMax) {
-    this.buffered = new BufferedInputStream(in, BUFFER_BYTES);
+    this.buffered = new Buffer(in);
     this.in = new DataInputStream(buffered);
     this.bytesMax = bytesMax;
   }
@@ -32,7 +43,7 @@ final class MessageReader {
 
   /// Returns whether nothing has come beyond what was read.
   boolean isEmpty() throws IOException {
-    return buffered.available() == 0;
+    return buffered.isEmpty();
   }
 
   /// Reads a message of a client who has not proved who he is; null if he has closed his end.
@@ -63,7 +74,7 @@ final class MessageReader {
 
   /// Returns whether the next message is here already, and of a type.
   boolean isNext(char type) throws IOException {
-    if (buffered.available() == 0) {
+    if (isEmpty()) {
       return false;
     }
     buffered.mark(1);
