@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
 import java.math.BigInteger;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -178,11 +177,7 @@ public final class CertificateAuthority {
   private static JcaX509v3CertificateBuilder builder(
       X500Principal issuer, X500Principal subject, PublicKey key, Duration validity) {
     Instant now = Instant.ofEpochMilli(SystemClock.INSTANCE.millis());
-    byte[] serial =
-        ByteBuffer.allocate(2 * Long.BYTES)
-            .putLong(Randomness.identity())
-            .putLong(Randomness.identity())
-            .array();
+    byte[] serial = Randomness.secret(2 * Long.BYTES);
     return new JcaX509v3CertificateBuilder(
         issuer,
         new BigInteger(1, serial),

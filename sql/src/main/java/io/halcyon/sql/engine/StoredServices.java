@@ -142,7 +142,7 @@ final class StoredServices implements SessionServices {
     }
   }
 
-  private void requireNotCancelled() {
+  void requireNotCancelled() {
     if (cancelled.getAsBoolean()) {
       throw SqlError.cancelled();
     }

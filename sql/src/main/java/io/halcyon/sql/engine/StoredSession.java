@@ -107,9 +107,7 @@ final class StoredSession implements EngineSession {
   @Override
   public Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext above) {
     return guarded(() -> {
-      if (cancelled) {
-        throw SqlError.cancelled();
-      }
+      services.requireNotCancelled();
       above.services().oversight().begins();
       services.locks().requireHeld();
       PreparedStatement given = (PreparedStatement) prepared;

@@ -283,7 +283,7 @@ public final class RoleChanges {
           && spec.kind() == RoleSpec.Kind.NAMED
           && catalog().role(spec.name()) == null) {
         String missing = "role \"%s\" does not exist".formatted(spec.name());
-        Skips.skipIf(true, new SqlError(SqlState.UNDEFINED_OBJECT, missing), session);
+        Skips.skip(new SqlError(SqlState.UNDEFINED_OBJECT, missing), session);
         continue;
       }
       drop(role(catalog(), session, spec));

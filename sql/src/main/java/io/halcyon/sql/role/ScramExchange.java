@@ -2,7 +2,6 @@ package io.halcyon.sql.role;
 
 import com.ongres.scram.common.ScramFunctions;
 import io.halcyon.core.runtime.Randomness;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
@@ -20,12 +19,7 @@ public final class ScramExchange {
 
   public ScramExchange(ScramVerifier verifier) {
     this.verifier = verifier;
-    byte[] random =
-        ByteBuffer.allocate(3 * Long.BYTES)
-            .putLong(Randomness.identity())
-            .putLong(Randomness.identity())
-            .putLong(Randomness.identity())
-            .array();
+    byte[] random = Randomness.secret(3 * Long.BYTES);
     this.nonce = Base64.getEncoder().encodeToString(random);
   }
 

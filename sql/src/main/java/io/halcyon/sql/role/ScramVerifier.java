@@ -4,7 +4,6 @@ import com.ongres.scram.common.ScramFunctions;
 import com.ongres.scram.common.ScramMechanism;
 import com.ongres.scram.common.StringPreparation;
 import io.halcyon.core.runtime.Randomness;
-import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Optional;
@@ -34,11 +33,7 @@ public final class ScramVerifier {
 
   /// Makes the verifier of a password, with a salt of its own.
   public static ScramVerifier of(String password) {
-    byte[] salt =
-        ByteBuffer.allocate(2 * Long.BYTES)
-            .putLong(Randomness.identity())
-            .putLong(Randomness.identity())
-            .array();
+    byte[] salt = Randomness.secret(2 * Long.BYTES);
     return of(password, salt, ITERATIONS);
   }
 

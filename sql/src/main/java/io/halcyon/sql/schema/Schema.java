@@ -93,7 +93,10 @@ public final class Schema {
   /// Fails, unless the statement has said `IF [NOT] EXISTS`: then the client is told what is left
   /// out.
   void skipIf(boolean allowed, SqlError problem) {
-    Skips.skipIf(allowed, problem, session);
+    if (!allowed) {
+      throw problem;
+    }
+    Skips.skip(problem, session);
   }
 
   /// Takes note of something that is dropped because of `CASCADE`.

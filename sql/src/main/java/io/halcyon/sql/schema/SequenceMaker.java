@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor.Values;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.Skips;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
@@ -88,7 +89,7 @@ final class SequenceMaker {
   String alter(TableStatement.AlterSequence alter) {
     Relation found = schema.view().find(alter.name().parts());
     if (found == null && alter.ifExists()) {
-      schema.skipIf(true, Schema.missing(alter.name()));
+      Skips.skip(Schema.missing(alter.name()), schema.session());
       return "ALTER SEQUENCE";
     }
     if (!(found instanceof SequenceDescriptor sequence)) {

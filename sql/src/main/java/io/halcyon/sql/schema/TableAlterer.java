@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.session.Skips;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -47,7 +48,7 @@ final class TableAlterer {
   String alter(TableStatement.AlterTable alter) {
     String tag = "ALTER " + alter.kind().words();
     if (schema.view().find(alter.name().parts()) == null && alter.ifExists()) {
-      schema.skipIf(true, Schema.missing(alter.name()));
+      Skips.skip(Schema.missing(alter.name()), schema.session());
       return tag;
     }
     Set<String> retyped = new HashSet<>();

@@ -18,6 +18,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.Skips;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -62,7 +63,7 @@ final class TypeEditor {
       if (drop.ifExists() && schema.view().type(name(object).parts()) == null) {
         String missing =
             "type \"%s\" does not exist".formatted(String.join(".", name(object).parts()));
-        schema.skipIf(true, new SqlError(SqlState.UNDEFINED_OBJECT, missing));
+        Skips.skip(new SqlError(SqlState.UNDEFINED_OBJECT, missing), schema.session());
         continue;
       }
       OwnType type = schema.view().ownType(name(object).parts());

@@ -7,12 +7,9 @@ import io.halcyon.sql.error.SqlState;
 public final class Skips {
   private Skips() {}
 
-  /// Fails, unless that is `allowed`: then the client is told what is left out. As in PostgreSQL,
-  /// the notice of something that is there already has the error's code.
-  public static void skipIf(boolean allowed, SqlError problem, SessionContext session) {
-    if (!allowed) {
-      throw problem;
-    }
+  /// Tells the client what is left out. As in PostgreSQL, the notice of something that is there
+  /// already has the error's code.
+  public static void skip(SqlError problem, SessionContext session) {
     boolean there = problem.message().endsWith("already exists");
     session
         .services()
