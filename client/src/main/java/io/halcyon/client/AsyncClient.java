@@ -166,14 +166,15 @@ public final class AsyncClient {
     }
     Begun begun = beginAhead(options, request, anchor, router, patience);
     AsyncTransaction transaction = begun.transaction();
-    return begun
-        .answer()
-        .whenComplete((_, failed) -> {
+    CompletableFuture<AsyncTransaction> answer = begun.answer().thenApply(_ -> transaction);
+    // Also if the caller cancels it: nobody would ever close the session.
+    var _ =
+        answer.whenComplete((_, failed) -> {
           if (failed != null) {
             transaction.abandon();
           }
-        })
-        .thenApply(_ -> transaction);
+        });
+    return answer;
   }
 
   /// A transaction that may be used, and the answer to its begin, which comes before all others.
@@ -259,7 +260,7 @@ public final class AsyncClient {
     return await(future, new Failure.Ambiguous("interrupted while waiting for the answer"));
   }
 
-  /// The same for a read, which changes nothing, interrupted or not.
+  /// The same for what changes nothing by itself, interrupted or not.
   <T> T awaitRead(CompletableFuture<T> future) {
     return await(future, new Failure.Unavailable("interrupted while waiting for the answer"));
   }
@@ -277,9 +278,11 @@ public final class AsyncClient {
       }
       throw new HalcyonException(new Failure.Internal("call failed: " + e.getCause()), e);
     } catch (InterruptedException e) {
-      future.cancel(false);
       Thread.currentThread().interrupt();
-      throw new HalcyonException(interrupted, e);
+      if (future.cancel(false)) {
+        throw new HalcyonException(interrupted, e);
+      }
+      return await(future, interrupted); // it was answered at that moment
     }
   }
 }

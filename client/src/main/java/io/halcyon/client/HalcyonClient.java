@@ -208,14 +208,14 @@ public final class HalcyonClient implements AutoCloseable {
 
   /// Begins an explicit transaction, to be closed by the caller.
   public Transaction begin(TransactionOptions options) {
-    return new Transaction(async, async.await(async.begin(options)));
+    return new Transaction(async, async.awaitRead(async.begin(options)));
   }
 
   /// Asks what became of a transaction's request; see {@link CommitOutcome.Ambiguous}.
   ///
   /// @return empty if no attempt of it has committed so far; one that is under way still may
   public Optional<CommitOutcome.Committed> transactionStatus(RequestId request, byte[] anchor) {
-    return async.await(async.transactionStatus(request, anchor));
+    return async.awaitRead(async.transactionStatus(request, anchor));
   }
 
   /// Returns the client's SQL, with default settings.

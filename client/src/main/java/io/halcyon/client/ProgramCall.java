@@ -81,8 +81,9 @@ final class ProgramCall implements Session.Call {
   private void failed(Throwable thrown) {
     Failure failure = Failures.fromException(thrown);
     // What the router itself has answered tells what became of the attempt; without its answer,
-    // nobody knows.
-    boolean unanswered = !TransactionStreams.answered(thrown);
+    // nobody knows. One that lacks the service has answered, too.
+    boolean unanswered =
+        !TransactionStreams.answered(thrown) && !(failure instanceof Failure.Unsupported);
     open |= request.hasRequestId() && RetryRules.leavesOpen(failure, unanswered);
     if (RetryRules.blamesRouter(failure)) {
       router = (router + 1) % session.transactions().routers();

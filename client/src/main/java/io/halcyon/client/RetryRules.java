@@ -89,15 +89,18 @@ final class RetryRules {
             ? new Failure.DeadlineExceeded("not done before the deadline: " + last.message())
             : last;
       }
-      case Failure.Overloaded _, Failure.ClockSkew _ -> open ? ambiguous(last) : last;
-      case Failure.Ambiguous _,
-          Failure.RetryWindowPassed _,
-          Failure.Invalid _,
+      // An earlier attempt may have met another router, other rights, or another value.
+      case Failure.Overloaded _,
+          Failure.ClockSkew _,
           Failure.Denied _,
           Failure.Unsupported _,
           Failure.WrongValue _,
           Failure.OutOfRange _,
-          Failure.Corrupted _,
+          Failure.Corrupted _ ->
+          open ? ambiguous(last) : last;
+      case Failure.Ambiguous _,
+          Failure.RetryWindowPassed _,
+          Failure.Invalid _,
           Failure.Internal _,
           Failure.OfTransaction _ ->
           last;

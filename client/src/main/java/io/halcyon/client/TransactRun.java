@@ -78,7 +78,8 @@ final class TransactRun<T> {
   private Ending<T> statusThenSession() {
     Optional<CommitOutcome.Committed> committed;
     try {
-      committed = client.await(client.status(request, anchor.orElseThrow(), router, askingTime()));
+      committed =
+          client.awaitRead(client.status(request, anchor.orElseThrow(), router, askingTime()));
     } catch (HalcyonException e) {
       return lost(e);
     }

@@ -21,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
 /// }
 /// ```
 ///
-/// Closing it without a commit rolls it back. One thread at a time.
+/// Closing it without a commit rolls it back, and so does an interruption of the thread while it
+/// waits for a statement. One thread at a time.
 public final class Transaction implements TransactionContext, AutoCloseable {
   private static final byte[] NO_ANSWER = {};
 
@@ -113,14 +114,14 @@ public final class Transaction implements TransactionContext, AutoCloseable {
         && (unanswered.size() > UNANSWERED_MAX
             || unanswered.element().isDone()
             || write.isDone())) {
-      client.await(unanswered.remove());
+      answer(unanswered.remove());
     }
   }
 
   /// Waits for an answer. All earlier ones have come by then; the first failure is why.
   private <T> T await(CompletableFuture<T> statement) {
     try {
-      T answer = client.await(statement);
+      T answer = answer(statement);
       writesAnswered();
       return answer;
     } catch (HalcyonException e) {
@@ -132,9 +133,21 @@ public final class Transaction implements TransactionContext, AutoCloseable {
     }
   }
 
+  /// Waits for what is not a commit. An interruption ends the transaction: nobody would hear what
+  /// became of the statement.
+  private <T> T answer(CompletableFuture<T> statement) {
+    try {
+      return client.awaitRead(statement);
+    } finally {
+      if (statement.isCancelled()) {
+        async.abandon();
+      }
+    }
+  }
+
   private void writesAnswered() {
     while (!unanswered.isEmpty()) {
-      client.await(unanswered.remove());
+      answer(unanswered.remove());
     }
   }
 
@@ -161,7 +174,15 @@ public final class Transaction implements TransactionContext, AutoCloseable {
 
   /// @param answer remembered with the commit
   CommitOutcome tryCommit(byte[] answer) {
-    CommitOutcome outcome = client.await(async.commit(answer));
+    CompletableFuture<CommitOutcome> told = async.commit(answer);
+    CommitOutcome outcome;
+    try {
+      outcome = client.await(told.copy());
+    } catch (HalcyonException interrupted) {
+      // With its session broken it is answered at once, and with what is known.
+      async.abandon();
+      outcome = told.join();
+    }
     unanswered.clear(); // a write that failed has had the commit refused
     if (outcome instanceof CommitOutcome.Failed && begun.isCompletedExceptionally()) {
       client.await(begun);
@@ -177,13 +198,13 @@ public final class Transaction implements TransactionContext, AutoCloseable {
   /// again.
   public void restart() {
     unanswered.clear();
-    client.await(async.restart());
+    answer(async.restart());
   }
 
   /// Ends it without effect.
   public void rollback() {
     over = true;
-    client.await(async.rollback());
+    answer(async.rollback());
   }
 
   /// Rolls back what was not committed, without waiting for it.

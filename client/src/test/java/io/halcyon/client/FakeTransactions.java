@@ -26,7 +26,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// Transactions over a map, one at a time, with a script of misbehaviour: enough of a router for
@@ -75,7 +75,7 @@ final class FakeTransactions extends TransactionsGrpc.TransactionsImplBase {
   final Queue<TxnRequest> received = new ConcurrentLinkedQueue<>();
   final Queue<TxnStatusRequest> asked = new ConcurrentLinkedQueue<>();
   final Map<TxnRequest.KindCase, Queue<Misbehaviour>> script = new ConcurrentHashMap<>();
-  final AtomicInteger brokenOff = new AtomicInteger();
+  final Semaphore brokenOff = new Semaphore(0);
 
   FakeTransactions(Cluster cluster) {
     this.cluster = cluster;
@@ -107,7 +107,7 @@ final class FakeTransactions extends TransactionsGrpc.TransactionsImplBase {
 
       @Override
       public void onError(Throwable thrown) {
-        brokenOff.incrementAndGet();
+        brokenOff.release();
       }
 
       @Override

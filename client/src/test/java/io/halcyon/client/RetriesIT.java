@@ -167,6 +167,26 @@ class RetriesIT {
   }
 
   @Test
+  void aFinalRefusalSaysNothingOfAnEarlierAttempt() {
+    HalcyonClient client = client(first);
+    for (Failure refusal :
+        List.of(
+            new Failure.Denied("revoked meanwhile"),
+            new Failure.Unsupported("an older router"),
+            new Failure.WrongValue("text for the moment"),
+            new Failure.OutOfRange("collected"),
+            new Failure.Corrupted(new ShardId(1), "checksum"))) {
+      first.failNext(1, new Failure.Ambiguous("lost"));
+      first.failNext(1, refusal);
+
+      Failure told = failureOf(() -> client.put("k", "v"));
+
+      assertThat(told).isInstanceOf(Failure.Ambiguous.class);
+      assertThat(told.message()).contains(refusal.message());
+    }
+  }
+
+  @Test
   void anOverloadThatOutlastsTheDeadlineIsReportedAtOnce() {
     HalcyonClient client = client(first);
     first.failNext(1, new Failure.Overloaded("busy", Duration.ofMinutes(1)));

@@ -123,8 +123,9 @@ final class Followed {
         MoveTokensResponse.newBuilder()
             .setTouched(touched.size())
             .setMore(next != null)
-            // After it was read: each replica drops old versions in its own time.
-            .setHistoryFrom(store.gcHorizon());
+            // After it was read: the source goes on forgetting when it has given the tokens up.
+            .setHistoryFrom(store.gcHorizon())
+            .setForgottenBeforeMillis(store.forgottenBeforeMillis());
     if (next != null) {
       response.setCursor(UnsafeByteOperations.unsafeWrap(next));
     }

@@ -78,6 +78,7 @@ final class RecordCopy {
             .setCursor(from)
             .setTouched(page.getTouched())
             .setHistoryFrom(page.getHistoryFrom())
+            .setForgottenBeforeMillis(page.getForgottenBeforeMillis())
             .build();
       }
       page = join(next);

@@ -181,6 +181,8 @@ public final class TokenMover {
           terms =
               terms.toBuilder()
                   .setHistoryFrom(Math.max(terms.getHistoryFrom(), part.getHistoryFrom()))
+                  .setForgottenBeforeMillis(
+                      Math.max(terms.getForgottenBeforeMillis(), part.getForgottenBeforeMillis()))
                   .build();
           yield true;
         }

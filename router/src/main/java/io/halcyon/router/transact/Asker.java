@@ -36,7 +36,8 @@ final class Asker {
     this.coordinator = driver.coordinator();
   }
 
-  /// Makes statements fail until {@link #resume}, but for a commit that is under way.
+  /// Makes statements fail until {@link #resume}; a commit that is under way only if it has to wait
+  /// for a lock.
   void cancel() {
     cancelled = true;
     driver.strand().execute(this::stopWaiting);
@@ -44,10 +45,12 @@ final class Asker {
 
   /// A read is left to end by itself, so that the transaction can go on from a savepoint.
   private void stopWaiting() {
-    if (!cancelled || underWay == null || waiter == null || coordinator.committing()) {
+    if (!cancelled || underWay == null || waiter == null) {
       return;
     }
-    if (phase(underWay) == Phase.READ && next == null) {
+    if (coordinator.committing()) {
+      driver.desert(cancellation());
+    } else if (phase(underWay) == Phase.READ && next == null) {
       waiter.completeExceptionally(new HalcyonException(cancellation()));
     } else {
       var _ = driver.end(rolledBack());

@@ -83,7 +83,7 @@ final class OneShot {
     strand.execute(this::read);
   }
 
-  /// Nobody waits for the answer any more: rolls back unless it is committing.
+  /// Nobody waits for the answer any more: rolls back what has not happened yet.
   void cancel() {
     strand.execute(() -> {
       cancelled = true;

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// responses. Owned by the session's strand.
 final class SessionTransaction {
   private static final int SAVEPOINTS_MAX = 10_000;
+  private static final Failure GIVEN_UP = ended("the transaction is rolled back");
   private static final int WRITE_BYTES = 64;
 
   /// A write that will expire: when it does is counted from the commit.
@@ -37,7 +38,6 @@ final class SessionTransaction {
   private final Map<Key, Expiring> expiring = new HashMap<>();
   private int savepoints;
   private boolean lost;
-  private boolean givenUp;
   // Why statements are answered with nothing else any more; null as long as it goes on.
   private @Nullable Failure over;
 
@@ -78,14 +78,13 @@ final class SessionTransaction {
     return TxnResponse.newBuilder().setBegun(begun);
   }
 
-  /// Rolls it back unless it is committing, whatever is under way.
+  /// Rolls it back, whatever is under way; but a commit only if it has to wait for a lock.
   void giveUp() {
     if (coordinator.committing()) {
-      return;
+      driver.desert(GIVEN_UP);
+    } else {
+      var _ = driver.end(GIVEN_UP);
     }
-    givenUp |=
-        driver.end(
-            new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back"));
   }
 
   /// Serves a request other than a begin; none may be under way.
@@ -94,12 +93,11 @@ final class SessionTransaction {
   void serve(TxnRequest request, Consumer<TxnResponse.Builder> reply) {
     Failure why = over();
     if (why != null) {
-      boolean rolledBack = request.hasRollback() && givenUp;
+      boolean rolledBack = request.hasRollback() && why.equals(GIVEN_UP);
       reply.accept(
           rolledBack
               ? TxnResponse.newBuilder().setRolledBack(TxnRolledBack.getDefaultInstance())
               : Answers.failed(why, false));
-      givenUp &= !rolledBack;
       return;
     }
     boolean readOnly = driver.origin().readOnly();
@@ -240,7 +238,7 @@ final class SessionTransaction {
         yield success.apply(answer);
       }
       case Answer.RolledBack _ -> {
-        over = ended("the transaction is rolled back");
+        over = GIVEN_UP;
         yield success.apply(answer);
       }
       case Answer.Refused refused -> Answers.failed(Answers.failure(refused), true);

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /// | `NotOwner` | `Undelivered`: it asks the key's owner by then, and reads anew what was read in part |
 /// | a refusal that lasts (`Invalid`, `OutOfRange`, ...) | the statement is given up |
 ///
-/// A statement that is given up ends the transaction, without effect; a commit is only given up
-/// before it is asked for a decision.
+/// A statement that is given up ends the transaction, without effect; a commit that has asked for a
+/// decision is only given up while it waits for a lock.
 ///
 /// Owned by its strand: everything but {@link #strand} is called on it.
 final class TransactionDriver {
@@ -63,6 +63,8 @@ final class TransactionDriver {
   private @Nullable Hearer waiting;
   // Why the transaction was ended from outside.
   private @Nullable Failure ended;
+  // Why nobody waits for the commit under way.
+  private @Nullable Failure deserted;
   private boolean gone;
   private @Nullable TrafficMeter meter;
 
@@ -160,11 +162,15 @@ final class TransactionDriver {
   }
 
   /// Ends the transaction without effect; the statement under way is answered with `why`. What may
-  /// have committed goes on, and so does what is over already.
+  /// have committed is only [deserted][#desert], and what is over already goes on.
   ///
   /// @return false if it goes on
   boolean end(Failure why) {
-    if (gone || coordinator.over() || coordinator.decisionOpen()) {
+    if (gone || coordinator.over()) {
+      return false;
+    }
+    if (coordinator.decisionOpen()) {
+      desert(why);
       return false;
     }
     ended = why;
@@ -173,6 +179,15 @@ final class TransactionDriver {
     }
     input(new Input.Said(new Statement.Rollback()));
     return true;
+  }
+
+  /// Lets the commit under way go on as long as it need not wait for a lock. If it must, the
+  /// transaction ends without effect, and the commit is answered with `why`.
+  void desert(Failure why) {
+    if (!gone && coordinator.committing()) {
+      deserted = why;
+      input(new Input.Deserted());
+    }
   }
 
   void tick() {
@@ -312,6 +327,10 @@ final class TransactionDriver {
     Hearer hearer = waiting;
     waiting = null;
     watch.told(answer, nanos());
+    if (answer instanceof Answer.RolledBack && ended == null) {
+      ended = deserted;
+    }
+    deserted = null;
     Failure why = ended;
     if (hearer == null) {
       return;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// | it | its transaction |
 /// |---|---|
 /// | is half-closed by the client | is rolled back when all that was sent is answered |
-/// | breaks | is rolled back at once, unless it is committing |
+/// | breaks | is rolled back at once; if it is committing, only when it has to wait for a lock |
 /// | is drained | goes on; the session ends with it |
 ///
 /// A rollback overtakes what was sent before it. At most `pipelinedMax` requests are here: the sink

@@ -45,6 +45,7 @@ final class TxnDriver {
   private int next;
   private int attempts;
   private boolean committing;
+  private boolean waits;
   private long notAfter = Long.MAX_VALUE;
   private @Nullable Check reliedOn;
   private @Nullable Answer end;
@@ -126,9 +127,20 @@ final class TxnDriver {
     return end;
   }
 
+  /// Takes note that a statement is said.
+  void asks() {
+    waits = true;
+  }
+
+  /// Returns whether a statement is under way.
+  boolean waits() {
+    return waits;
+  }
+
   /// Takes the answer to the last statement, if there was one, and returns the next; null at the
   /// end.
   @Nullable Statement next(@Nullable Answer answer) {
+    waits = false;
     switch (answer) {
       case null -> {}
       case Answer.Rows rows -> saw(rows.readAt(), rows.rows());

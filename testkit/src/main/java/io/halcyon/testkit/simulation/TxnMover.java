@@ -234,12 +234,16 @@ final class TxnMover {
                   return;
                 }
                 TxnState.Part part = replica.state().part(move.keys());
+                long mark = replica.state().mark();
                 world
                     .network()
                     .send(
                         alive,
                         () -> {
                           if (once.first()) {
+                            // The source goes on forgetting when it has given the keys up.
+                            terms =
+                                new Terms(terms.bound(), Math.max(terms.forgottenBefore(), mark));
                             take(
                                 session,
                                 part,
@@ -295,6 +299,7 @@ final class TxnMover {
               alive,
               () -> {
                 if (once.first()) {
+                  scene.stalled();
                   start();
                 }
               });

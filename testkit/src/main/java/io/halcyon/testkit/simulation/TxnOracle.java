@@ -232,6 +232,11 @@ final class TxnOracle {
 
   /// A coordinator tells its client how it ended.
   void concluded(TxnDriver driver, Answer answer) {
+    if (answer instanceof Answer.RolledBack || answer instanceof Answer.Failed) {
+      TxnId attempt = driver.coordinator().id();
+      check(!(decided.get(attempt) instanceof TxnOutcome.Committed), "told it was undone", driver);
+      aborted.add(attempt);
+    }
     if (answer instanceof Answer.Committed committed) {
       RequestOutcome outcome = requests.get(driver.program().request());
       if (outcome == null) {

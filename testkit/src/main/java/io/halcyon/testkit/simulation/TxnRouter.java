@@ -124,15 +124,25 @@ final class TxnRouter {
             () -> {
               for (Map.Entry<Long, TxnDriver> entry : List.copyOf(drivers.entrySet())) {
                 input(entry.getKey(), entry.getValue(), new Input.Tick());
+                giveUpAtTimes(entry.getKey(), entry.getValue());
               }
               drivers.values().removeIf(each -> each.coordinator().finished());
               tick();
             });
   }
 
+  /// Does what a router does whose client has left.
+  private void giveUpAtTimes(long id, TxnDriver driver) {
+    if (driver.equals(drivers.get(id)) && driver.waits() && scene.givesUp(0.1)) {
+      boolean deserts = driver.coordinator().decisionOpen() || world.scheduler().chance(0.5);
+      input(id, driver, deserts ? new Input.Deserted() : new Input.Said(new Statement.Rollback()));
+    }
+  }
+
   private void say(long id, TxnDriver driver, @Nullable Statement statement) {
     if (statement != null) {
       driver.routing().statement();
+      driver.asks();
       input(id, driver, new Input.Said(statement));
     }
   }

@@ -26,6 +26,7 @@ final class TxnScene {
   private final boolean forgets;
   private final double dawdling;
   private boolean moving;
+  private boolean impatient;
   private boolean calm;
   private long calmNanos;
   private final Map<TxnTurn, Integer> turns = new EnumMap<>(TxnTurn.class);
@@ -61,12 +62,26 @@ final class TxnScene {
   }
 
   CoordinatorConfig coordinators() {
-    long lifetime = forgets ? 1_200 : 3_000;
+    long lifetime = givesUp(0.3) ? world.scheduler().random().nextLong(10, 200) : lifetime();
     // A push that waits first is evaluated again at a tick, where it is not told from a read.
     long patience = weak(TxnWeakening.PUSH_WITHOUT_BOUND) ? 0 : 4;
     // With two shards, first attempts must lock at once for both ways of locking to be tried.
     return new CoordinatorConfig(
         1_000, 1 << 20, 100, 50, 60, patience, 0, 800, lifetime, 8, 3, 1_000, 12, 1);
+  }
+
+  private long lifetime() {
+    return forgets ? 1_200 : 3_000;
+  }
+
+  /// From now on sessions give up at any moment, and transactions have little time.
+  void losePatience() {
+    impatient = true;
+  }
+
+  /// Returns whether somebody gives up now.
+  boolean givesUp(double chance) {
+    return impatient && !calm && world.scheduler().chance(chance);
   }
 
   /// Returns how long a router takes before it sends what ends a transaction: the time in which
@@ -78,6 +93,11 @@ final class TxnScene {
 
   void calm() {
     calm = true;
+    calmNanos = world.scheduler().now();
+  }
+
+  /// A mover has waited in vain, perhaps with keys that nobody serves: that counts as a fault.
+  void stalled() {
     calmNanos = world.scheduler().now();
   }
 

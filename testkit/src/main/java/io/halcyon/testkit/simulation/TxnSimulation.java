@@ -71,6 +71,11 @@ public final class TxnSimulation {
   /// @param moving whether keys move between the shards all the while
   public static Result run(
       long seed, Set<TxnWeakening> weakenings, boolean moving, boolean tracing) {
+    return run(seed, weakenings, moving, false, tracing);
+  }
+
+  private static Result run(
+      long seed, Set<TxnWeakening> weakenings, boolean moving, boolean impatient, boolean tracing) {
     Trace trace = new Trace(tracing);
     Set<Weakening> below = EnumSet.noneOf(Weakening.class);
     if (weakenings.contains(TxnWeakening.EFFECT_OF_OTHER_TERM)) {
@@ -80,6 +85,9 @@ public final class TxnSimulation {
     TxnScene scene = world.transactions(weakenings);
     if (moving) {
       scene.move();
+    }
+    if (impatient) {
+      scene.losePatience();
     }
     Optional<String> violation = Optional.empty();
     try {
@@ -101,6 +109,11 @@ public final class TxnSimulation {
   /// Runs one seed with all rules in force.
   public static Result run(long seed) {
     return run(seed, EnumSet.noneOf(TxnWeakening.class), false);
+  }
+
+  /// Runs one seed in which sessions give up at any moment; with every third, keys move.
+  public static Result runImpatient(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    return run(seed, weakenings, seed % 3 == 0, true, tracing);
   }
 
   private void play() {

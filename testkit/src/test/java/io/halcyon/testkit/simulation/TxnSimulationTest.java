@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,7 @@ class TxnSimulationTest {
   private static final int FIXED = 200;
   private static final int FRESH = 50;
   private static final int MOVING = 60;
+  private static final int IMPATIENT = 30;
 
   /// Seeds that once found something: a heartbeat answered by a shard that is not the anchor, one
   /// that overtook a decision in flight, routers that shared locks, victims that kept theirs, keys
@@ -82,9 +84,21 @@ class TxnSimulationTest {
     }
   }
 
+  @Test
+  void whoGivesUpAtAnyMomentIsToldTheTruthAndLeavesNothing() {
+    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+      assertThat(TxnSimulation.runImpatient(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runImpatient(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  private static String end(TxnSimulation.Result result) {
+    return result.trace().substring(Math.max(0, result.trace().length() - 8_000));
+  }
+
   private static String moving(long seed) {
-    String trace = TxnSimulation.run(seed, EnumSet.noneOf(TxnWeakening.class), true, true).trace();
-    return trace.substring(Math.max(0, trace.length() - 8_000));
+    return end(TxnSimulation.run(seed, Set.of(), true, true));
   }
 
   @Test
@@ -110,7 +124,6 @@ class TxnSimulationTest {
   }
 
   private static String tail(long seed) {
-    String trace = TxnSimulation.run(seed, EnumSet.noneOf(TxnWeakening.class), true).trace();
-    return trace.substring(Math.max(0, trace.length() - 8_000));
+    return end(TxnSimulation.run(seed, Set.of(), true));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
@@ -12,18 +13,16 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 /// The simulation notices each clause of the transaction protocol that is left out, so its silence
 /// means something.
 ///
-/// Not among them, since no run has noticed them (ADR 0011 says in how many). An abandoned attempt
-/// whose commit may still happen: it takes a push that was noted and never covered, a change of
-/// leader, and a copy of the commit that arrives after that. A denial of a request that was
-/// acknowledged: whoever can still answer has been heard of by the floor, and has mostly applied
-/// the request by then. A target that does not forget what its source has forgotten: the marks of
-/// two shards seldom differ by more than the age of a request that is still repeated.
+/// Not among them, since no run has noticed them (ADR 0011 says in how many). A denial of a request
+/// that was acknowledged: whoever can still answer has been heard of by the floor, and has mostly
+/// applied the request by then. A target that does not forget what its source has forgotten: the
+/// marks of two shards seldom differ by more than the age of a request that is still repeated.
 class TxnWeakeningTest {
   private static final int SEEDS_MAX = 1_500;
 
   /// Seeds that noticed the rarer ones when last looked at: tried first, to save time.
   private static final long[] TELLING = {
-    1, 171, 174, 363, 34, 12, 198, 232, 8986, 1442, 1104, 528, 269, 8753, 1429
+    1, 171, 363, 174, 4, 12, 27, 42, 45, 48, 53, 232, 528, 1429, 4185, 8753
   };
 
   @ParameterizedTest
@@ -37,5 +36,16 @@ class TxnWeakeningTest {
         LongStream.concat(LongStream.of(TELLING), LongStream.rangeClosed(1, SEEDS_MAX))
             .anyMatch(seed -> TxnSimulation.run(seed, weakenings, false).violation().isPresent());
     assertThat(caught).as(weakening + " is caught").isTrue();
+  }
+
+  /// A commit is seldom given up while a copy of it can still succeed, but by the impatient.
+  @Test
+  void whoGivesUpACommitMustHaveThatRecorded() {
+    Set<TxnWeakening> weakenings = EnumSet.of(TxnWeakening.ABANDON_WITHOUT_RECORD);
+    assertThat(
+            LongStream.rangeClosed(1, SEEDS_MAX)
+                .anyMatch(seed ->
+                    TxnSimulation.runImpatient(seed, weakenings, false).violation().isPresent()))
+        .isTrue();
   }
 }

@@ -19,7 +19,7 @@ class WeakeningTest {
   private static final int SEEDS_MAX = 600;
 
   /// Seeds that noticed the rarer ones when last looked at: tried first, to save time.
-  private static final long[] TELLING = {50, 221, 370, 55, 84, 27, 5, 7, 2, 3, 18};
+  private static final long[] TELLING = {50, 3, 8, 15, 55, 84, 86, 139, 225};
 
   @ParameterizedTest
   @EnumSource(

@@ -191,6 +191,26 @@ class RowLocksIT {
     assertThat(sql.query("SELECT * FROM items")).hasSize(2);
   }
 
+  /// Outside a block it meets the lock in its commit, which can still be called off.
+  @Test
+  void aSingleStatementThatRunsOutOfTimeWhileItWaitsIsNeverApplied() {
+    sql.update("INSERT INTO counters VALUES (100, 0)");
+    try (SqlSession holder = sql.open();
+        SqlSession hasty = sql.open()) {
+      holder.update("BEGIN");
+      holder.query("SELECT * FROM counters WHERE id = 100 FOR UPDATE");
+      hasty.update("SET statement_timeout = 500");
+
+      assertThatThrownBy(() -> hasty.update("UPDATE counters SET n = n + 1 WHERE id = 100"))
+          .isInstanceOfSatisfying(
+              SqlException.class, e -> assertThat(e.sqlState()).isEqualTo("57014"));
+
+      holder.update("ROLLBACK");
+    }
+    assertThat(sql.query("DELETE FROM counters WHERE id = 100 RETURNING n").getFirst().getInt(0))
+        .isZero();
+  }
+
   /// Returns when somebody waits for a row that is locked for sharing: no more may share it then.
   private static void awaitQueueAt(String row) {
     while (true) {

@@ -8,15 +8,12 @@ import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
-import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
-import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Commits a transaction.
 ///
@@ -34,18 +31,20 @@ import org.jspecify.annotations.Nullable;
 /// | abandon, a commit may still happen | | abort recorded at the anchor, then lost |
 /// | abandon otherwise | | lost |
 /// | any | `Ended` aborted | lost |
+/// | any, deserted | `Waiting` | abort recorded if a commit may still happen, then rolled back |
 final class CommitTask {
   private final Desk desk;
   private final Pusher pusher;
   private final Refresher refresher;
   private final Statement.Commit commit;
   private final CommitChecks checks;
+  private final CommitEnd end;
   private int open;
   private long at;
   // Written in the entry that decides.
   private List<Write> along = List.of();
   private int moves;
-  private boolean undelivered;
+  private boolean deserted;
   // Whether a prepare may arrive that was sent again since.
   private boolean copies;
   private long version;
@@ -56,6 +55,7 @@ final class CommitTask {
     this.refresher = refresher;
     this.commit = commit;
     this.checks = new CommitChecks(desk, commit);
+    this.end = new CommitEnd(desk, commit);
   }
 
   void start(Turn turn) {
@@ -91,7 +91,7 @@ final class CommitTask {
       onePhase(turn, txn, writes, attempt.readAt(), List.of());
     } else if (attempt.decisionOpen()) {
       // It may have committed in one phase before the keys parted: intents would write them again.
-      abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
+      end.abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
     } else {
       prepare(turn, txn, pieces);
     }
@@ -128,57 +128,10 @@ final class CommitTask {
                   all.addAll(verdicts);
                   onePhase(then, txn, writes, mayMove ? blocked.readAt() : atLeast, all);
                 });
-          } else if (!lost(next, response)) {
+          } else if (!end.lost(next, response)) {
             throw Unexpected.answer(Request.CommitOnePhase.class, response);
           }
         });
-  }
-
-  /// Handles `Changed` and `WriteConflict`.
-  private boolean lost(Turn turn, Response response) {
-    Conflict conflict = null;
-    boolean lasting = true;
-    if (response instanceof Response.Changed changed) {
-      conflict = Conflict.of(Conflict.Kind.READ_CHANGED, changed.by(), changed.key(), changed.at());
-    } else if (response instanceof Response.WriteConflict written) {
-      conflict =
-          Conflict.of(Conflict.Kind.WRITE_CHANGED, written.by(), written.key(), written.at());
-      lasting = !written.undecided();
-    }
-    if (conflict == null) {
-      return false;
-    }
-    TxnRef txn = desk.attempt().ref();
-    TxnRef other = conflict.other();
-    if (txn != null && other != null && other.id().request().equals(txn.id().request())) {
-      askHowItEnded(turn, txn, conflict);
-      return true;
-    }
-    if (lasting && !undelivered) {
-      // Else it may have committed in one phase, and what is in its way may be its own write, on
-      // a shard that has got the key since.
-      desk.attempt().refusedForGood();
-    }
-    abandon(turn, conflict);
-    return true;
-  }
-
-  /// Another attempt of the same request has written: it is known at the anchor what it answered.
-  private void askHowItEnded(Turn turn, TxnRef txn, Conflict conflict) {
-    desk.calls().cancelStatement();
-    desk.calls()
-        .send(
-            turn,
-            Calls.Scope.STATEMENT,
-            () -> desk.routing().shardOf(txn.anchor()),
-            new Request.Status(txn),
-            (next, response) -> {
-              if (response instanceof Response.Ended ended) {
-                conclude(next, ended);
-              } else {
-                abandon(next, conflict);
-              }
-            });
   }
 
   /// Sends what may commit, to the anchor.
@@ -196,9 +149,9 @@ final class CommitTask {
                   pusher.waitsNoMore(next);
                 }
                 if (response instanceof Response.Ended ended) {
-                  conclude(next, ended);
+                  end.conclude(next, ended);
                 } else if (response instanceof Response.TooOld) {
-                  tooOld(next, txn);
+                  end.tooOld(next, txn);
                 } else {
                   otherwise.answered(next, response);
                 }
@@ -206,7 +159,7 @@ final class CommitTask {
 
               @Override
               public boolean again(Turn next) {
-                undelivered = true;
+                end.missedAnswer();
                 if (request instanceof Request.Commit) {
                   return stillTogether(next, txn);
                 }
@@ -227,31 +180,11 @@ final class CommitTask {
     ShardId anchor = desk.routing().shardOf(txn.anchor());
     for (Write write : along) {
       if (!desk.routing().shardOf(write.key()).equals(anchor)) {
-        abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, write.key(), 0));
+        end.abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, write.key(), 0));
         return false;
       }
     }
     return true;
-  }
-
-  /// A shard refuses what is older than it remembers.
-  private void tooOld(Turn turn, TxnRef txn) {
-    if (undelivered && desk.attempt().decisionOpen()) {
-      desk.finish(turn, new Answer.Ambiguous(txn));
-      return;
-    }
-    abandon(
-        turn,
-        next -> {
-          desk.discard(next, TxnOutcome.Cause.COORDINATOR, true);
-          desk.release(next);
-          desk.finish(
-              next,
-              new Answer.Failed(
-                  Answer.Reason.TOO_OLD,
-                  "the transaction is older than the retry window; it was not committed",
-                  null));
-        });
   }
 
   private void prepare(Turn turn, TxnRef txn, List<List<Write>> pieces) {
@@ -317,14 +250,14 @@ final class CommitTask {
     } else if (response instanceof Response.Waiting waiting) {
       await(turn, txn, waiting, next -> prepareOne(next, txn, piece));
     } else if (response instanceof Response.Ended ended) {
-      conclude(turn, ended);
+      end.conclude(turn, ended);
     } else if (response instanceof Response.TooOld) {
-      tooOld(turn, txn);
+      end.tooOld(turn, txn);
     } else {
       if (!copies) {
         desk.attempt().laysNothingOn(piece);
       }
-      if (!lost(turn, response)) {
+      if (!end.lost(turn, response)) {
         throw Unexpected.answer(Request.Prepare.class, response);
       }
     }
@@ -336,10 +269,14 @@ final class CommitTask {
   }
 
   private void await(Turn turn, TxnRef txn, Response.Waiting waiting, Again again) {
+    if (deserted) {
+      end.withdraw(turn);
+      return;
+    }
     long timeout = desk.config().lockTimeoutMillis();
     if (timeout > 0 && waiting.waitedMillis() >= timeout) {
       TxnRef other = waiting.blockers().stream().findFirst().map(Blocker::txn).orElse(null);
-      abandon(
+      end.abandon(
           turn,
           new Conflict(
               Conflict.Kind.LOCK_TIMEOUT, other, waiting.key(), 0, waiting.waitedMillis()));
@@ -357,7 +294,7 @@ final class CommitTask {
 
           @Override
           public void lost(Turn next, Conflict conflict) {
-            abandon(next, conflict);
+            end.abandon(next, conflict);
           }
         });
   }
@@ -376,7 +313,7 @@ final class CommitTask {
 
           @Override
           public void changed(Turn next, Conflict conflict) {
-            abandon(next, conflict);
+            end.abandon(next, conflict);
           }
         });
   }
@@ -384,7 +321,7 @@ final class CommitTask {
   /// @param altered whether it is not what was asked for before
   private void decide(Turn turn, TxnRef txn, boolean altered) {
     if (at > commit.notAfter()) {
-      abandon(turn, Conflict.of(Conflict.Kind.TOO_LATE, null, null, at));
+      end.abandon(turn, Conflict.of(Conflict.Kind.TOO_LATE, null, null, at));
       return;
     }
     desk.attempt().asksForDecision(altered);
@@ -397,7 +334,7 @@ final class CommitTask {
             await(next, txn, waiting, then -> decide(then, txn, false));
             return;
           }
-          if (lost(next, response)) {
+          if (end.lost(next, response)) {
             return;
           }
           if (!(response instanceof Response.MustMove move)) {
@@ -405,7 +342,7 @@ final class CommitTask {
           }
           moves++;
           if (moves > desk.config().movesMax()) {
-            abandon(next, Conflict.of(Conflict.Kind.PUSHED, null, null, move.least()));
+            end.abandon(next, Conflict.of(Conflict.Kind.PUSHED, null, null, move.least()));
             return;
           }
           // Readers go on pushing while the reads are refreshed: run ahead of them, further each
@@ -416,80 +353,16 @@ final class CommitTask {
         });
   }
 
-  /// The anchor knows how the request, or this attempt, has ended.
-  private void conclude(Turn turn, Response.Ended ended) {
-    Attempt attempt = desk.attempt();
-    boolean own = ended.txn().id().equals(attempt.id());
-    if (!(ended.outcome() instanceof TxnOutcome.Committed committed)) {
-      desk.lose(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
-      return;
+  /// Nobody waits for the answer any more; see {@link Input.Deserted}.
+  void desert(Turn turn) {
+    if (!deserted && !desk.waitsFor().isEmpty()) {
+      end.withdraw(turn);
     }
-    Value answer = ended.answer();
-    if (own) {
-      desk.settle(turn, ended.txn(), committed);
-    } else {
-      attempt.supersede();
-      desk.discard(turn, TxnOutcome.Cause.SUPERSEDED, true);
-    }
-    desk.release(turn);
-    desk.finish(
-        turn, new Answer.Committed(committed.at(), answer == null ? commit.answer() : answer));
+    deserted = true;
   }
 
-  private void abandon(Turn turn, Conflict conflict) {
-    abandon(turn, next -> desk.lose(next, conflict));
-  }
-
-  /// Goes on with `then` when the attempt is certain never to commit.
-  private void abandon(Turn turn, Again then) {
-    TxnRef txn = desk.attempt().ref();
-    desk.calls().cancelStatement();
-    if (txn == null || !desk.attempt().decisionOpen()) {
-      then.go(turn);
-      return;
-    }
-    // A copy of the commit may still be under way: nothing may be removed before that is settled.
-    desk.calls()
-        .send(
-            turn,
-            Calls.Scope.STATEMENT,
-            () -> desk.routing().shardOf(txn.anchor()),
-            new Request.Abort(txn, TxnOutcome.Cause.COORDINATOR),
-            (next, response) -> aborted(next, txn, response, then));
-  }
-
-  private void aborted(Turn turn, TxnRef txn, Response response, Again then) {
-    if (!(response instanceof Response.Ended ended)) {
-      throw Unexpected.answer(Request.Abort.class, response);
-    }
-    switch (ended.outcome()) {
-      case TxnOutcome.Committed _ -> conclude(turn, ended);
-      case TxnOutcome.Aborted(TxnOutcome.Cause cause) -> {
-        if (cause == TxnOutcome.Cause.FORGOTTEN && undelivered) {
-          // It may have committed in one phase so long ago that nobody remembers.
-          desk.finish(turn, new Answer.Ambiguous(txn));
-        } else {
-          desk.attempt().abortRecorded();
-          then.go(turn);
-        }
-      }
-    }
-  }
-
-  /// The transaction has lived for too long.
-  void timeout(Turn turn) {
-    Attempt attempt = desk.attempt();
-    @Nullable TxnRef txn = attempt.ref();
-    if (txn != null && attempt.decisionOpen()) {
-      desk.calls().cancelAll();
-      desk.finish(turn, new Answer.Ambiguous(txn));
-    } else {
-      desk.discard(turn, TxnOutcome.Cause.COORDINATOR, true);
-      desk.release(turn);
-      desk.finish(
-          turn,
-          new Answer.Failed(
-              Answer.Reason.TIMEOUT, "the transaction outlived its limit and was undone", null));
-    }
+  /// The transaction has lived for too long, and a decision was asked for.
+  void leaveOpen(Turn turn, TxnRef txn) {
+    end.leaveOpen(turn, txn);
   }
 }

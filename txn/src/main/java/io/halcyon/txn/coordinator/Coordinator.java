@@ -8,7 +8,6 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
-import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
 import java.util.HashMap;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | open | reads, locks, puts, savepoints | open |
 /// | open | `Commit` | over: `Committed`, `Failed`, `Ambiguous`; or lost |
+/// | open, committing | `Deserted`, and it waits for a lock | over: `RolledBack` |
 /// | open | it loses (a conflict, a deadlock, ended by others) | lost: `MustRestart` |
 /// | lost | `Restart` | open, a new attempt with the same age and locks |
 /// | open, lost | `Rollback` | over: `RolledBack` |
@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by one thread; not thread-safe.
 public final class Coordinator {
+  /// However short its life, it tidies up for so many heartbeats: until others would do it.
+  private static final int TIDYING_BEATS = 10;
+
   private final Desk desk;
   private final Pusher pusher;
   private final Refresher refresher;
@@ -89,6 +92,7 @@ public final class Coordinator {
           desk.calls().answered(turn, answered.call(), answered.response());
       case Input.Undelivered undelivered -> desk.calls().undelivered(turn, undelivered.call());
       case Input.Outrun outrun -> outrun(outrun);
+      case Input.Deserted _ -> desert(turn);
       case Input.Tick _ -> tick(turn);
     }
     return turn.effects();
@@ -227,8 +231,13 @@ public final class Coordinator {
     }
     if (!decisionOpen()) {
       desk.calls().cancelStatement();
-      undo(turn);
-      desk.finish(turn, new Answer.RolledBack());
+      desk.undo(turn, new Answer.RolledBack());
+    }
+  }
+
+  private void desert(Turn turn) {
+    if (committing != null && desk.busy()) {
+      committing.desert(turn);
     }
   }
 
@@ -286,8 +295,7 @@ public final class Coordinator {
         task.start(turn);
       }
       case Statement.Rollback _ -> {
-        undo(turn);
-        desk.finish(turn, new Answer.RolledBack());
+        desk.undo(turn, new Answer.RolledBack());
       }
       case Statement.Restart _ -> {
         committing = null;
@@ -368,8 +376,7 @@ public final class Coordinator {
       desk.tell(turn, new Answer.Done());
       return;
     }
-    undo(turn);
-    desk.finish(
+    desk.undo(
         turn,
         new Answer.Failed(
             Answer.Reason.TOO_LARGE,
@@ -381,17 +388,13 @@ public final class Coordinator {
             null));
   }
 
-  private void undo(Turn turn) {
-    desk.discard(turn, TxnOutcome.Cause.COORDINATOR, true);
-    desk.release(turn);
-  }
-
   private void tick(Turn turn) {
     desk.calls().tick(turn);
     CoordinatorConfig config = desk.config();
     long age = turn.millis() - bornMillis;
     if (desk.over()) {
-      if (age > 2 * config.lifetimeMillis()) {
+      long tidying = Math.max(config.lifetimeMillis(), TIDYING_BEATS * config.heartbeatMillis());
+      if (age > config.lifetimeMillis() + tidying) {
         // Whoever meets what is left ends it.
         desk.calls().cancelAll();
       }
@@ -414,16 +417,13 @@ public final class Coordinator {
   }
 
   private void expire(Turn turn) {
-    desk.calls().cancelStatement();
-    CommitTask task = committing;
-    if (task != null && desk.busy()) {
-      task.timeout(turn);
-      return;
+    TxnRef txn = ref();
+    if (committing != null && txn != null && decisionOpen()) {
+      committing.leaveOpen(turn, txn);
+    } else {
+      String why = "the transaction outlived its limit and was undone";
+      desk.calls().cancelStatement();
+      desk.undo(turn, new Answer.Failed(Answer.Reason.TIMEOUT, why, null));
     }
-    undo(turn);
-    desk.finish(
-        turn,
-        new Answer.Failed(
-            Answer.Reason.TIMEOUT, "the transaction outlived its limit and was undone", null));
   }
 }

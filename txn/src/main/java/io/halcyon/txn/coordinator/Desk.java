@@ -87,6 +87,13 @@ final class Desk {
     tell(turn, answer);
   }
 
+  /// Ends the transaction without effect; it must be certain not to commit.
+  void undo(Turn turn, Answer answer) {
+    discard(turn, TxnOutcome.Cause.COORDINATOR, true);
+    release(turn);
+    finish(turn, answer);
+  }
+
   /// The attempt has lost: nothing of it stays, and the session may try another.
   void lose(Turn turn, Conflict conflict) {
     if (conflict.kind() == Conflict.Kind.DEADLOCK) {

@@ -19,5 +19,9 @@ public sealed interface Input {
   /// restart.
   record Outrun(Key key, TxnRef by) implements Input {}
 
+  /// Nobody waits for the commit under way any more, if there is one. It goes on unless it has to
+  /// wait for a lock: then it is undone, and answered `RolledBack`, if it has not happened by then.
+  record Deserted() implements Input {}
+
   record Tick() implements Input {}
 }

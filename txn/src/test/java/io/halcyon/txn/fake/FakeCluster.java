@@ -52,6 +52,12 @@ public final class FakeCluster implements Routing {
       return kind.cast(Objects.requireNonNull(say(statement), "no answer"));
     }
 
+    /// Stops waiting for its commit.
+    public void desert() {
+      run(coordinator.step(new Input.Deserted(), millis));
+      settle();
+    }
+
     /// Returns the last answer; null if there is none.
     public @Nullable Answer last() {
       return answers.isEmpty() ? null : answers.getLast();
@@ -134,13 +140,19 @@ public final class FakeCluster implements Routing {
 
   public Session begin(
       Isolation isolation, RequestId request, @Nullable Key anchor, long coordinator) {
-    Coordinator made =
-        new Coordinator(
-            config,
-            this,
-            new Coordinator.Start(request, coordinator, anchor, isolation, 0),
-            millis);
-    Session session = new Session(made);
+    return begin(config, new Coordinator.Start(request, coordinator, anchor, isolation, 0));
+  }
+
+  /// Begins a serializable transaction with settings of its own.
+  public Session begin(CoordinatorConfig own) {
+    requests++;
+    RequestId request = new RequestId(7, requests, 10_000 + requests);
+    return begin(
+        own, new Coordinator.Start(request, requests << 8, null, Isolation.SERIALIZABLE, 0));
+  }
+
+  private Session begin(CoordinatorConfig settings, Coordinator.Start start) {
+    Session session = new Session(new Coordinator(settings, this, start, millis));
     sessions.add(session);
     return session;
   }
