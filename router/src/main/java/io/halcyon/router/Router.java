@@ -8,6 +8,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.router.access.Access;
+import io.halcyon.router.activity.Carriers;
 import io.halcyon.router.activity.ClusterEvents;
 import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.activity.StatementLog;
@@ -133,6 +134,7 @@ public final class Router implements AutoCloseable {
     closers.push(loops::close);
     RouterMetrics metrics = new RouterMetrics();
     closers.push(metrics::close);
+    closers.push(Carriers.watch(loops.next())::close);
     HlcExchange hlc = HlcExchange.of(new HlcClock(clock, ClockConfig.DEFAULT, HlcBound.NONE));
     NodeConnections connections =
         new NodeConnections(view, config.connectionsPerNode(), FrameConfig.DEFAULT, loops, hlc);
@@ -236,6 +238,10 @@ public final class Router implements AutoCloseable {
         admission::operations);
     metrics.gauge("halcyon.router.inflight.bytes", "Bytes of requests in flight", admission::bytes);
     metrics.gauge("halcyon.router.watches", "Open watches", watches::count);
+    metrics.gauge(
+        "halcyon.router.carriers",
+        "Threads that sessions may compute on: more than cores while statements compute for long",
+        Carriers::count);
     metrics.gauge(
         "halcyon.router.ring.epoch",
         "Epoch of the ring the router routes by, 0 without one",

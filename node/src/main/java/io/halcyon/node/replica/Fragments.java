@@ -15,7 +15,9 @@ import io.halcyon.raftstorage.engine.WalkEnd;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.table.EntryColumns;
 import io.halcyon.sql.table.FragmentRun;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Evaluates parts of SQL statements at a shard's leader, over the rows that it holds.
 ///
@@ -29,6 +31,9 @@ final class Fragments {
   /// A page ends after about so many keys, so that no request holds its thread for long.
   private static final int EXAMINED_MAX = 100_000;
 
+  /// Or with the batch in which so much time has passed: expressions may cost any amount.
+  private static final Duration SLICE = Duration.ofMillis(200);
+
   private final Replica replica;
   private final Serving serving;
 
@@ -38,9 +43,9 @@ final class Fragments {
   }
 
   /// @param epoch with which, as far as the asker knows, what the shard owns last changed
-  void serve(ShardFragmentRequest request, long epoch, Reply reply) {
+  void serve(ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
     try {
-      answer(request, epoch, reply);
+      answer(request, epoch, reply, deadlineNanos);
     } catch (HalcyonException e) {
       if (e.failure() instanceof Failure.Corrupted) {
         replica.storeFailed(e.failure());
@@ -52,7 +57,7 @@ final class Fragments {
     }
   }
 
-  private void answer(ShardFragmentRequest request, long epoch, Reply reply) {
+  private void answer(ShardFragmentRequest request, long epoch, Reply reply, long deadlineNanos) {
     byte[] start = request.getStart().toByteArray();
     byte[] end = request.getEnd().toByteArray();
     long readAt = request.getReadTimestamp();
@@ -85,7 +90,7 @@ final class Fragments {
       return;
     }
     Evaluated evaluated =
-        evaluate(request.getFragment().toByteArray(), start, end, readAt, ownership);
+        evaluate(request.getFragment().toByteArray(), start, end, readAt, ownership, deadlineNanos);
     if (replica.ownership() != ownership) {
       throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
     }
@@ -107,11 +112,17 @@ final class Fragments {
   private record Evaluated(byte[] answer, long shown) {}
 
   private Evaluated evaluate(
-      byte[] fragment, byte[] start, byte[] end, long readAt, Ownership ownership) {
+      byte[] fragment,
+      byte[] start,
+      byte[] end,
+      long readAt,
+      Ownership ownership,
+      long deadlineNanos) {
     try {
-      FragmentRun run = FragmentRun.of(fragment);
-      WalkEnd walked =
-          replica.store().walk(start, end, readAt, EXAMINED_MAX, new Rows(run, ownership));
+      FragmentRun run = FragmentRun.of(fragment, () -> requireBefore(deadlineNanos));
+      long begun = serving.nowNanos();
+      Rows rows = new Rows(run, ownership, () -> serving.nowNanos() - begun < SLICE.toNanos());
+      WalkEnd walked = replica.store().walk(start, end, readAt, EXAMINED_MAX, rows);
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
               .setOutput(UnsafeByteOperations.unsafeWrap(run.finish()));
@@ -134,7 +145,14 @@ final class Fragments {
     }
   }
 
-  private record Rows(FragmentRun run, Ownership ownership) implements RowVisitor {
+  private void requireBefore(long deadlineNanos) {
+    if (serving.nowNanos() - deadlineNanos > 0) {
+      throw failed(new Failure.DeadlineExceeded("a batch of rows was not evaluated in time"));
+    }
+  }
+
+  private record Rows(FragmentRun run, Ownership ownership, BooleanSupplier timeLeft)
+      implements RowVisitor {
     @Override
     public boolean wants(byte[] key, int keyLength) {
       return ownership.owns(key, keyLength);
@@ -159,7 +177,7 @@ final class Fragments {
 
     @Override
     public boolean take(Extract extract) {
-      return run.take(((Owned) extract).columns);
+      return run.take(((Owned) extract).columns) && timeLeft.getAsBoolean();
     }
   }
 

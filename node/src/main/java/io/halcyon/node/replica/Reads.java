@@ -83,7 +83,7 @@ final class Reads {
           return;
         }
         if (call.hasShardFragment()) {
-          fragments.serve(call.getShardFragment(), request.epoch(), reply);
+          fragments.serve(call.getShardFragment(), request.epoch(), reply, deadlineNanos);
           return;
         }
         query = query(call, request.epoch());

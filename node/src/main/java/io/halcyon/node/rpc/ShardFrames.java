@@ -12,6 +12,7 @@ import io.halcyon.rpc.Responder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,10 @@ final class ShardFrames implements FrameHandler {
     }
     switch (request.kind()) {
       case GET -> replica.read(request, reply);
-      case READ_CALL -> scans.execute(() -> read(replica, request, reply));
+      case READ_CALL -> {
+        long arrivedNanos = clock.physical().monotonicNanos();
+        scans.execute(() -> read(replica, request, reply, arrivedNanos));
+      }
       case PUT, DELETE, WRITE_CALL -> {
         replica.write(request, reply);
         touch(replica);
@@ -73,7 +77,13 @@ final class ShardFrames implements FrameHandler {
   }
 
   /// Whatever happens, somebody waits for an answer.
-  private static void read(Replica replica, OpRequest request, Reply reply) {
+  private void read(Replica replica, OpRequest request, Reply reply, long arrivedNanos) {
+    long waited = clock.physical().monotonicNanos() - arrivedNanos;
+    if (TimeUnit.NANOSECONDS.toMillis(waited) > request.deadlineMillis()) {
+      // It has been asked again by now: to serve both would make the queue ever longer.
+      reply.fail(new Failure.DeadlineExceeded("the read has waited too long behind others"));
+      return;
+    }
     try {
       replica.read(request, reply);
     } catch (RuntimeException e) {

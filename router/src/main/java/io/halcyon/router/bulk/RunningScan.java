@@ -46,6 +46,7 @@ public final class RunningScan implements ShardScan {
   private final BlockingQueue<Answered> answers = new LinkedBlockingQueue<>();
   private final Semaphore pagesAhead;
   private final Deque<Part> unasked = new ArrayDeque<>();
+  private final List<Part> parts = new ArrayList<>();
   private int open;
   private int permits;
 
@@ -60,6 +61,7 @@ public final class RunningScan implements ShardScan {
     ByteString start;
     Duration waited = Duration.ZERO;
     Duration pause = PAUSE_MIN;
+    @Nullable CompletableFuture<CallResult> asked;
 
     Part(int shard, ByteString start) {
       this.shard = shard;
@@ -82,7 +84,8 @@ public final class RunningScan implements ShardScan {
     this.end = ByteString.copyFrom(range.end());
     this.readAt = range.readAt();
     this.fragment = ByteString.copyFrom(fragment);
-    shards.forEach(shard -> unasked.add(new Part(shard, ByteString.copyFrom(range.start()))));
+    shards.forEach(shard -> parts.add(new Part(shard, ByteString.copyFrom(range.start()))));
+    unasked.addAll(parts);
     askAhead();
   }
 
@@ -106,6 +109,7 @@ public final class RunningScan implements ShardScan {
     open++;
     meter.asked(part.shard);
     CompletableFuture<CallResult> answer = calls.ask(OpKind.READ_CALL, call, part.shard, epoch);
+    part.asked = answer;
     var _ =
         answer.whenComplete((result, failure) -> answers.add(new Answered(part, result, failure)));
   }
@@ -159,6 +163,7 @@ public final class RunningScan implements ShardScan {
       if (answered.result == null) {
         throw new IllegalStateException(answered.failure);
       }
+      answered.part.asked = null;
       ShardFragmentResponse page = answered.result.getShardFragment();
       if (page.hasFailure()) {
         throw error(page.getFailure());
@@ -224,6 +229,11 @@ public final class RunningScan implements ShardScan {
   public void close() {
     open = 0;
     unasked.clear();
+    for (Part part : parts) {
+      if (part.asked != null) {
+        part.asked.cancel(false);
+      }
+    }
     pagesAhead.release(permits);
     permits = 0;
   }

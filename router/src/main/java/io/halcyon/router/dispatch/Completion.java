@@ -9,4 +9,9 @@ public interface Completion {
   void ok(byte[] body);
 
   void failed(Failure failure);
+
+  /// Returns whether anybody still waits; if not, no further try is made.
+  default boolean wanted() {
+    return true;
+  }
 }

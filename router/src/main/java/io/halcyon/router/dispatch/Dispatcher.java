@@ -137,7 +137,9 @@ public final class Dispatcher {
 
   private void attempt(Operation operation) {
     long remaining = operation.deadlineNanos - clock.monotonicNanos();
-    if (remaining <= 0 || operation.attempts >= config.attemptsMax()) {
+    if (remaining <= 0
+        || operation.attempts >= config.attemptsMax()
+        || !operation.completion.wanted()) {
       expire(operation, remaining <= 0);
       return;
     }

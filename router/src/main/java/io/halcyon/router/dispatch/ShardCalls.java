@@ -46,7 +46,7 @@ public final class ShardCalls {
     return dispatcher.nowNanos() + timeout.toNanos();
   }
 
-  /// Asks a shard that is fixed by its epoch.
+  /// Asks a shard that is fixed by its epoch. Once the future is cancelled it is not asked again.
   public CompletableFuture<CallResult> ask(OpKind kind, Call call, int shard, long epoch) {
     byte[] body = call.toByteArray();
     CompletableFuture<CallResult> answered = new CompletableFuture<>();
@@ -64,6 +64,11 @@ public final class ShardCalls {
           @Override
           public void failed(Failure failure) {
             answered.completeExceptionally(new HalcyonException(failure));
+          }
+
+          @Override
+          public boolean wanted() {
+            return !answered.isCancelled();
           }
         };
     dispatcher.sendToShard(

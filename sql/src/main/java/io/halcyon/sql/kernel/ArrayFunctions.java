@@ -14,10 +14,13 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Functions of arrays: PostgreSQL's `arrayfuncs.c` and `array_userfuncs.c`.
 final class ArrayFunctions {
+  private static final int UNSORTED_TESTS_MAX = 16;
+
   private ArrayFunctions() {}
 
   static void define(KernelTable table) {
@@ -308,29 +311,31 @@ final class ArrayFunctions {
 
   /// NULL elements are equal to none.
   private static boolean contains(SqlArray whole, SqlArray part) {
-    Comparator<Object> order = order(whole);
-    for (@Nullable Object wanted : part.elements()) {
-      boolean found = false;
-      for (@Nullable Object element : whole.elements()) {
-        found |= wanted != null && element != null && order.compare(wanted, element) == 0;
-      }
-      if (!found) {
-        return false;
-      }
-    }
-    return true;
+    return part.list().stream().allMatch(elementOf(whole, part.size()));
   }
 
   private static boolean overlaps(SqlArray a, SqlArray b) {
-    Comparator<Object> order = order(a);
-    for (@Nullable Object left : a.elements()) {
-      for (@Nullable Object right : b.elements()) {
-        if (left != null && right != null && order.compare(left, right) == 0) {
-          return true;
+    return b.list().stream().anyMatch(elementOf(a, b.size()));
+  }
+
+  /// Returns a test for being in an array, which NULL never is.
+  ///
+  /// @param tests how often it will be made: for many it pays to sort
+  private static Predicate<@Nullable Object> elementOf(SqlArray array, int tests) {
+    Comparator<Object> order = order(array);
+    if (tests <= UNSORTED_TESTS_MAX) {
+      return wanted -> {
+        for (@Nullable Object element : array.elements()) {
+          if (wanted != null && element != null && order.compare(wanted, element) == 0) {
+            return true;
+          }
         }
-      }
+        return false;
+      };
     }
-    return false;
+    Object[] sorted = Arrays.stream(array.elements()).filter(Objects::nonNull).toArray();
+    Arrays.sort(sorted, order);
+    return wanted -> wanted != null && Arrays.binarySearch(sorted, wanted, order) >= 0;
   }
 
   private static List<Object> subscripts(@Nullable Object[] a, boolean reversed) {

@@ -7,6 +7,7 @@ import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Functions and operators of `jsonb`: PostgreSQL's `jsonfuncs.c`.
 final class JsonbFunctions {
+  private static final int UNHASHED_MAX = 16;
+
   private JsonbFunctions() {}
 
   static void define(KernelTable table) {
@@ -122,13 +125,22 @@ final class JsonbFunctions {
     }
     if (whole instanceof Json.Array(var elements)) {
       if (part instanceof Json.Array(var wanted)) {
-        return wanted.stream()
-            .allMatch(each -> elements.stream().anyMatch(have -> contains(have, each, false)));
+        return containsAll(elements, wanted);
       }
       boolean scalar = !(part instanceof Json.Members);
       return top && scalar && elements.stream().anyMatch(have -> contains(have, part, false));
     }
     return whole.equals(part);
+  }
+
+  /// Scalars are contained by their equals alone, so many of them are looked up.
+  private static boolean containsAll(List<Json> elements, List<Json> wanted) {
+    Collection<Json> equal = wanted.size() > UNHASHED_MAX ? new HashSet<>(elements) : elements;
+    return wanted.stream()
+        .allMatch(each ->
+            each instanceof Json.Array || each instanceof Json.Members
+                ? elements.stream().anyMatch(have -> contains(have, each, false))
+                : equal.contains(each));
   }
 
   private static boolean exists(Json json, String key) {

@@ -23,6 +23,7 @@ record RowKernel(RowFunction function, boolean strict, Carrier result) implement
     FreshValues fresh = result == Carrier.OBJECT ? new FreshValues(room) : null;
     VectorBuilder builder = new VectorBuilder(result, rows);
     for (int row = 0; row < rows; row++) {
+      room.requireGoing();
       // a new array for each row: a function may keep it
       @Nullable Object[] values = new @Nullable Object[arguments.length];
       boolean anyNull = false;

@@ -55,6 +55,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   /// Fails if the statement is to end.
   ///
   /// @throws SqlError 57014 if it was cancelled, 53200 if others need its memory
+  @Override
   public void requireGoing() {
     if (cancelled.getAsBoolean()) {
       throw SqlError.cancelled();

@@ -2,7 +2,8 @@ package io.halcyon.sql.memory;
 
 import io.halcyon.sql.value.Batch;
 
-/// Answers for the memory of the values that expressions make of a batch (docs/adr/0047).
+/// Answers for the memory of the values that expressions make of a batch (docs/adr/0047), and says
+/// when their statement is to end.
 @FunctionalInterface
 public interface ValueRoom {
   /// Counts nothing.
@@ -15,4 +16,7 @@ public interface ValueRoom {
 
   /// An expression is about to be evaluated: what was made of other rows is kept by now, or gone.
   default void evaluating(Batch rows) {}
+
+  /// Fails if nobody wants the values any more. Cheap: asked before each row that may be costly.
+  default void requireGoing() {}
 }

@@ -12,6 +12,7 @@ import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.fragment.RowsCodec;
 import io.halcyon.sql.fragment.StateCodec;
 import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -42,6 +43,9 @@ public final class FragmentRun {
   /// A batch ends early once its entries are so large, since a page ends only between batches.
   private static final int BATCH_BYTES_MAX = 256 << 10;
 
+  /// To ask whether to go on costs a look at the clock, as much as a cheap function.
+  private static final int CALLS_UNASKED = 16;
+
   private final Fragment fragment;
   private final byte[] layout;
   private final EntryLayout entries;
@@ -64,7 +68,7 @@ public final class FragmentRun {
   // Of the batch that is being evaluated.
   private long computedBytes;
 
-  private FragmentRun(Fragment fragment, byte[] layout) {
+  private FragmentRun(Fragment fragment, byte[] layout, Runnable going) {
     this.fragment = fragment;
     this.layout = layout;
     TableDescriptor table = fragment.table();
@@ -82,7 +86,7 @@ public final class FragmentRun {
               throw new IllegalStateException("no queries at shards");
             },
             List.of(),
-            this::computed);
+            new Room(going));
     fragment.conditions().forEach(c -> conditions.add(CompiledExpression.of(c, width)));
     this.types = fragment.types();
     this.needed = needed(fragment);
@@ -98,9 +102,10 @@ public final class FragmentRun {
     this.ranked = ranking == null ? null : new RankedPage(ranking, types, width, context);
   }
 
+  /// @param going called every few rows of a function that may be costly; throws to end the run
   /// @throws io.halcyon.sql.error.SqlError if the bytes are no fragment
-  public static FragmentRun of(byte[] fragment) {
-    return new FragmentRun(Fragment.of(fragment), Fragment.layout(fragment));
+  public static FragmentRun of(byte[] fragment, Runnable going) {
+    return new FragmentRun(Fragment.of(fragment), Fragment.layout(fragment), going);
   }
 
   private static @Nullable Object[] missing(TableDescriptor table) {
@@ -185,11 +190,28 @@ public final class FragmentRun {
     return true;
   }
 
-  /// A node runs as many fragments at a time as it has cores: all of a batch gets what one value
-  /// does.
-  private void computed(long bytes) {
-    computedBytes += bytes;
-    ValueLimit.require(computedBytes);
+  private final class Room implements ValueRoom {
+    private final Runnable going;
+    private int calls;
+
+    Room(Runnable going) {
+      this.going = going;
+    }
+
+    /// A node runs as many fragments at a time as it has cores: all of a batch gets what one value
+    /// does.
+    @Override
+    public void made(long bytes) {
+      computedBytes += bytes;
+      ValueLimit.require(computedBytes);
+    }
+
+    @Override
+    public void requireGoing() {
+      if (++calls % CALLS_UNASKED == 0) {
+        going.run();
+      }
+    }
   }
 
   private SqlType type(int ordinal) {

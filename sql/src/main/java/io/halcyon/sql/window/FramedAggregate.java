@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.Window.Exclusion;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.FreshValues;
+import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// new rows are taken in; else the frame is aggregated anew.
 final class FramedAggregate implements WindowFunctions {
   private final boolean collects;
+  private final ValueRoom room;
   private final FreshValues fresh;
   private final BoundExpression.WindowCall call;
   private final List<Vector> arguments;
@@ -43,7 +45,8 @@ final class FramedAggregate implements WindowFunctions {
             call.type(),
             context.session());
     this.collects = Aggregates.collects(call.function());
-    this.fresh = new FreshValues(context.room());
+    this.room = context.room();
+    this.fresh = new FreshValues(room);
   }
 
   @Override
@@ -97,6 +100,7 @@ final class FramedAggregate implements WindowFunctions {
   }
 
   private void take(Accumulator accumulator, int start, int end) {
+    room.requireGoing();
     int[] rows = new int[end - start];
     int count = 0;
     for (int row = start; row < end; row++) {

@@ -254,7 +254,7 @@ final class InMemoryStorage implements Storage {
           if (left.isEmpty()) {
             return null;
           }
-          FragmentRun run = FragmentRun.of(fragment);
+          FragmentRun run = FragmentRun.of(fragment, () -> {});
           // Small pages, so that groups come in parts.
           boolean more = true;
           for (int rows = 0; more && rows < 10 * PAGE && !left.isEmpty(); rows++) {
@@ -264,7 +264,7 @@ final class InMemoryStorage implements Storage {
             if (!longer || rows == 10 * PAGE - 1 || left.isEmpty()) {
               EntryColumns batch = run.batch();
               // As from a shard's scan cache: another run has had it, and must leave no trace.
-              var _ = FragmentRun.of(fragment).take(batch);
+              var _ = FragmentRun.of(fragment, () -> {}).take(batch);
               more = run.take(batch);
             }
           }

@@ -1,0 +1,82 @@
+package io.halcyon.router.activity;
+
+import io.halcyon.router.dispatch.LoopTimer;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import jdk.management.VirtualThreadSchedulerMXBean;
+
+/// Keeps statements that compute for long from holding up all other sessions (docs/adr/0061).
+///
+/// Sessions are virtual threads, which the JVM never preempts, on as many carrier threads as there
+/// are cores. When all of these are taken, a virtual thread is started to see whether it gets its
+/// turn. As long as it does not, the JVM is given more carriers, among which the operating system
+/// shares the cores; they are taken back when they are idle. Go's runtime does likewise for threads
+/// in system calls.
+///
+/// The carriers are those of the whole process. Runs on an event loop.
+public final class Carriers implements AutoCloseable {
+  private static final Duration TICK = Duration.ofMillis(50);
+
+  /// The JVM's default of `jdk.virtualThreadScheduler.maxPoolSize`.
+  private static final int MAX = 256;
+
+  private static final VirtualThreadSchedulerMXBean SCHEDULER =
+      ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+  private static final int USUAL = SCHEDULER.getParallelism();
+
+  private final ScheduledExecutorService loop;
+  private volatile boolean probeWaits;
+  private volatile boolean closed;
+
+  private Carriers(ScheduledExecutorService loop) {
+    this.loop = loop;
+  }
+
+  /// Watches until it is closed.
+  public static Carriers watch(ScheduledExecutorService loop) {
+    Carriers carriers = new Carriers(loop);
+    carriers.later();
+    return carriers;
+  }
+
+  /// Returns on how many threads sessions may compute at the moment. Any thread.
+  public static int count() {
+    return SCHEDULER.getParallelism();
+  }
+
+  private void later() {
+    var _ = LoopTimer.after(loop, TICK.toNanos(), this::tick);
+  }
+
+  private void tick() {
+    if (closed) {
+      return;
+    }
+    later();
+    int carriers = count();
+    int taken = SCHEDULER.getMountedVirtualThreadCount();
+    if (probeWaits) {
+      if (carriers < MAX) {
+        SCHEDULER.setParallelism(Math.min(MAX, carriers + 1 + carriers / 4));
+        wake();
+      }
+    } else if (taken >= carriers) {
+      probeWaits = true;
+      Thread.ofVirtual().name("halcyon-probe").start(() -> probeWaits = false);
+    } else if (carriers > USUAL && taken + 1 < carriers) {
+      SCHEDULER.setParallelism(carriers - 1);
+    }
+  }
+
+  /// The scheduler starts a carrier only when work comes to a queue that is empty. This thread's
+  /// holds the probe; a new thread is given another.
+  private static void wake() {
+    Thread.ofPlatform().daemon().start(() -> Thread.startVirtualThread(() -> {}));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}
