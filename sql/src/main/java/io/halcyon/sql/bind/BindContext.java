@@ -16,6 +16,7 @@ final class BindContext {
   final Coercion coercion;
   final OperatorBinder operators;
   final TypeBinder types;
+  final Expansion expansion = new Expansion();
   final @Nullable Function<RelationDescriptor, Target> targets;
   // The changes within WITH that were bound so far.
   final List<BoundQuery.Changed> changed = new ArrayList<>();

@@ -136,6 +136,7 @@ final class ExpressionBinder {
   }
 
   BoundExpression bind(Expression expression) {
+    context.expansion.make(1, expression.at());
     return switch (expression) {
       case Expression.Constant constant -> constant(constant);
       case Expression.Operation operation -> operation(operation);

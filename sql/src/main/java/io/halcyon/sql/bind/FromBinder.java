@@ -220,6 +220,10 @@ final class FromBinder {
     if (name.size() == 1) {
       BoundQuery common = queries.commonTable(name.getFirst(), relation.at(), scope);
       if (common != null) {
+        context.expansion.make(1 + common.columns().size(), relation.at());
+        if (common instanceof BoundQuery.CommonTable table) {
+          context.expansion.read(table.definition());
+        }
         scope.add(known, null, named(common.columns(), relation.alias(), known));
         return common;
       }
@@ -235,6 +239,7 @@ final class FromBinder {
           relation.at());
     }
     List<OutputColumn> columns = found.outputs();
+    context.expansion.make(1 + columns.size(), relation.at());
     List<OutputColumn> named = named(columns, relation.alias(), found.name());
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);

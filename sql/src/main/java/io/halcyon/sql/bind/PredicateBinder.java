@@ -23,11 +23,13 @@ final class PredicateBinder {
   private final ExpressionBinder expressions;
   private final OperatorBinder operators;
   private final Coercion coercion;
+  private final Expansion expansion;
 
   PredicateBinder(ExpressionBinder expressions, BindContext context) {
     this.expressions = expressions;
     this.operators = context.operators;
     this.coercion = context.coercion;
+    this.expansion = context.expansion;
   }
 
   /// Binds an infix operator, which compares rows field by field.
@@ -245,7 +247,9 @@ final class PredicateBinder {
       }
       return combined(tests, in.negated(), at);
     }
+    long before = expansion.parts();
     BoundExpression operand = expressions.bind(in.operand());
+    long operandParts = expansion.parts() - before;
     List<BoundExpression> constants = new ArrayList<>();
     List<BoundExpression> variables = new ArrayList<>();
     for (Expression item : in.items()) {
@@ -261,6 +265,7 @@ final class PredicateBinder {
     }
     List<BoundExpression> others = new ArrayList<>(variables);
     others.addAll(constants);
+    expansion.make(operandParts * Math.max(0, tests.size() + others.size() - 1), at);
     for (BoundExpression item : others) {
       tests.add(coercion.condition(operators.call(operator, operand, item, at), "IN"));
     }

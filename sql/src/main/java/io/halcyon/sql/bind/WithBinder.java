@@ -54,11 +54,15 @@ final class WithBinder {
               && query.body() instanceof Query.SetOperation union
               && union.operator() == Query.SetOperator.UNION
               && query.with() == null;
-      BoundQuery bound =
-          recursive ? recursion(table, query, known, outer) : queries.bodyWith(query, known, outer);
-      List<OutputColumn> columns = named(bound.columns(), table);
+      CommonTables before = known;
+      CommonTable.Definition bound =
+          context.expansion.define(() ->
+              recursive
+                  ? recursion(table, query, before, outer)
+                  : queries.bodyWith(query, before, outer));
+      List<OutputColumn> columns = named(bound.query().columns(), table);
       int depth = outer == null ? 0 : outer.depth() + 1;
-      known = known.with(table.name(), new CommonTable.Definition(bound), columns, depth);
+      known = known.with(table.name(), bound, columns, depth);
     }
     return known;
   }

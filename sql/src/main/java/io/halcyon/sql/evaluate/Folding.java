@@ -71,7 +71,20 @@ public final class Folding {
         BoundExpression plain = withOperand(branches, constant);
         return caseOf((BoundExpression.Case) plain, context);
       }
-      return BoundTrees.replaceChildren(branches, child -> fold(child, context));
+      List<BoundExpression.When> folded =
+          branches.whens().stream()
+              .map(when ->
+                  new BoundExpression.When(
+                      fold(when.condition(), context), fold(when.result(), context)))
+              .toList();
+      return new BoundExpression.Case(
+          branches.at(),
+          branches.type(),
+          branches.modifier(),
+          operand,
+          branches.slot(),
+          folded,
+          fold(branches.otherwise(), context));
     }
     List<BoundExpression.When> whens = new ArrayList<>();
     for (BoundExpression.When when : branches.whens()) {

@@ -10,10 +10,14 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Conditions, taken apart and moved about. Stateless.
 final class Conjuncts {
+  /// By how many parts an expression may grow when it is moved below a projection.
+  private static final int GROWTH_MAX = 1_000;
+
   private Conjuncts() {}
 
   /// Returns the conditions all of which must be true for one to be.
@@ -82,6 +86,35 @@ final class Conjuncts {
     BitSet found = new BitSet();
     columns(expression, found);
     return found;
+  }
+
+  /// Returns whether an expression stays small with others in the place of the row's columns.
+  /// Through queries that each use a column of the next one twice, it would double each time.
+  static boolean substitutable(BoundExpression expression, List<BoundExpression> replacements) {
+    return growth(expression, replacements) <= GROWTH_MAX;
+  }
+
+  private static int growth(BoundExpression expression, List<BoundExpression> replacements) {
+    if (expression instanceof BoundExpression.Column column && column.levelsUp() == 0) {
+      return sum(replacements.get(column.index()), Conjuncts::size);
+    }
+    return sum(expression, child -> growth(child, replacements));
+  }
+
+  private static int size(BoundExpression expression) {
+    return 1 + sum(expression, Conjuncts::size);
+  }
+
+  /// Adds up what the operands of an expression come to, until that is too much.
+  private static int sum(BoundExpression expression, ToIntFunction<BoundExpression> each) {
+    int sum = 0;
+    for (BoundExpression child : BoundTrees.children(expression)) {
+      sum += each.applyAsInt(child);
+      if (sum > GROWTH_MAX) {
+        break;
+      }
+    }
+    return sum;
   }
 
   /// Returns an expression with something else in the place of each column of the row.

@@ -48,6 +48,7 @@ final class Estimates {
           size(
               project.input(),
               conditions.stream()
+                  .filter(each -> Conjuncts.substitutable(each, project.expressions()))
                   .map(each -> Conjuncts.substitute(each, project.expressions()::get))
                   .toList(),
               tables);

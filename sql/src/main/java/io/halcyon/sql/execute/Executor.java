@@ -233,7 +233,8 @@ public final class Executor implements EvaluationContext.Subqueries {
     BitSet needed = new BitSet();
     for (BoundExpression condition : request.conditions()) {
       BitSet outputs = Conjuncts.columns(condition);
-      if (outputs.stream().allMatch(i -> Conjuncts.movable(expressions.get(i)))) {
+      if (outputs.stream().allMatch(i -> Conjuncts.movable(expressions.get(i)))
+          && Conjuncts.substitutable(condition, expressions)) {
         BoundExpression below = Conjuncts.substitute(condition, expressions::get);
         moved.add(below);
         Conjuncts.columns(below, needed);
@@ -276,7 +277,7 @@ public final class Executor implements EvaluationContext.Subqueries {
           !group.keys().isEmpty()
               && Conjuncts.columns(condition).stream()
                   .allMatch(i -> i < group.keys().size() && Conjuncts.movable(group.keys().get(i)));
-      if (ofKeys) {
+      if (ofKeys && Conjuncts.substitutable(condition, group.keys())) {
         BoundExpression below = Conjuncts.substitute(condition, group.keys()::get);
         moved.add(below);
         Conjuncts.columns(below, needed);

@@ -37,7 +37,10 @@ record GroupedScan(
         all = more;
         input = filter.input();
       } else if (input instanceof BoundQuery.Project project
-          && project.expressions().stream().allMatch(Conjuncts::movable)) {
+          && project.expressions().stream().allMatch(Conjuncts::movable)
+          && Stream.of(all, keys, aggregates)
+              .flatMap(List::stream)
+              .allMatch(each -> Conjuncts.substitutable(each, project.expressions()))) {
         all = over(project, all);
         keys = over(project, keys);
         aggregates = over(project, aggregates);

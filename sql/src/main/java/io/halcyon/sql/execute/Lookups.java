@@ -204,6 +204,10 @@ record Lookups(Executor executor, EvaluationContext context) {
   boolean firstOfEach(BoundQuery query, List<BoundExpression> conditions, List<SortKey> order) {
     return switch (query) {
       case BoundQuery.Project step -> {
+        if (!conditions.stream()
+            .allMatch(each -> Conjuncts.substitutable(each, step.expressions()))) {
+          yield false;
+        }
         List<SortKey> below = Paths.below(order, step.expressions());
         List<BoundExpression> moved =
             conditions.stream()

@@ -156,7 +156,9 @@ final class Paths {
 
   /// Returns a ranking of a projection's rows as one of its input's; null if there is none.
   static @Nullable Ranking below(@Nullable Ranking ranking, List<BoundExpression> expressions) {
-    if (ranking == null) {
+    if (ranking == null
+        || !ranking.expressions().stream()
+            .allMatch(key -> Conjuncts.substitutable(key, expressions))) {
       return null;
     }
     Ranking below = ranking.with(key -> Conjuncts.substitute(key, expressions::get));

@@ -1,0 +1,66 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bind.BoundQuery.CommonTable;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.IdentityHashMap;
+import java.util.function.Supplier;
+
+/// Bounds the size that a statement has when all is written out. Views, `BETWEEN`, `IN` and the
+/// tables of a `WITH` repeat what they stand for; nested, a few lines are billions of parts.
+///
+/// A part is an expression, or a column of a relation. For one statement; not thread-safe.
+final class Expansion {
+  /// Parts that take memory, beyond one for each character of the text.
+  private static final long REPEATED_MAX = 250_000;
+
+  /// However long the text is: two for each word that a statement may have.
+  private static final long MADE_MAX = Runtime.getRuntime().maxMemory() / 512;
+
+  /// Parts that are shared, and take only time: nothing cancels a walk over them.
+  private static final long SHARED_MAX = 2_000_000;
+
+  private final IdentityHashMap<CommonTable.Definition, Long> tables = new IdentityHashMap<>();
+  private int characters;
+  private long made;
+  private long shared;
+
+  /// Returns how many parts there are so far.
+  long parts() {
+    return made + shared;
+  }
+
+  /// Counts parts that are made of some place of the text.
+  ///
+  /// @throws SqlError 54001 if they are too many by now
+  void make(long parts, Position at) {
+    characters = Math.max(characters, at.offset());
+    made += parts;
+    require(made <= Math.min(REPEATED_MAX + characters, MADE_MAX));
+  }
+
+  /// Binds a table of a `WITH`; the tables that it reads count where it is read.
+  CommonTable.Definition define(Supplier<BoundQuery> binding) {
+    long sharedBefore = shared;
+    long before = parts();
+    CommonTable.Definition table = new CommonTable.Definition(binding.get());
+    tables.put(table, parts() - before);
+    shared = sharedBefore;
+    return table;
+  }
+
+  /// @throws SqlError 54001 if the parts are too many with this table's
+  void read(CommonTable.Definition table) {
+    shared += tables.getOrDefault(table, 0L);
+    require(shared <= SHARED_MAX + made);
+  }
+
+  private static void require(boolean fits) {
+    if (!fits) {
+      throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "statement is too complex")
+          .withDetail("It is too large with its views, WITH queries, BETWEEN and IN written out.")
+          .withHint("Keep what it uses many times in a temporary table.");
+    }
+  }
+}
