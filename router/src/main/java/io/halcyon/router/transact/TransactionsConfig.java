@@ -127,7 +127,8 @@ public record TransactionsConfig(
         base.pieceKeysMax(),
         base.pieceBytesMax(),
         base.movesMax(),
-        base.locksInOrderMax());
+        base.locksInOrderMax(),
+        base.piecesAheadMax());
   }
 
   private static long limited(long wanted, Duration most) {

@@ -66,8 +66,23 @@ final class TxnScene {
     // A push that waits first is evaluated again at a tick, where it is not told from a read.
     long patience = weak(TxnWeakening.PUSH_WITHOUT_BOUND) ? 0 : 4;
     // With two shards, first attempts must lock at once for both ways of locking to be tried.
+    // The impatient have so many pieces that some are still unsent when they give up.
     return new CoordinatorConfig(
-        1_000, 1 << 20, 100, 50, 60, patience, 0, 800, lifetime, 8, 3, 1_000, 12, 1);
+        1_000,
+        1 << 20,
+        100,
+        50,
+        60,
+        patience,
+        0,
+        800,
+        lifetime,
+        8,
+        impatient ? 1 : 3,
+        1_000,
+        12,
+        1,
+        impatient ? 1 : 100);
   }
 
   private long lifetime() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
-import io.halcyon.client.SqlResult;
 import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;

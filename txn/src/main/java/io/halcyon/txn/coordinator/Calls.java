@@ -12,6 +12,10 @@ import java.util.function.Supplier;
 
 /// The requests under way, each sent again until it is answered or nobody wants its answer any
 /// more.
+///
+/// A shard evaluates what it is asked in the order of coming. So it is given only a few pieces of a
+/// large transaction at a time: all of them would keep everybody else waiting for seconds, and the
+/// last ones for so long that they were sent again.
 final class Calls {
   /// What to do with an answer.
   interface Reaction {
@@ -28,6 +32,13 @@ final class Calls {
   private record Outgoing(
       Scope scope, Supplier<ShardId> route, Request request, Reaction reaction) {}
 
+  private record Routed(ShardId shard, Outgoing outgoing) {
+    boolean competesWith(Routed other) {
+      return shard.equals(other.shard)
+          && outgoing.request.getClass() == other.outgoing.request.getClass();
+    }
+  }
+
   private record Resting(long untilMillis, Outgoing outgoing) {}
 
   /// Whose calls they are.
@@ -39,11 +50,14 @@ final class Calls {
   }
 
   private final long restMillis;
-  private final Map<Long, Outgoing> outstanding = new LinkedHashMap<>();
+  private final int piecesAheadMax;
+  private final Map<Long, Routed> outstanding = new LinkedHashMap<>();
+  private final List<Outgoing> unsent = new ArrayList<>();
   private final List<Resting> resting = new ArrayList<>();
   private long calls;
 
-  Calls(long restMillis) {
+  Calls(long restMillis, int piecesAheadMax) {
+    this.piecesAheadMax = piecesAheadMax;
     this.restMillis = restMillis;
   }
 
@@ -53,22 +67,49 @@ final class Calls {
   }
 
   private void send(Turn turn, Outgoing outgoing) {
+    Routed call = new Routed(outgoing.route.get(), outgoing);
+    if (mustWait(call)) {
+      unsent.add(outgoing);
+      return;
+    }
     calls++;
-    outstanding.put(calls, outgoing);
-    turn.add(new Effect.Send(calls, outgoing.route.get(), outgoing.request));
+    outstanding.put(calls, call);
+    turn.add(new Effect.Send(calls, call.shard, outgoing.request));
   }
 
-  void answered(Turn turn, long call, Response response) {
-    Outgoing answered = outstanding.remove(call);
-    if (answered != null) {
-      answered.reaction.answered(turn, response);
+  private boolean mustWait(Routed call) {
+    Request request = call.outgoing.request;
+    boolean piece =
+        request instanceof Request.Prepare
+            || request instanceof Request.Resolve
+            || request instanceof Request.Lock;
+    return piece
+        && outstanding.size() >= piecesAheadMax
+        && outstanding.values().stream().filter(call::competesWith).count() >= piecesAheadMax;
+  }
+
+  /// Sends those whose turn has come.
+  private void sendUnsent(Turn turn) {
+    if (!unsent.isEmpty()) {
+      List<Outgoing> waiting = List.copyOf(unsent);
+      unsent.clear();
+      waiting.forEach(outgoing -> send(turn, outgoing));
     }
   }
 
+  void answered(Turn turn, long call, Response response) {
+    Routed answered = outstanding.remove(call);
+    if (answered != null) {
+      answered.outgoing.reaction.answered(turn, response);
+    }
+    sendUnsent(turn);
+  }
+
+  /// Its place is not given to another before the next tick: the shard may be overloaded.
   void undelivered(Turn turn, long call) {
-    Outgoing lost = outstanding.remove(call);
-    if (lost != null && lost.reaction.again(turn)) {
-      resting.add(new Resting(turn.millis() + restMillis, lost));
+    Routed lost = outstanding.remove(call);
+    if (lost != null && lost.outgoing.reaction.again(turn)) {
+      resting.add(new Resting(turn.millis() + restMillis, lost.outgoing));
     }
   }
 
@@ -82,16 +123,19 @@ final class Calls {
       }
     }
     due.forEach(outgoing -> send(turn, outgoing));
+    sendUnsent(turn);
   }
 
   /// Ignores what the statement under way has asked.
   void cancelStatement() {
-    outstanding.values().removeIf(outgoing -> outgoing.scope == Scope.STATEMENT);
+    outstanding.values().removeIf(call -> call.outgoing.scope == Scope.STATEMENT);
+    unsent.removeIf(outgoing -> outgoing.scope == Scope.STATEMENT);
     resting.removeIf(rested -> rested.outgoing.scope == Scope.STATEMENT);
   }
 
   void cancelAll() {
     outstanding.clear();
+    unsent.clear();
     resting.clear();
   }
 
@@ -100,6 +144,6 @@ final class Calls {
   }
 
   boolean idle() {
-    return outstanding.isEmpty() && resting.isEmpty();
+    return outstanding.isEmpty() && unsent.isEmpty() && resting.isEmpty();
   }
 }

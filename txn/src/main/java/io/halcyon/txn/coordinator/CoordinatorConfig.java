@@ -19,6 +19,7 @@ package io.halcyon.txn.coordinator;
 ///   restarts
 /// @param locksInOrderMax a statement that locks by at most so many messages sends one after the
 ///   other, a round trip each, and cannot deadlock with its like; more are sent at once
+/// @param piecesAheadMax prepares, locks or resolves that are under way to one shard, of each kind
 public record CoordinatorConfig(
     int writesMax,
     long writeBytesMax,
@@ -33,7 +34,8 @@ public record CoordinatorConfig(
     int pieceKeysMax,
     long pieceBytesMax,
     int movesMax,
-    int locksInOrderMax) {
+    int locksInOrderMax,
+    int piecesAheadMax) {
   public static final CoordinatorConfig DEFAULT =
       new CoordinatorConfig(
           100_000,
@@ -49,13 +51,14 @@ public record CoordinatorConfig(
           1_000,
           1 << 20,
           16,
-          4);
+          4,
+          2);
 
   public CoordinatorConfig {
     if (writesMax <= 0 || writeBytesMax <= 0 || readSpansMax <= 0 || pieceKeysMax <= 0) {
       throw new IllegalArgumentException("bounds must be positive");
     }
-    if (pieceBytesMax <= 0 || movesMax < 0) {
+    if (pieceBytesMax <= 0 || piecesAheadMax <= 0 || movesMax < 0) {
       throw new IllegalArgumentException("piece and moves must be positive");
     }
     if (heartbeatMillis <= 0 || restMillis <= 0 || lifetimeMillis <= 0) {

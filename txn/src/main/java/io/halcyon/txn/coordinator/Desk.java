@@ -39,7 +39,7 @@ final class Desk {
     this.config = config;
     this.routing = routing;
     this.attempt = attempt;
-    this.calls = new Calls(config.restMillis());
+    this.calls = new Calls(config.restMillis(), config.piecesAheadMax());
   }
 
   CoordinatorConfig config() {

@@ -24,7 +24,21 @@ class CoordinatorBoundsTest {
   private final FakeCluster cluster =
       new FakeCluster(
           new CoordinatorConfig(
-              10_000, 1 << 20, 1_000, 1, 100, 10, 0, 60_000, 300_000, 10, 100, PIECE_BYTES, 4, 4));
+              10_000,
+              1 << 20,
+              1_000,
+              1,
+              100,
+              10,
+              0,
+              60_000,
+              300_000,
+              10,
+              100,
+              PIECE_BYTES,
+              4,
+              4,
+              2));
 
   /// Returns keys of one shard, 1,000 bytes each.
   private static List<Key> longKeys(String shard, int count) {

@@ -1,0 +1,67 @@
+package io.halcyon.txn.coordinator;
+
+import static io.halcyon.txn.coordinator.Said.get;
+import static io.halcyon.txn.coordinator.Said.put;
+import static io.halcyon.txn.coordinator.Said.rows;
+import static io.halcyon.txn.fake.FakeCluster.commit;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.txn.fake.FakeCluster;
+import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.participant.Request;
+import org.junit.jupiter.api.Test;
+
+/// A large transaction gives a shard a few pieces at a time: what others ask of it comes between
+/// them, and not behind all.
+class ManyPiecesTest {
+  private static final int PIECES = 10;
+  private static final int KEYS = PIECES * CoordinatorConfig.DEFAULT.pieceKeysMax();
+  private static final int AHEAD = CoordinatorConfig.DEFAULT.piecesAheadMax();
+
+  private final FakeCluster cluster = new FakeCluster();
+
+  /// Writes one key at its anchor's shard, many at another, and one at a third.
+  private Session large() {
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    txn.say(put("a", "x"));
+    for (int i = 0; i < KEYS; i++) {
+      txn.say(put("b" + i, "x"));
+    }
+    txn.say(put("c", "x"));
+    return txn;
+  }
+
+  @Test
+  void aSlowShardHasAFewPreparesAndHoldsUpNoOther() {
+    Session txn = large();
+    cluster.shardOf("b").hold();
+
+    assertThat(txn.say(commit())).isNull();
+    assertThat(txn.sent(Request.Prepare.class)).isEqualTo(AHEAD + 1);
+
+    cluster.shardOf("b").land();
+    cluster.pass(50);
+    assertThat(txn.last()).isInstanceOf(Answer.Committed.class);
+    assertThat(txn.sent(Request.Prepare.class)).isEqualTo(PIECES + 1);
+    assertThat(txn.coordinator().finished()).isTrue();
+    assertThat(cluster.intentCount()).isZero();
+  }
+
+  @Test
+  void whatWasNotSentBeforeARollbackNeverIsAndAllIsResolvedInTurn() {
+    Session txn = large();
+    cluster.shardOf("b").hold();
+    txn.say(commit());
+
+    assertThat(txn.say(new Statement.Rollback())).isEqualTo(new Answer.RolledBack());
+    assertThat(txn.sent(Request.Resolve.class)).isEqualTo(AHEAD + 1);
+    assertThat(txn.coordinator().finished()).isFalse();
+
+    cluster.shardOf("b").land();
+    cluster.pass(50);
+    assertThat(txn.sent(Request.Prepare.class)).isEqualTo(AHEAD + 1);
+    assertThat(txn.coordinator().finished()).isTrue();
+    assertThat(cluster.intentCount()).isZero();
+    assertThat(rows(cluster.begin(Isolation.SERIALIZABLE).say(get("b0")))).containsExactly("b0=-");
+  }
+}
