@@ -123,7 +123,8 @@ final class Followed {
         MoveTokensResponse.newBuilder()
             .setTouched(touched.size())
             .setMore(next != null)
-            // After it was read: the source goes on forgetting when it has given the tokens up.
+            // After it was read: each replica drops what is old in its own time, also once it has
+            // given the tokens up.
             .setHistoryFrom(store.gcHorizon())
             .setForgottenBeforeMillis(store.forgottenBeforeMillis());
     if (next != null) {

@@ -11,8 +11,7 @@ import jdk.management.VirtualThreadSchedulerMXBean;
 /// Sessions are virtual threads, which the JVM never preempts, on as many carrier threads as there
 /// are cores. When all of these are taken, a virtual thread is started to see whether it gets its
 /// turn. As long as it does not, the JVM is given more carriers, among which the operating system
-/// shares the cores; they are taken back when they are idle. Go's runtime does likewise for threads
-/// in system calls.
+/// shares the cores; they are taken back when they are idle.
 ///
 /// The carriers are those of the whole process. Runs on an event loop.
 public final class Carriers implements AutoCloseable {

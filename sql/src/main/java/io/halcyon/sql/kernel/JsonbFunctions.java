@@ -138,7 +138,7 @@ final class JsonbFunctions {
     Collection<Json> equal = wanted.size() > UNHASHED_MAX ? new HashSet<>(elements) : elements;
     return wanted.stream()
         .allMatch(each ->
-            each instanceof Json.Array || each instanceof Json.Members
+            (each instanceof Json.Array || each instanceof Json.Members)
                 ? elements.stream().anyMatch(have -> contains(have, each, false))
                 : equal.contains(each));
   }
