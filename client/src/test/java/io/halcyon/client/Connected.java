@@ -1,5 +1,6 @@
 package io.halcyon.client;
 
+import io.grpc.BindableService;
 import io.halcyon.rpc.EventLoops;
 import java.io.IOException;
 import java.util.Objects;
@@ -10,14 +11,20 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// A fake router and a client that is connected to it, for each test.
 final class Connected implements BeforeEachCallback, AfterEachCallback {
+  private final BindableService[] more;
   private @Nullable EventLoops loops;
   private @Nullable FakeRouter router;
   private @Nullable HalcyonClient client;
 
+  /// @param more what the router serves besides keys and values
+  Connected(BindableService... more) {
+    this.more = more;
+  }
+
   @Override
   public void beforeEach(ExtensionContext context) throws IOException {
     EventLoops started = EventLoops.start(1);
-    FakeRouter served = new FakeRouter(started, new FakeStore());
+    FakeRouter served = new FakeRouter(started, new FakeStore(), 0, more);
     loops = started;
     router = served;
     client = HalcyonClient.connect(served.address());

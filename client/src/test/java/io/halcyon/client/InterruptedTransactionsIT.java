@@ -5,32 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.TxnRequest.KindCase;
-import io.halcyon.rpc.EventLoops;
-import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A thread that is interrupted in a transaction leaves nothing open, and is told what is known.
 class InterruptedTransactionsIT {
-  private final EventLoops loops = EventLoops.start(1);
   private final FakeTransactions router = new FakeTransactions(new FakeTransactions.Cluster());
-  private FakeRouter server;
-  private HalcyonClient client;
-
-  @BeforeEach
-  void start() throws IOException {
-    server = new FakeRouter(loops, new FakeStore(), 0, router);
-    client = HalcyonClient.connect(server.address());
-  }
-
-  @AfterEach
-  void stop() {
-    client.close();
-    server.close();
-    loops.close();
-  }
+  @RegisterExtension final Connected connected = new Connected(router);
 
   private void interruptAt(KindCase kind) {
     Thread caller = Thread.currentThread();
@@ -46,7 +28,7 @@ class InterruptedTransactionsIT {
   void aBeginLeavesNoSession() throws InterruptedException {
     interruptAt(KindCase.BEGIN);
 
-    Failure failure = failureOf(() -> client.begin(TransactionOptions.DEFAULT));
+    Failure failure = failureOf(() -> connected.client().begin(TransactionOptions.DEFAULT));
 
     assertSessionEnds();
     assertThat(failure).isInstanceOf(Failure.Unavailable.class);
@@ -55,7 +37,7 @@ class InterruptedTransactionsIT {
   @Test
   void aStatementEndsTheTransaction() throws InterruptedException {
     interruptAt(KindCase.LOCK);
-    try (Transaction txn = client.begin(TransactionOptions.DEFAULT)) {
+    try (Transaction txn = connected.client().begin(TransactionOptions.DEFAULT)) {
       Failure failure = failureOf(() -> txn.lock("a"));
 
       assertSessionEnds();
@@ -68,7 +50,7 @@ class InterruptedTransactionsIT {
   void aBodyThatHasNotCommittedIsNotAmbiguous() throws InterruptedException {
     interruptAt(KindCase.GET);
 
-    Failure failure = failureOf(() -> client.transact(txn -> txn.get("a")));
+    Failure failure = failureOf(() -> connected.client().transact(txn -> txn.get("a")));
 
     assertSessionEnds();
     assertThat(failure).isInstanceOf(Failure.Unavailable.class);
@@ -77,7 +59,7 @@ class InterruptedTransactionsIT {
   @Test
   void aCommitTellsWhatToAskFor() throws InterruptedException {
     interruptAt(KindCase.COMMIT);
-    try (Transaction txn = client.begin(TransactionOptions.DEFAULT)) {
+    try (Transaction txn = connected.client().begin(TransactionOptions.DEFAULT)) {
       txn.put("a", "1");
 
       CommitOutcome outcome = txn.tryCommit();

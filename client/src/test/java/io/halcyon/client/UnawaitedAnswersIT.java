@@ -5,32 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.TxnRequest.KindCase;
-import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
-import java.io.IOException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// What becomes of failures whose answers the client has not waited for.
 class UnawaitedAnswersIT {
-  private final EventLoops loops = EventLoops.start(1);
   private final FakeTransactions router = new FakeTransactions(new FakeTransactions.Cluster());
-  private FakeRouter server;
-  private HalcyonClient client;
-
-  @BeforeEach
-  void start() throws IOException {
-    server = new FakeRouter(loops, new FakeStore(), 0, router);
-    client = HalcyonClient.connect(server.address());
-  }
-
-  @AfterEach
-  void stop() {
-    client.close();
-    server.close();
-    loops.close();
-  }
+  @RegisterExtension final Connected connected = new Connected(router);
 
   @Test
   void aRefusedWriteFailsTheNextStatementThatIsWaitedFor() {
@@ -38,7 +20,7 @@ class UnawaitedAnswersIT {
         KindCase.PUT,
         (conversation, said) ->
             conversation.fail(said, Failures.detail(new Failure.Invalid("no")), true));
-    try (Transaction txn = client.begin(TransactionOptions.DEFAULT)) {
+    try (Transaction txn = connected.client().begin(TransactionOptions.DEFAULT)) {
       txn.put("a", "1");
       assertThat(failureOf(() -> txn.get("b"))).isInstanceOf(Failure.Invalid.class);
     }
@@ -50,7 +32,7 @@ class UnawaitedAnswersIT {
         KindCase.PUT,
         (conversation, said) ->
             conversation.fail(said, Failures.detail(new Failure.Invalid("no")), true));
-    try (Transaction txn = client.begin(TransactionOptions.DEFAULT)) {
+    try (Transaction txn = connected.client().begin(TransactionOptions.DEFAULT)) {
       txn.put("a", "1");
       txn.tryCommit();
       assertThat(router.received(KindCase.COMMIT).getFirst().getCommit().getUnlessFailed())
@@ -69,7 +51,7 @@ class UnawaitedAnswersIT {
         (conversation, said) ->
             conversation.fail(
                 said, Failures.detail(new Failure.Invalid("no transaction is under way")), false));
-    assertThat(failureOf(() -> client.transact(txn -> txn.get("a"))))
+    assertThat(failureOf(() -> connected.client().transact(txn -> txn.get("a"))))
         .isInstanceOf(Failure.RetryWindowPassed.class);
   }
 }
