@@ -64,6 +64,7 @@ public final class Folding {
     return kept;
   }
 
+  @SuppressWarnings("ReferenceEquality") // the very operand
   private static BoundExpression caseOf(BoundExpression.Case branches, EvaluationContext context) {
     if (branches.operand() != null) {
       BoundExpression operand = fold(branches.operand(), context);
@@ -71,20 +72,9 @@ public final class Folding {
         BoundExpression plain = withOperand(branches, constant);
         return caseOf((BoundExpression.Case) plain, context);
       }
-      List<BoundExpression.When> folded =
-          branches.whens().stream()
-              .map(when ->
-                  new BoundExpression.When(
-                      fold(when.condition(), context), fold(when.result(), context)))
-              .toList();
-      return new BoundExpression.Case(
-          branches.at(),
-          branches.type(),
-          branches.modifier(),
-          operand,
-          branches.slot(),
-          folded,
-          fold(branches.otherwise(), context));
+      // Folded again, it would take twice as long for each CASE that it is the operand of.
+      return BoundTrees.replaceChildren(
+          branches, child -> child == branches.operand() ? operand : fold(child, context));
     }
     List<BoundExpression.When> whens = new ArrayList<>();
     for (BoundExpression.When when : branches.whens()) {
