@@ -6,6 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.v1.KvGrpc;
 import io.halcyon.proto.v1.WatchRequest;
@@ -18,6 +19,7 @@ import io.halcyon.rpc.FrameServerConfig;
 import io.halcyon.rpc.Responder;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
+import io.halcyon.rpc.room.Room;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,7 +54,9 @@ final class FakeRouter implements AutoCloseable {
   FakeRouter(EventLoops loops, FakeStore store, int port, BindableService... more)
       throws IOException {
     this.store = store;
-    FrameServer frameServer = new FrameServer(FrameServerConfig.DEFAULT, loops);
+    FrameServer frameServer =
+        new FrameServer(
+            FrameServerConfig.DEFAULT, Room.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
     RpcServer.Builder builder =
         RpcServer.builder(
                 new RpcServerConfig(

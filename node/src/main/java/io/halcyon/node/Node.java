@@ -22,6 +22,7 @@ import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.http.HttpEndpoints;
+import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -129,7 +130,8 @@ public final class Node implements AutoCloseable {
     this.checkpoints =
         new GrpcCheckpoints(peers, view, new Bandwidth(config.placement(), physical), physical);
     this.storage = StorageEnvironment.open(config.storage());
-    this.watches = new Watches(pools.background());
+    Room changes = Room.ofHeap(physical, pools.timer());
+    this.watches = new Watches(pools.background(), changes, physical);
     NodeServices services = new NodeServices(this, directory);
     this.server =
         NodeServer.start(
@@ -140,7 +142,9 @@ public final class Node implements AutoCloseable {
                 services.membership(),
                 services.admin(),
                 metrics.operations(physical),
-                this::readingToFollow),
+                this::readingToFollow,
+                Room.ofHeap(physical, pools.timer()),
+                changes),
             () -> {
               ActiveNode node = current;
               return node == null ? null : node.replicas();

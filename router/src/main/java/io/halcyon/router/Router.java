@@ -52,9 +52,11 @@ import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.RpcServerConfig;
 import io.halcyon.rpc.http.HttpEndpoints;
+import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.engine.EngineConfig;
 import io.halcyon.sql.engine.StoredEngine;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.notify.NotificationFeed;
@@ -139,8 +141,10 @@ public final class Router implements AutoCloseable {
     NodeConnections connections =
         new NodeConnections(view, config.connectionsPerNode(), FrameConfig.DEFAULT, loops, hlc);
     closers.push(connections::close);
+    Room room = Room.ofHeap(clock, loops.next());
+    gauges(metrics, room);
     Dispatcher dispatcher =
-        new Dispatcher(view, connections, loops.next(), clock, config.retry(), metrics);
+        new Dispatcher(view, connections, room, loops.next(), clock, config.retry(), metrics);
     Transactions transactions =
         new Transactions(
             dispatcher,
@@ -182,7 +186,7 @@ public final class Router implements AutoCloseable {
     AtomicInteger sessions = new AtomicInteger((int) (Randomness.identity() >>> 34));
     StatementLog statements =
         new StatementLog(clock, config.console().slowStatement(), metrics::statement);
-    OpenSessions open = new OpenSessions(clock, timeouts, statements, this::shownAddress);
+    OpenSessions open = new OpenSessions(clock, timeouts, room, statements, this::shownAddress);
     TransactionDesk desk = new TransactionDesk(transactions, this::shownAddress);
     OwnAnswers own = new OwnAnswers(open, desk);
     Siblings others = cluster.siblings(this::name);
@@ -194,7 +198,12 @@ public final class Router implements AutoCloseable {
             sessions::incrementAndGet,
             access,
             open,
-            new ClusterSessions(own, others));
+            new ClusterSessions(own, others),
+            PreparedMemory.ofHeap());
+    metrics.gauge(
+        "halcyon.router.sql.prepared.bytes",
+        "Bytes of prepared statements and portals, estimated",
+        services.prepared()::bytes);
     SqlSessions sql = new SqlSessions(config.sql(), services);
     Feeds feeds = new Feeds(watches, engine, storage, access, config.watch().feedsMax());
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
@@ -216,7 +225,9 @@ public final class Router implements AutoCloseable {
             new Loader(dispatcher, admission, storage, clock),
             new TableRestores(storage, engine),
             hlc,
-            access));
+            access,
+            room,
+            Room.ofTransport(clock, loops.next())));
     cluster.attend(name(), own);
     if (config.postgres().enabled()) {
       servePostgres(new PostgresServer.Services(services, tls));
@@ -269,6 +280,19 @@ public final class Router implements AutoCloseable {
         "halcyon.router.transactions.buffered.bytes",
         "Bytes of writes that transactions have buffered",
         transactions::bufferedBytes);
+  }
+
+  private void gauges(RouterMetrics metrics, Room room) {
+    metrics.gauge(
+        "halcyon.router.room.bytes", "Bytes of large messages and pages under way", room::bytes);
+    metrics.gauge(
+        "halcyon.router.room.waiting",
+        "Requests and watches that wait for room for large ones",
+        room::waiting);
+    metrics.gauge(
+        "halcyon.router.room.evictions",
+        "Stalled clients that have had to give their room back so far",
+        room::evictions);
   }
 
   private void gauges(RouterMetrics metrics, ProcessMemory memory) {

@@ -7,10 +7,20 @@ import java.time.Duration;
 /// @param messageBytesMax largest message accepted, in bytes
 /// @param keepAlive how long a silent connection with calls under way may last before it is probed
 /// @param keepAliveTimeout how long the probe may stay unanswered before the connection is given up
-public record ChannelConfig(int messageBytesMax, Duration keepAlive, Duration keepAliveTimeout) {
+/// @param windowBytes what a server may send on a call beyond what has been asked for
+public record ChannelConfig(
+    int messageBytesMax, Duration keepAlive, Duration keepAliveTimeout, int windowBytes) {
   public static final ChannelConfig DEFAULT =
       new ChannelConfig(
-          FrameMethods.FRAME_BYTES_MAX + 1024, Duration.ofSeconds(10), Duration.ofSeconds(5));
+          FrameMethods.FRAME_BYTES_MAX + 1024,
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(5),
+          4 << 20);
+
+  /// For many streams, each of which may stand still.
+  public static final ChannelConfig NARROW =
+      new ChannelConfig(
+          DEFAULT.messageBytesMax, DEFAULT.keepAlive, DEFAULT.keepAliveTimeout, 256 << 10);
 
   public ChannelConfig {
     if (messageBytesMax < 1024) {

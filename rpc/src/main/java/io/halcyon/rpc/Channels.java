@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// Opens channels on the process's event loops. Callbacks of their calls run on the loops and must
 /// not block (blocking stubs are fine: they wait on the caller's thread).
 public final class Channels {
-  private static final int FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024;
   private static final int CONNECT_MILLIS_MAX = 5_000;
   private static final Executor REDIAL =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
@@ -79,7 +78,7 @@ public final class Channels {
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
         .directExecutor()
         .disableRetry()
-        .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES)
+        .flowControlWindow(config.windowBytes())
         .maxInboundMessageSize(config.messageBytesMax())
         .keepAliveTime(config.keepAlive().toMillis(), TimeUnit.MILLISECONDS)
         .keepAliveTimeout(config.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS)

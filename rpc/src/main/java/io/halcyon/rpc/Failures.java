@@ -106,7 +106,10 @@ public final class Failures {
       case Failure.Blocked f ->
           detail.setDetail(f.detail()).setBlockedBy(UnsafeByteOperations.unsafeWrap(f.by()));
       case Failure.Overloaded f ->
-          detail.setDetail(f.detail()).setRetryAfterMillis(f.retryAfter().toMillis());
+          detail
+              .setDetail(f.detail())
+              .setRetryAfterMillis(f.retryAfter().toMillis())
+              .setAnswerBytes(f.answerBytes());
       case Failure.DeadlineExceeded f -> detail.setDetail(f.detail());
       case Failure.Ambiguous f -> detail.setDetail(f.detail());
       case Failure.RetryWindowPassed f -> detail.setDetail(f.detail());
@@ -136,7 +139,8 @@ public final class Failures {
       case "NotOwner" -> new Failure.NotOwner(shard(detail), new Epoch(epoch(detail)));
       case "Unavailable" -> new Failure.Unavailable(text);
       case "Blocked" -> new Failure.Blocked(text, detail.getBlockedBy().toByteArray());
-      case "Overloaded" -> new Failure.Overloaded(text, retryAfter(detail));
+      case "Overloaded" ->
+          new Failure.Overloaded(text, retryAfter(detail), Math.max(0, detail.getAnswerBytes()));
       case "DeadlineExceeded" -> new Failure.DeadlineExceeded(text);
       case "Ambiguous" -> new Failure.Ambiguous(text);
       case "RetryWindowPassed" -> new Failure.RetryWindowPassed(text);

@@ -7,6 +7,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.rpc.room.Room;
 import io.netty.channel.EventLoop;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,11 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Its services must be served by a {@link RpcServer} on the same event loops. Thread-safe.
 public final class FrameServer {
   private final FrameServerConfig config;
+  private final Room room;
   private final EventLoops loops;
   private final Set<ServerPipeline> streams = ConcurrentHashMap.newKeySet();
   private volatile boolean draining;
 
-  public FrameServer(FrameServerConfig config, EventLoops loops) {
+  /// @param room for large answers
+  public FrameServer(FrameServerConfig config, Room room, EventLoops loops) {
+    this.room = room;
     this.config = config;
     this.loops = loops;
   }
@@ -81,7 +85,7 @@ public final class FrameServer {
       return new ServerCall.Listener<>() {};
     }
     ServerPipeline stream =
-        new ServerPipeline(config, loop, call, handlers.open(), streams::remove);
+        new ServerPipeline(config, room, loop, call, handlers.open(), streams::remove);
     streams.add(stream);
     call.sendHeaders(new Metadata());
     stream.start();

@@ -9,4 +9,10 @@ public interface Responder {
   void ok(byte[] body);
 
   void fail(Failure failure);
+
+  /// Takes room for an answer of so many bytes in all, before it is kept or given. Only for what
+  /// can be asked again.
+  ///
+  /// @return false if there is none: then it has been answered with `Overloaded`
+  boolean reserve(long bytes);
 }

@@ -7,6 +7,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -19,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A gRPC server on the process's event loops, with the health and reflection services on;
@@ -96,6 +98,7 @@ public final class RpcServer implements AutoCloseable {
     private final List<ServerInterceptor> interceptors = new ArrayList<>();
     private final List<FrameServer> frameServers = new ArrayList<>();
     private @Nullable ExecutorService blockingExecutor;
+    private @Nullable BoundedCalls bounded;
 
     private Builder(RpcServerConfig config, EventLoops loops) {
       this.config = config;
@@ -123,6 +126,16 @@ public final class RpcServer implements AutoCloseable {
     /// Has every call pass an interceptor first.
     public Builder intercept(ServerInterceptor interceptor) {
       interceptors.add(interceptor);
+      return this;
+    }
+
+    /// Counts what the transport holds for some methods, in the way of {@link BoundedCall}.
+    ///
+    /// @param outgoing for what has been sent and has not left
+    /// @param incoming for what has arrived in part
+    /// @param methods by their full names
+    public Builder bounded(Room outgoing, Room incoming, Predicate<String> methods) {
+      bounded = new BoundedCalls(loops, outgoing, incoming, methods);
       return this;
     }
 
@@ -156,6 +169,9 @@ public final class RpcServer implements AutoCloseable {
               .addService(ProtoReflectionServiceV1.newInstance());
       services.forEach(builder::addService);
       interceptors.forEach(builder::intercept);
+      if (bounded != null) {
+        builder.addStreamTracerFactory(bounded).intercept(bounded);
+      }
       Tls tls = loops.tls();
       if (tls != null) {
         builder.sslContext(tls.grpcServer());

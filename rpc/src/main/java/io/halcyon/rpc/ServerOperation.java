@@ -1,6 +1,7 @@
 package io.halcyon.rpc;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.rpc.room.Room;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +31,11 @@ final class ServerOperation implements Responder {
   /// Null unless it is a get whose answer may wait for others.
   @Nullable Convoy convoy;
 
+  /// What it uses of its stream's share; guarded by that.
+  long reserved;
+
   private final ServerPipeline stream;
 
-  @SuppressWarnings("UnusedVariable") // through ANSWERED
   private volatile boolean answered;
 
   // Written before the operation is queued as answered, read after: the queue publishes them.
@@ -52,6 +55,19 @@ final class ServerOperation implements Responder {
       this.body = body;
       stream.answered(this);
     }
+  }
+
+  @Override
+  public boolean reserve(long bytes) {
+    if (bytes <= Room.SMALL_BYTES || stream.reserve(this, bytes)) {
+      return true;
+    }
+    fail(Failure.Overloaded.noRoom(bytes));
+    return false;
+  }
+
+  boolean isAnswered() {
+    return answered;
   }
 
   @Override

@@ -9,6 +9,8 @@ import io.halcyon.core.wire.FrameWriter;
 import io.halcyon.core.wire.MalformedFrameException;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
+import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.room.Share;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.Queue;
@@ -28,7 +30,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Answers come from any thread into a queue; the first one there schedules the drain at the tail
 /// of the event loop, and whatever has joined it by then leaves as one frame, unless a {@link
-/// Convoy} is about to arrive. While the peer does not read, nothing more is read from it.
+/// Convoy} is about to arrive. While the peer does not read, nothing more is read from it. Large
+/// answers hold room until they are in a frame, and let small ones pass.
 ///
 /// Everything but the queue and the counters beside it belongs to the event loop.
 final class ServerPipeline extends ServerCall.Listener<byte[]> {
@@ -48,8 +51,11 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private final FrameWriter writer = new FrameWriter();
 
   private final Queue<ServerOperation> answered = new ConcurrentLinkedQueue<>();
+  private final Queue<ServerOperation> answeredLarge = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean flushScheduled = new AtomicBoolean();
-  private final AtomicLong answeredBytes = new AtomicLong();
+  private final AtomicLong smallBytes = new AtomicLong();
+  private final long smallBytesMax;
+  private final Share share;
 
   private final AtomicInteger answeredOps = new AtomicInteger();
   private Convoy convoy = new Convoy();
@@ -64,11 +70,14 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
 
   ServerPipeline(
       FrameServerConfig config,
+      Room room,
       EventLoop loop,
       ServerCall<byte[], byte[]> call,
       FrameHandler handler,
       Consumer<ServerPipeline> ended) {
     this.config = config;
+    this.share = room.share();
+    this.smallBytesMax = Math.min(config.inFlightBytesMax(), room.bytesMax() / 4);
     this.loop = loop;
     this.call = call;
     this.handler = handler;
@@ -165,6 +174,33 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
     return new Failure.Overloaded(detail, Duration.ofMillis(config.retryAfterMillis()));
   }
 
+  /// Takes room for an operation's answer, if there is some; any thread.
+  boolean reserve(ServerOperation operation, long bytes) {
+    synchronized (share) {
+      if (operation.isAnswered() || bytes <= operation.reserved) {
+        return true;
+      }
+      boolean taken = share.offer(bytes - operation.reserved);
+      operation.reserved = taken ? bytes : operation.reserved;
+      return taken;
+    }
+  }
+
+  /// Lets an operation that is answered hold just so much.
+  private void hold(ServerOperation operation, long bytes) {
+    if (bytes == 0 && operation.reserved == 0) {
+      return;
+    }
+    synchronized (share) {
+      if (bytes > operation.reserved) {
+        share.add(bytes - operation.reserved);
+      } else {
+        share.giveBack(operation.reserved - bytes);
+      }
+      operation.reserved = bytes;
+    }
+  }
+
   /// Takes an answer; any thread, once per operation.
   void answered(ServerOperation operation) {
     byte[] body = operation.body();
@@ -173,15 +209,19 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
           new Failure.Internal("answer of " + body.length + " bytes does not fit in a frame"));
     } else if (!operation.writes
         && !operation.failed()
-        && answeredBytes.get() + body.length > config.inFlightBytesMax()) {
+        && body.length <= Room.SMALL_BYTES
+        && smallBytes.get() + body.length > smallBytesMax) {
       operation.replace(overloaded("too many bytes of answers wait for this stream's reader"));
     }
-    answeredBytes.addAndGet(operation.body().length);
+    int bytes = operation.body().length;
+    boolean large = bytes > Room.SMALL_BYTES;
+    hold(operation, large ? bytes : 0);
+    smallBytes.addAndGet(large ? 0 : bytes);
     answeredOps.incrementAndGet();
     if (operation.convoy != null) {
       operation.convoy.answered();
     }
-    answered.add(operation);
+    (large ? answeredLarge : answered).add(operation);
     if (flushScheduled.compareAndSet(false, true)) {
       execute(() -> {
         flushScheduled.set(false);
@@ -212,25 +252,42 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       convoyEnd = null;
     }
     if (closed) {
-      answered.clear();
+      forget();
       return;
     }
-    while (call.isReady() && !answered.isEmpty()) {
+    while (call.isReady() && !(answered.isEmpty() && answeredLarge.isEmpty())) {
+      share.moved();
       writeFrame();
+    }
+    if (!call.isReady() && !answeredLarge.isEmpty()) {
+      share.stalled(() -> execute(this::evict));
     }
     requestMore();
     endIfDone();
   }
 
+  private void evict() {
+    Failure failure = overloaded("answers were not read, and others need their memory");
+    log.atWarn().log("stream closed: " + failure.message());
+    end(Failures.status(failure), Failures.trailers(failure));
+  }
+
+  private void forget() {
+    answered.clear();
+    answeredLarge.clear();
+    share.close();
+  }
+
   private void writeFrame() {
     while (writer.count() < config.frameOps() && writer.bytes() < config.frameBytes()) {
-      ServerOperation operation = answered.poll();
+      ServerOperation operation = answered.isEmpty() ? answeredLarge.poll() : answered.poll();
       if (operation == null) {
         break;
       }
       byte[] body = operation.body();
       writer.reply(operation.id, operation.failed(), body, 0, body.length);
-      answeredBytes.addAndGet(-body.length);
+      hold(operation, 0);
+      smallBytes.addAndGet(body.length > Room.SMALL_BYTES ? 0 : -body.length);
       answeredOps.decrementAndGet();
       openOps--;
       if (operation.admitted) {
@@ -273,7 +330,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   private void closed() {
     if (!closed) {
       closed = true;
-      answered.clear();
+      forget();
       ended.accept(this);
       handler.closed();
     }

@@ -1,7 +1,9 @@
 package io.halcyon.rpc;
 
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.v1.KvGrpc;
+import io.halcyon.rpc.room.Room;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +30,8 @@ final class EchoServer implements AutoCloseable {
       int port,
       BiConsumer<OpRequest, Responder> behaviour)
       throws IOException {
-    FrameServer frameServer = new FrameServer(config, loops);
+    FrameServer frameServer =
+        new FrameServer(config, Room.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
     this.server =
         RpcServer.builder(
                 new RpcServerConfig(

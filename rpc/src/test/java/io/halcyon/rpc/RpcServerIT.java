@@ -14,9 +14,11 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.GetRequest;
 import io.halcyon.proto.v1.GetResponse;
 import io.halcyon.proto.v1.KvGrpc;
+import io.halcyon.rpc.room.Room;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,7 +36,9 @@ class RpcServerIT {
 
   @BeforeEach
   void start() throws IOException {
-    FrameServer frames = new FrameServer(FrameServerConfig.DEFAULT, loops);
+    FrameServer frames =
+        new FrameServer(
+            FrameServerConfig.DEFAULT, Room.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
     server =
         RpcServer.builder(
                 RpcServerConfig.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),

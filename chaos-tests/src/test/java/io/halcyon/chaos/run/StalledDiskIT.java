@@ -2,14 +2,11 @@ package io.halcyon.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.LocalCluster;
-import io.halcyon.chaos.cluster.LocalSpec;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.hlc.SystemClock;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -70,20 +67,7 @@ class StalledDiskIT {
   }
 
   private static void withCluster(String name, BiConsumer<LocalCluster, HalcyonClient> test) {
-    Path directory = ThisBuild.FILES.resolve(name + "-" + ProcessHandle.current().pid());
-    LocalSpec spec =
-        new LocalSpec(
-            Backend.LOCAL,
-            3,
-            1,
-            3,
-            directory,
-            ThisBuild.launch(),
-            LocalSpec.IMAGE,
-            Optional.empty());
-    try (LocalCluster cluster = new LocalCluster(spec, spec.launch())) {
-      cluster.servers().forEach(cluster::start);
-      cluster.awaitReady(Duration.ofMinutes(3));
+    try (LocalCluster cluster = ThisBuild.started(name)) {
       try (HalcyonClient client =
           HalcyonClient.builder()
               .addresses(cluster.routerAddresses().getFirst())

@@ -3,10 +3,13 @@ package io.halcyon.chaos.run;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.Launch;
+import io.halcyon.chaos.cluster.LocalCluster;
+import io.halcyon.chaos.cluster.LocalSpec;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.jar.JarEntry;
@@ -37,6 +40,26 @@ public final class ThisBuild {
     return Launch.of(
         path("halcyon.chaos.classes", "../cli/target/classes"),
         path("halcyon.chaos.classpath-file", "../cli/target/runtime.classpath"));
+  }
+
+  /// Returns three nodes and a router as processes, ready.
+  static LocalCluster started(String name) {
+    Path directory = FILES.resolve(name + "-" + ProcessHandle.current().pid());
+    LocalSpec spec =
+        new LocalSpec(
+            Backend.LOCAL, 3, 1, 3, directory, launch(), LocalSpec.IMAGE, Optional.empty());
+    LocalCluster cluster = new LocalCluster(spec, spec.launch());
+    boolean ready = false;
+    try {
+      cluster.servers().forEach(cluster::start);
+      cluster.awaitReady(Duration.ofMinutes(3));
+      ready = true;
+      return cluster;
+    } finally {
+      if (!ready) {
+        cluster.close();
+      }
+    }
   }
 
   /// Returns why the image cannot be built here, and what to do; empty if it can.

@@ -38,7 +38,22 @@ public sealed interface Failure {
   }
 
   /// Nothing was applied; retry after the delay.
-  record Overloaded(String detail, Duration retryAfter) implements Failure {}
+  ///
+  /// @param answerBytes size of the answer for which there was no room; 0 if that was not why
+  record Overloaded(String detail, Duration retryAfter, int answerBytes) implements Failure {
+    public Overloaded(String detail, Duration retryAfter) {
+      this(detail, retryAfter, 0);
+    }
+
+    /// Returns the failure of a read whose answer was made and dropped.
+    public static Overloaded noRoom(long answerBytes) {
+      return new Overloaded(
+          "no memory for an answer of %d bytes beside other large ones: read less at a time, or give the servers more heap"
+              .formatted(answerBytes),
+          Duration.ofMillis(20),
+          Math.toIntExact(answerBytes));
+    }
+  }
 
   /// Nothing was applied before the deadline.
   record DeadlineExceeded(String detail) implements Failure {}

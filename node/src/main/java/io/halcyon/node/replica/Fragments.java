@@ -94,6 +94,9 @@ final class Fragments {
     if (replica.ownership() != ownership) {
       throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
     }
+    if (!reply.reserve(evaluated.answer.length)) {
+      return;
+    }
     serving
         .floor()
         .whenPassed(

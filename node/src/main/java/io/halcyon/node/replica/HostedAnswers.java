@@ -27,10 +27,18 @@ final class HostedAnswers {
   /// @param shown the greatest timestamp that the answer depends on
   void answer(HostedCall call, Response response, long shown) {
     switch (call) {
-      case HostedCall.Remote remote -> whenShown(call, shown, () -> send(remote, response));
+      case HostedCall.Remote remote -> {
+        if (remote.reply().reserve(response.rowBytes())) {
+          whenShown(call, shown, () -> send(remote, response));
+        }
+      }
       case HostedCall.Read read -> {
         switch (response) {
-          case Response.Rows rows -> whenShown(call, shown, () -> read.reply().rows(rows));
+          case Response.Rows rows -> {
+            if (read.reply().reserve(rows.rowBytes())) {
+              whenShown(call, shown, () -> read.reply().rows(rows));
+            }
+          }
           case Response.Blocked blocked ->
               read.reply()
                   .fail(

@@ -43,6 +43,9 @@ sealed interface HostedCall {
   interface RowsReply {
     void rows(Response.Rows rows);
 
+    /// @param bytes beside those of the rows that it has been given before
+    boolean reserve(long bytes);
+
     void fail(io.halcyon.core.failure.Failure failure);
   }
 }

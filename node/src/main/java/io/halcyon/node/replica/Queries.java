@@ -219,11 +219,18 @@ final class Queries {
   }
 
   private static void checkAnswer(int bytes) {
-    if (bytes > ANSWER_BYTES_MAX) {
-      throw new HalcyonException(
-          new Failure.Invalid(
-              "the answer exceeds " + ANSWER_BYTES_MAX + " bytes; ask for fewer keys"));
+    Failure tooMany = beyondAnswer(bytes);
+    if (tooMany != null) {
+      throw new HalcyonException(tooMany);
     }
+  }
+
+  /// Returns why an answer cannot have so many bytes of rows, or null.
+  static @Nullable Failure beyondAnswer(long bytes) {
+    return bytes > ANSWER_BYTES_MAX
+        ? new Failure.Invalid(
+            "the answer exceeds " + ANSWER_BYTES_MAX + " bytes; ask for fewer keys")
+        : null;
   }
 
   /// @param epoch see {@link Ownership#checkRange}

@@ -139,6 +139,7 @@ final class Reads {
     private long session;
     private long readAt;
     private @Nullable Ownership checked;
+    private long rowBytes;
 
     Attempt(Query query, Reply reply, long deadlineNanos) {
       this.query = query;
@@ -191,7 +192,9 @@ final class Reads {
       }
       replica.metrics().followerRead();
       Shown shown = query.read(store, wanted, null);
-      answer(shown.body());
+      if (reply.reserve(shown.body().length)) {
+        answer(shown.body());
+      }
     }
 
     private void begin(LeaderState leader) {
@@ -242,6 +245,16 @@ final class Reads {
                     return;
                   }
                   show(new Response.Rows(found.readAt(), all, found.rest()));
+                }
+
+                @Override
+                public boolean reserve(long bytes) {
+                  rowBytes += bytes;
+                  Failure tooMany = Queries.beyondAnswer(rowBytes);
+                  if (tooMany != null) {
+                    reply.fail(tooMany);
+                  }
+                  return tooMany == null && reply.reserve(rowBytes);
                 }
 
                 @Override
@@ -330,6 +343,9 @@ final class Reads {
       if (refused != null) {
         // The ownership changed while the read waited (rule R1).
         reply.fail(refused);
+        return;
+      }
+      if (!reply.reserve(shown.body().length)) {
         return;
       }
       if (serving.floor().passed(shown.timestamp())) {

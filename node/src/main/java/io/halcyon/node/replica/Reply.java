@@ -7,4 +7,11 @@ public interface Reply {
   void ok(byte[] body);
 
   void fail(Failure failure);
+
+  /// Takes room for the answer of a read, of so many bytes in all, before that is kept or given.
+  ///
+  /// @return false if there is none: that was the answer
+  default boolean reserve(long bytes) {
+    return true;
+  }
 }

@@ -3,12 +3,14 @@ package io.halcyon.node.rpc;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.membership.MembershipPort;
 import io.halcyon.node.replica.ReplicaSet;
+import io.halcyon.proto.internal.v1.ShardsGrpc;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.FrameServer;
 import io.halcyon.rpc.FrameServerConfig;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
+import io.halcyon.rpc.room.Room;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
@@ -41,7 +43,7 @@ public final class NodeServer implements AutoCloseable {
       Executor scans)
       throws IOException {
     OpenStreams streams = new OpenStreams();
-    FrameServer frames = new FrameServer(FrameServerConfig.DEFAULT, loops);
+    FrameServer frames = new FrameServer(FrameServerConfig.DEFAULT, services.answers(), loops);
     RpcServer server =
         RpcServer.builder(RpcServerConfig.at(address), loops)
             .blocking(
@@ -55,6 +57,10 @@ public final class NodeServer implements AutoCloseable {
             .blocking(new RoutersService(streams).bindService())
             .blocking(new AdminService(services.admin()).bindService())
             .frames(frames)
+            .bounded(
+                services.changes(),
+                Room.ofTransport(clock.physical(), loops.next()),
+                ShardsGrpc.getWatchShardMethod().getFullMethodName()::equals)
             .start();
     return new NodeServer(server, streams);
   }
@@ -62,12 +68,16 @@ public final class NodeServer implements AutoCloseable {
   /// What the services are served from.
   ///
   /// @param reading of the clock, as routers are told it
+  /// @param answers for large answers to routers
+  /// @param changes for what watches tell
   public record Services(
       ShardsService.Host shards,
       MembershipPort membership,
       AdminService.Host admin,
       OperationMetrics metrics,
-      LongSupplier reading) {}
+      LongSupplier reading,
+      Room answers,
+      Room changes) {}
 
   public int port() {
     return server.port();

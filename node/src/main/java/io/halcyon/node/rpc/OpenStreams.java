@@ -26,6 +26,11 @@ final class OpenStreams {
       return !ended && stream.isReady() && !stream.isCancelled();
     }
 
+    /// To be called while the call is being begun.
+    void whenReady(Runnable then) {
+      stream.setOnReadyHandler(then);
+    }
+
     synchronized void send(T message) {
       if (!ended && !stream.isCancelled()) {
         stream.onNext(message);

@@ -50,6 +50,15 @@ public final class OperationMetrics {
         failures(kind, failure).increment();
         responder.fail(failure);
       }
+
+      @Override
+      public boolean reserve(long bytes) {
+        boolean reserved = responder.reserve(bytes);
+        if (!reserved) {
+          failures(kind, Failure.Overloaded.noRoom(bytes)).increment();
+        }
+        return reserved;
+      }
     };
   }
 

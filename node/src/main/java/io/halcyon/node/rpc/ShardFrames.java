@@ -3,12 +3,14 @@ package io.halcyon.node.rpc;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.node.replica.Reply;
 import io.halcyon.rpc.FrameHandler;
 import io.halcyon.rpc.Responder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -23,9 +25,13 @@ import org.slf4j.LoggerFactory;
 /// evaluation of writes when the frame has been read whole, so that one frame becomes one log
 /// entry.
 ///
-/// Point reads are answered on the event loop; ranges go to a bounded pool.
+/// Point reads are answered on the event loop; ranges go to a bounded pool, and so do the gets of a
+/// frame that takes long: thousands of large values, or a slow disk.
 final class ShardFrames implements FrameHandler {
   private static final Logger log = LoggerFactory.getLogger(ShardFrames.class);
+
+  /// For so long the gets of one frame may hold the loop, which also renews the node's lease.
+  private static final Duration ON_LOOP = Duration.ofMillis(20);
 
   private final Supplier<@Nullable ReplicaSet> replicas;
   private final HlcClock clock;
@@ -33,6 +39,10 @@ final class ShardFrames implements FrameHandler {
   private final Executor scans;
   private final OperationMetrics metrics;
   private final List<Replica> touched = new ArrayList<>();
+
+  // Whether the frame under way has had a read, and when its first.
+  private boolean frameReads;
+  private long frameNanos;
 
   ShardFrames(
       Supplier<@Nullable ReplicaSet> replicas,
@@ -60,10 +70,15 @@ final class ShardFrames implements FrameHandler {
       return;
     }
     switch (request.kind()) {
-      case GET -> replica.read(request, reply);
-      case READ_CALL -> {
+      case GET, READ_CALL -> {
         long arrivedNanos = clock.physical().monotonicNanos();
-        scans.execute(() -> read(replica, request, reply, arrivedNanos));
+        frameNanos = frameReads ? frameNanos : arrivedNanos;
+        frameReads = true;
+        if (request.kind() == OpKind.GET && arrivedNanos - frameNanos < ON_LOOP.toNanos()) {
+          replica.read(request, reply);
+        } else {
+          scans.execute(() -> read(replica, request, reply, arrivedNanos));
+        }
       }
       case PUT, DELETE, WRITE_CALL -> {
         replica.write(request, reply);
@@ -102,6 +117,7 @@ final class ShardFrames implements FrameHandler {
   public void frameEnd() {
     touched.forEach(Replica::flush);
     touched.clear();
+    frameReads = false;
   }
 
   @Override

@@ -120,6 +120,11 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
     }
 
     @Override
+    public void whenReady(Runnable then) {
+      stream.whenReady(then);
+    }
+
+    @Override
     public void send(WatchResponse message) {
       stream.send(message);
     }

@@ -2,19 +2,25 @@ package io.halcyon.node.watch;
 
 import io.halcyon.raftstorage.engine.Change;
 import io.halcyon.raftstorage.engine.ChangePage;
+import io.halcyon.rpc.room.Room;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Changes that were applied lately and have yet to be told. Of too many it forgets all: they are
-/// in the store, too. Thread-safe: this object's lock guards all.
+/// Changes that were applied lately and have yet to be told. Of too many, for this watch or for the
+/// node, it forgets all: they are in the store, too. Thread-safe: this object's lock guards all.
 final class LiveChanges {
+  /// A page ends with the timestamp in which it reaches this size.
+  static final int PAGE_BYTES = 1 << 20;
+
   private static final int COUNT_MAX = 10_000;
   private static final int BYTES_MAX = 8 << 20;
 
   // Transactions become visible in another order than they took place.
-  private final PriorityQueue<Change> queue = new PriorityQueue<>(WatchedKeys.ORDER);
+  private final PriorityQueue<LiveChange> queue =
+      new PriorityQueue<>(Comparator.comparing(live -> live.change, WatchedKeys.ORDER));
 
   private long bytes;
 
@@ -22,7 +28,7 @@ final class LiveChanges {
   private long from;
 
   synchronized void beginAbove(long timestamp) {
-    from = timestamp;
+    from = Math.max(from, timestamp);
   }
 
   /// Returns the timestamp above which every change is here.
@@ -30,27 +36,41 @@ final class LiveChanges {
     return from;
   }
 
-  synchronized boolean isEmpty() {
-    return queue.isEmpty();
+  /// Returns how many bytes it keeps.
+  synchronized long bytes() {
+    return bytes;
   }
 
-  synchronized void add(Change change) {
-    if (queue.size() >= COUNT_MAX || bytes > BYTES_MAX) {
-      from = Math.max(from, change.timestamp());
-      queue.forEach(dropped -> from = Math.max(from, dropped.timestamp()));
-      queue.clear();
-      bytes = 0;
-    } else if (change.timestamp() > from) {
-      queue.add(change);
-      bytes += size(change);
+  synchronized void add(LiveChange live) {
+    long timestamp = live.change.timestamp();
+    int size = LiveChange.size(live.change);
+    if (queue.size() >= COUNT_MAX
+        || bytes > BYTES_MAX
+        || (bytes + size > Room.SMALL_BYTES && live.total.isExceeded())) {
+      forgetUpTo(timestamp);
+    } else if (timestamp > from) {
+      queue.add(live);
+      live.kept();
+      bytes += size;
     }
   }
 
-  static int size(Change change) {
-    return change.key().length + change.value().length + 64;
+  /// Keeps nothing any more.
+  void close() {
+    forgetUpTo(Long.MAX_VALUE);
   }
 
-  /// Takes all changes up to a timestamp; null if some have been forgotten meanwhile.
+  private synchronized void forgetUpTo(long timestamp) {
+    from = Math.max(from, timestamp);
+    for (LiveChange dropped : queue) {
+      from = Math.max(from, dropped.change.timestamp());
+      dropped.dropped();
+    }
+    queue.clear();
+    bytes = 0;
+  }
+
+  /// Takes a page of the changes up to a timestamp; null if some have been forgotten meanwhile.
   ///
   /// @param since what {@link #from} was
   /// @param after what lies at or below it has been told
@@ -59,13 +79,19 @@ final class LiveChanges {
       return null;
     }
     List<Change> taken = new ArrayList<>();
-    while (!queue.isEmpty() && queue.element().timestamp() <= upTo) {
-      Change change = queue.remove();
-      bytes -= size(change);
-      if (change.timestamp() > after) {
-        taken.add(change);
+    long takenBytes = 0;
+    long through = upTo;
+    while (!queue.isEmpty() && queue.element().change.timestamp() <= through) {
+      LiveChange live = queue.remove();
+      live.dropped();
+      int size = LiveChange.size(live.change);
+      bytes -= size;
+      if (live.change.timestamp() > after) {
+        taken.add(live.change);
+        takenBytes += size;
+        through = takenBytes >= PAGE_BYTES ? live.change.timestamp() : through;
       }
     }
-    return new ChangePage(taken, upTo);
+    return new ChangePage(taken, through);
   }
 }

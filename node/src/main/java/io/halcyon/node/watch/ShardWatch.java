@@ -11,9 +11,6 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.raftstorage.engine.Change;
 import io.halcyon.raftstorage.engine.ChangePage;
 import io.halcyon.raftstorage.engine.Version;
-import io.halcyon.raftstorage.entry.EffectKind;
-import io.halcyon.raftstorage.entry.EntryReader;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// The changes of one timestamp may be more than a message holds. They come in the order of their
 /// keys, and all but the last message of them say that the timestamp is not resolved yet.
 ///
-/// Driven by one thread at a time; `applied` is called by the apply thread and only queues.
+/// Driven by one thread at a time; what the apply thread calls only queues.
 public final class ShardWatch {
   // A message ends with the change in which it reaches this size.
   private static final int MESSAGE_BYTES = 1 << 20;
@@ -43,6 +40,9 @@ public final class ShardWatch {
   private final Executor background;
   private final AtomicInteger drives = new AtomicInteger();
   private final LiveChanges live = new LiveChanges();
+  private final PageRoom room;
+  // The greatest timestamp of the entry that is being applied; owned by the apply thread.
+  private long lastApplied;
   // What is being sent, and how much of it was; owned by the drive.
   private @Nullable ChangePage page;
   private int told;
@@ -61,7 +61,9 @@ public final class ShardWatch {
       FloorKeeper floor,
       WatchedKeys watched,
       WatchSink sink,
+      PageRoom room,
       Executor background) {
+    this.room = room;
     this.replica = replica;
     this.lease = lease;
     this.floor = floor;
@@ -93,39 +95,30 @@ public final class ShardWatch {
 
   void end() {
     ended = true;
+    live.close();
+    room.close();
   }
 
-  void applied(EntryReader entry) {
-    long last = 0;
-    entry.rewind();
-    while (entry.next()) {
-      if ((entry.kind() == EffectKind.PUT || entry.kind() == EffectKind.DELETE)
-          && watched.contain(entry.key())
-          && replica.owns(entry.key())) {
-        last = Math.max(last, entry.timestamp());
-        live.add(change(entry));
-      }
-    }
-    entry.rewind();
-    if (last > 0) {
-      floor.whenPassed(last, this::drive);
-    }
+  boolean wants(byte[] key) {
+    return watched.contain(key) && replica.owns(key);
   }
 
-  private static Change change(EntryReader entry) {
-    boolean deleted = entry.kind() == EffectKind.DELETE;
-    byte[] value =
-        deleted
-            ? new byte[0]
-            : Arrays.copyOfRange(
-                entry.buffer(), entry.valueOffset(), entry.valueOffset() + entry.valueLength());
-    return new Change(
-        entry.key(), entry.timestamp(), deleted, deleted ? 0 : entry.expiresAtMillis(), value);
+  void applied(LiveChange change) {
+    live.add(change);
+    lastApplied = Math.max(lastApplied, change.change.timestamp());
+  }
+
+  /// All changes of an entry have been {@link #applied}.
+  void entryApplied() {
+    if (lastApplied > 0) {
+      floor.whenPassed(lastApplied, this::drive);
+      lastApplied = 0;
+    }
   }
 
   /// As {@link #drive}, if there is a change that has yet to be told, or where it begins.
   void driveIfWaiting() {
-    if (fromNow || !live.isEmpty()) {
+    if (fromNow || live.bytes() > 0) {
       drive();
     }
   }
@@ -143,6 +136,11 @@ public final class ShardWatch {
       seen = drives.get();
       try {
         advance();
+        if (page == null) {
+          room.idle();
+        } else {
+          room.stalled(this::evict);
+        }
       } catch (HalcyonException e) {
         fail(e.failure());
       }
@@ -166,8 +164,14 @@ public final class ShardWatch {
       fromNow = false;
     }
     while (!ended && sink.ready() && (page != null || sent < resolved)) {
-      ChangePage current = page == null ? read(resolved) : page;
-      page = current;
+      if (page == null) {
+        if (!room.take(nextPageBytes(), this::drive)) {
+          return;
+        }
+        page = read(resolved);
+        room.read(page);
+      }
+      ChangePage current = page;
       if (current == null) {
         continue;
       }
@@ -183,12 +187,23 @@ public final class ShardWatch {
         return;
       }
       sink.send(message);
+      room.sent();
       sent = message.getResolvedTimestamp();
       if (told == current.changes().size()) {
         page = null;
         told = 0;
       }
     }
+  }
+
+  private long nextPageBytes() {
+    return sent >= live.from()
+        ? Math.min(live.bytes(), LiveChanges.PAGE_BYTES)
+        : WatchedKeys.PAGE_BYTES;
+  }
+
+  private void evict() {
+    fail(new Failure.Unavailable("the watch was not read, and others need its memory"));
   }
 
   /// Returns the next changes; null if the live ones have been forgotten meanwhile.
@@ -244,7 +259,7 @@ public final class ShardWatch {
 
   private void fail(Failure failure) {
     if (!ended) {
-      ended = true;
+      end();
       sink.fail(failure);
     }
   }

@@ -23,7 +23,10 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
       Comparator.comparingLong(Change::timestamp)
           .thenComparing(Change::key, Arrays::compareUnsigned);
 
-  // Each page costs a walk over the ranges. Its bytes are bounded by the store.
+  /// Bytes of a page from the store, at most, but for the rest of its last timestamp.
+  static final long PAGE_BYTES = 8 << 20;
+
+  // Each page costs a walk over the ranges.
   private static final int PAGE = 10_000;
 
   /// @param start inclusive stored key
@@ -71,14 +74,24 @@ public record WatchedKeys(List<Range> ranges, long epoch, boolean replaced) {
     long through = upTo;
     for (Range range : ranges) {
       ChangePage page = store.changes(range.start(), range.end(), after, through, limit);
-      if (page.completeThrough() < through) {
-        through = page.completeThrough();
-        long last = through;
-        changes.removeIf(change -> change.timestamp() > last);
-      }
       changes.addAll(page.changes());
+      changes.sort(ORDER);
+      long last = Math.min(Math.min(through, page.completeThrough()), fitting(changes));
+      changes.removeIf(change -> change.timestamp() > last);
+      through = last;
     }
-    changes.sort(ORDER);
     return new ChangePage(changes, through);
+  }
+
+  /// Returns the timestamp with which changes fill a page.
+  private static long fitting(List<Change> inOrder) {
+    long bytes = 0;
+    for (Change change : inOrder) {
+      bytes += LiveChange.size(change);
+      if (bytes >= PAGE_BYTES) {
+        return change.timestamp();
+      }
+    }
+    return Long.MAX_VALUE;
   }
 }

@@ -1,10 +1,13 @@
 package io.halcyon.node.watch;
 
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Serving;
+import io.halcyon.raftstorage.entry.EffectKind;
 import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.rpc.room.Room;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,10 +26,17 @@ public final class Watches {
   private static final long HURRY_MILLIS = 20;
 
   private final Executor background;
+  private final Room room;
+  private final PhysicalClock clock;
+  private final LiveChange.Total live;
   private final Map<ShardId, List<ShardWatch>> byShard = new ConcurrentHashMap<>();
 
-  public Watches(Executor background) {
+  /// @param room for the pages that are being told; changes that wait get half as much again
+  public Watches(Executor background, Room room, PhysicalClock clock) {
     this.background = background;
+    this.room = room;
+    this.clock = clock;
+    this.live = new LiveChange.Total(room.bytesMax() / 2);
   }
 
   /// Begins a watch at the shard's leader.
@@ -49,7 +59,9 @@ public final class Watches {
               java.time.Duration.ofSeconds(1)));
       return () -> {};
     }
-    ShardWatch watch = new ShardWatch(replica, lease, floor, watched, sink, background);
+    ShardWatch watch =
+        new ShardWatch(replica, lease, floor, watched, sink, new PageRoom(room, clock), background);
+    sink.whenReady(watch::drive);
     watches.add(watch);
     watch.begin(afterTimestamp);
     return () -> {
@@ -61,8 +73,28 @@ public final class Watches {
   /// Takes in an applied entry; called on the shard's apply thread.
   public void applied(ShardId shard, EntryReader entry) {
     List<ShardWatch> watches = byShard.get(shard);
-    if (watches != null && !watches.isEmpty()) {
-      watches.forEach(watch -> watch.applied(entry));
+    if (watches == null || watches.isEmpty()) {
+      return;
+    }
+    List<ShardWatch> present = List.copyOf(watches);
+    entry.rewind();
+    while (entry.next()) {
+      if (entry.kind() == EffectKind.PUT || entry.kind() == EffectKind.DELETE) {
+        changed(entry, present);
+      }
+    }
+    entry.rewind();
+    present.forEach(ShardWatch::entryApplied);
+  }
+
+  private void changed(EntryReader entry, List<ShardWatch> watches) {
+    byte[] key = entry.key();
+    LiveChange change = null;
+    for (ShardWatch watch : watches) {
+      if (watch.wants(key)) {
+        change = change == null ? new LiveChange(entry, live) : change;
+        watch.applied(change);
+      }
     }
   }
 

@@ -15,12 +15,18 @@ final class Received implements WatchSink {
   final List<WatchEvent> told = new ArrayList<>();
   long resolved;
   int messages;
+  int messagesMax = Integer.MAX_VALUE;
   boolean ready = true;
   @Nullable Failure failure;
 
   @Override
   public boolean ready() {
-    return ready;
+    return ready && messages < messagesMax;
+  }
+
+  @Override
+  public void whenReady(Runnable then) {
+    // Tests drive by ticks.
   }
 
   @Override

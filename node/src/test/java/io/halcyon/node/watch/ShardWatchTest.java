@@ -98,7 +98,8 @@ class ShardWatchTest extends WatchFixture {
       assertThat(live.told)
           .extracting(event -> event.getKey().substring(1).toStringUtf8())
           .containsExactly("a", "b", "c", "d", "e", "f");
-      assertThat(live.messages).isEqualTo(2);
+      // Two of the batch, and one of the next page.
+      assertThat(live.messages).isEqualTo(3);
       assertThat(live.resolved).isGreaterThanOrEqualTo(live.told.getLast().getTimestamp());
     }
   }

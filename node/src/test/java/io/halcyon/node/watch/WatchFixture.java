@@ -1,10 +1,12 @@
 package io.halcyon.node.watch;
 
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.testing.VirtualLoop;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestNode;
 import io.halcyon.node.testing.TestShard;
+import io.halcyon.rpc.room.Room;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +22,9 @@ abstract class WatchFixture {
   @TempDir Path directory;
 
   final ArrayDeque<Runnable> background = new ArrayDeque<>();
-  final Watches watches = new Watches(background::add);
+  final VirtualLoop timer = new VirtualLoop();
+  final Room room = new Room(8 << 20, timer, timer);
+  final Watches watches = new Watches(background::add, room, timer);
 
   TestShard start(int nodes) throws IOException {
     TestShard shard = TestShard.led(Files.createTempDirectory(directory, "run"), nodes);

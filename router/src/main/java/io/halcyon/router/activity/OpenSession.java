@@ -2,6 +2,7 @@ package io.halcyon.router.activity;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.proto.internal.v1.SessionInfo;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
@@ -9,12 +10,15 @@ import io.halcyon.sql.storage.TableUses;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A session of SQL as others see it, and their hold on it.
 ///
 /// The session's thread tells it what goes on, and closes it; any thread may ask for {@link #info},
 /// use its {@link #control} and {@link #terminate} it.
 public final class OpenSession implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(OpenSession.class);
   private static final ThreadLocal<@Nullable OpenSession> OF_THREAD = new ThreadLocal<>();
 
   /// PostgreSQL's `track_activity_query_size`.
@@ -25,6 +29,14 @@ public final class OpenSession implements AutoCloseable {
   /// How long the client of a session that is terminated has for listening to that.
   private static final long GRACE_MILLIS = 2_000;
 
+  /// Why a session is ended from outside.
+  public enum Ending {
+    /// By `pg_terminate_backend()`.
+    ORDERED,
+    /// Its client has stalled while it held room that others lacked.
+    EVICTED
+  }
+
   /// What can be done to a session from outside. Any thread; nothing blocks.
   public interface Control {
     /// Returns whether this is what a cancel request has to know.
@@ -33,8 +45,8 @@ public final class OpenSession implements AutoCloseable {
     /// Makes the statement under way fail, if there is one.
     void cancel();
 
-    /// Like {@link #cancel}; and then the client is told that the session is over.
-    void terminate();
+    /// Like {@link #cancel}; and then the client is told that the session is over, and why.
+    void terminate(Ending why);
 
     /// Ends what is left of the conversation, without a word to a client that does not listen.
     void cutOff();
@@ -46,6 +58,7 @@ public final class OpenSession implements AutoCloseable {
   private final String client;
   private final Control control;
   private final long openedMillis;
+  private final RequestRoom room;
   private final TableUses tables = new TableUses();
   private volatile boolean closed;
   private volatile @Nullable Runnable awaited;
@@ -78,7 +91,8 @@ public final class OpenSession implements AutoCloseable {
     this.client = client;
     this.control = control;
     this.openedMillis = all.clock.millis();
-    idle();
+    this.room = new RequestRoom(all.room, all.clock);
+    idle(false);
     session.whileCancelled(this::remind);
     OF_THREAD.set(this);
   }
@@ -117,10 +131,21 @@ public final class OpenSession implements AutoCloseable {
     return open == null ? new TableUses() : open.tables;
   }
 
+  /// Returns the share of the request that the calling thread serves; null if it serves no session.
+  public static @Nullable Share shareOfThread() {
+    OpenSession open = OF_THREAD.get();
+    return open == null ? null : open.room.share();
+  }
+
+  public RequestRoom room() {
+    return room;
+  }
+
   /// A statement runs, until the result is closed.
   public synchronized RunningStatement begin(String sql) {
     RunningStatement begun = all.statements.begin(who, sql);
     running = begun;
+    room.share().moved();
     // It is kept while the session is idle, and may be megabytes long.
     statement = cut(sql, STATEMENT_CHARS_MAX);
     statementMillis = all.clock.millis();
@@ -140,8 +165,15 @@ public final class OpenSession implements AutoCloseable {
   }
 
   /// All that the client has asked for is done. To be called before it is told so.
-  public synchronized void idle() {
+  ///
+  /// @param portalsOpen whether the protocol has a portal that is read in parts
+  public synchronized void idle(boolean portalsOpen) {
     running = null;
+    if (portalsOpen || session.hasCursors()) {
+      room.share().stalled(this::evict);
+    } else {
+      room.giveBack();
+    }
     state = session.state();
     application = session.settings().get("application_name");
     changedMillis = all.clock.millis();
@@ -211,15 +243,29 @@ public final class OpenSession implements AutoCloseable {
     return control;
   }
 
+  /// Ends a session whose client has stalled while it holds room that others lack.
+  public void evict() {
+    log.atWarn()
+        .addKeyValue("session", who.processId())
+        .log("a session is ended: its client has stalled, and others need the memory");
+    end(Ending.EVICTED);
+  }
+
   /// Ends the session soon; what it has not committed is rolled back.
   public void terminate() {
-    control.terminate();
+    end(Ending.ORDERED);
+  }
+
+  private void end(Ending why) {
+    control.terminate(why);
     Timeouts.Watch _ = all.timeouts.watch(GRACE_MILLIS, this::cutOffIfOpen);
   }
 
   private void cutOffIfOpen() {
     if (!closed) {
       control.cutOff();
+      // It may be waiting for room for what the client has announced.
+      room.share().close();
     }
   }
 
@@ -231,6 +277,7 @@ public final class OpenSession implements AutoCloseable {
       session.close();
     } finally {
       closed = true;
+      room.share().close();
       OF_THREAD.remove();
       all.closed(who.processId());
     }

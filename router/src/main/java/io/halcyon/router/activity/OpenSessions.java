@@ -1,6 +1,7 @@
 package io.halcyon.router.activity;
 
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.rpc.room.Room;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import java.util.Map;
@@ -13,13 +14,19 @@ import java.util.stream.Stream;
 public final class OpenSessions {
   final PhysicalClock clock;
   final Timeouts timeouts;
+  final Room room;
   final StatementLog statements;
   final Supplier<String> router;
   private final Map<Integer, OpenSession> open = new ConcurrentHashMap<>();
 
   /// @param router tells `host:port` of this one
   public OpenSessions(
-      PhysicalClock clock, Timeouts timeouts, StatementLog statements, Supplier<String> router) {
+      PhysicalClock clock,
+      Timeouts timeouts,
+      Room room,
+      StatementLog statements,
+      Supplier<String> router) {
+    this.room = room;
     this.clock = clock;
     this.timeouts = timeouts;
     this.statements = statements;
@@ -33,6 +40,11 @@ public final class OpenSessions {
     OpenSession opened = new OpenSession(this, session, client, control);
     open.put(session.identity().processId(), opened);
     return opened;
+  }
+
+  /// Returns the room for large messages.
+  public Room room() {
+    return room;
   }
 
   void closed(int processId) {

@@ -19,6 +19,7 @@ import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.ShardCalls;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.release.Levels;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.storage.KeyLoad;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Opens loads and scans, and removes what was loaded. Thread-safe; blocks.
@@ -99,12 +101,15 @@ public final class BulkAccess {
   }
 
   /// Has the shards of a range evaluate a fragment.
-  public RunningScan scan(Range range, byte[] fragment, TrafficMeter meter) {
+  ///
+  /// @param shares tells the scan's thread what holds the room for the page that it looks at next
+  public RunningScan scan(
+      Range range, byte[] fragment, TrafficMeter meter, Supplier<@Nullable Share> shares) {
     ShardMap map = calls.map();
     byte[] part = range.part();
     List<Integer> shards =
         part == null ? map.ringShards() : List.of(map.ownerOf(Tokens.of(part, 0, part.length)));
-    return new RunningScan(calls, map.epoch(), shards, range, fragment, meter, pagesAhead);
+    return new RunningScan(calls, map.epoch(), shards, range, fragment, meter, pagesAhead, shares);
   }
 
   /// Removes all keys of a range on all shards.

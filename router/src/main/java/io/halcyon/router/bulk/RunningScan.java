@@ -13,6 +13,8 @@ import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.ShardCalls;
+import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.ShardScan;
@@ -25,6 +27,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One scan: asks all its shards at once, and each for its next page while the last one is looked
@@ -45,6 +48,7 @@ public final class RunningScan implements ShardScan {
   private final TrafficMeter meter;
   private final BlockingQueue<Answered> answers = new LinkedBlockingQueue<>();
   private final Semaphore pagesAhead;
+  private final Supplier<@Nullable Share> shares;
   private final Deque<Part> unasked = new ArrayDeque<>();
   private final List<Part> parts = new ArrayList<>();
   private int open;
@@ -76,7 +80,9 @@ public final class RunningScan implements ShardScan {
       BulkAccess.Range range,
       byte[] fragment,
       TrafficMeter meter,
-      Semaphore pagesAhead) {
+      Semaphore pagesAhead,
+      Supplier<@Nullable Share> shares) {
+    this.shares = shares;
     this.pagesAhead = pagesAhead;
     this.meter = meter;
     this.calls = calls;
@@ -90,13 +96,15 @@ public final class RunningScan implements ShardScan {
   }
 
   private void askAhead() {
-    while (!unasked.isEmpty() && pagesAhead.tryAcquire()) {
+    Share share = shares.get();
+    // A page that has come cannot wait for room any more.
+    while (!unasked.isEmpty() && (share == null || !share.crowded()) && pagesAhead.tryAcquire()) {
       permits++;
-      ask(unasked.remove());
+      ask(unasked.remove(), null);
     }
   }
 
-  private void ask(Part part) {
+  private void ask(Part part, @Nullable Share share) {
     Call call =
         Call.newBuilder()
             .setShardFragment(
@@ -108,7 +116,8 @@ public final class RunningScan implements ShardScan {
             .build();
     open++;
     meter.asked(part.shard);
-    CompletableFuture<CallResult> answer = calls.ask(OpKind.READ_CALL, call, part.shard, epoch);
+    CompletableFuture<CallResult> answer =
+        calls.ask(OpKind.READ_CALL, call, part.shard, epoch, share);
     part.asked = answer;
     var _ =
         answer.whenComplete((result, failure) -> answers.add(new Answered(part, result, failure)));
@@ -147,8 +156,12 @@ public final class RunningScan implements ShardScan {
   /// Returns the next page that a shard has evaluated; one at least is still to come.
   private Page page() {
     while (true) {
+      Share share = shares.get();
       if (open == 0) {
-        ask(unasked.remove());
+        if (share != null) {
+          share.reuse();
+        }
+        ask(unasked.remove(), share);
       }
       Answered answered = RunningStatement.during(Phase.READ, this::take);
       open--;
@@ -169,7 +182,12 @@ public final class RunningScan implements ShardScan {
         throw error(page.getFailure());
       }
       if (page.getBlockingCount() == 0) {
-        meter.received(page.getOutput().size());
+        int bytes = page.getOutput().size();
+        meter.received(bytes);
+        if (share != null && bytes > Room.SMALL_BYTES) {
+          share.reuse();
+          share.add(bytes);
+        }
         return new Page(answered.part, page);
       }
       meter.inVain();

@@ -1,6 +1,8 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.rpc.room.Share;
+import org.jspecify.annotations.Nullable;
 
 /// Receives the end of an operation: exactly one call, on an event loop or on the caller's thread,
 /// so it must not block.
@@ -13,5 +15,11 @@ public interface Completion {
   /// Returns whether anybody still waits; if not, no further try is made.
   default boolean wanted() {
     return true;
+  }
+
+  /// Returns what holds the room for a large answer, which only a read may have; null if there is
+  /// to be no waiting for that.
+  default @Nullable Share share() {
+    return null;
   }
 }

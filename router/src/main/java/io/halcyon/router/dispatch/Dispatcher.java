@@ -7,6 +7,8 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
+import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.room.Share;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// | a try ends with | then |
 /// |---|---|
 /// | an answer | done; the node is remembered as the leader |
+/// | a large answer without room, here or at the node | it is dropped, and asked for again when there is room here (ADR 62) |
 /// | NotLeader | ask the hinted node at once, else the next replica after a pause |
 /// | NotOwner | locate anew with a newer ring; a fixed shard fails, its caller splits anew |
 /// | Unavailable, Corrupted, broken stream | the next replica after a pause |
@@ -36,6 +39,7 @@ public final class Dispatcher {
 
   private final ClusterView view;
   private final NodeLinks links;
+  private final Room room;
   private final ScheduledExecutorService timers;
   private final PhysicalClock clock;
   private final RetryConfig config;
@@ -47,12 +51,14 @@ public final class Dispatcher {
   public Dispatcher(
       ClusterView view,
       NodeLinks links,
+      Room room,
       ScheduledExecutorService timers,
       PhysicalClock clock,
       RetryConfig config,
       DispatchEvents events) {
     this.view = view;
     this.links = links;
+    this.room = room;
     this.timers = timers;
     this.clock = clock;
     this.config = config;
@@ -229,8 +235,11 @@ public final class Dispatcher {
       case Failure.Blocked f -> unblock(operation, f);
       case Failure.Corrupted f -> elsewhere(operation, RetryCause.CORRUPTED, f);
       case Failure.ClockSkew f -> elsewhere(operation, RetryCause.CLOCK_SKEW, f);
-      case Failure.Overloaded f ->
+      case Failure.Overloaded f -> {
+        if (hasRoom(operation, f.answerBytes())) {
           pause(operation, RetryCause.OVERLOADED, f, f.retryAfter().toNanos());
+        }
+      }
       case Failure.Ambiguous f -> {
         operation.uncertain |= writes;
         elsewhere(operation, RetryCause.AMBIGUOUS, f);
@@ -248,6 +257,36 @@ public final class Dispatcher {
       case Failure.Unsupported f -> end(operation, f);
       case Failure.OfTransaction f -> end(operation, f);
     }
+  }
+
+  /// Takes room for an answer. If there is none, the operation waits for it and is tried again.
+  boolean hasRoom(Operation operation, int bytes) {
+    Share share = operation.completion.share();
+    int lacking = bytes - operation.roomBytes;
+    if (share == null || lacking <= 0) {
+      return true;
+    }
+    operation.roomBytes = bytes;
+    if (share.take(lacking)) {
+      return true;
+    }
+    Failure full = Failure.Overloaded.noRoom(bytes);
+    long since = clock.monotonicNanos();
+    boolean patient = operation.patienceNanos > 0;
+    share.await(
+        lacking,
+        patient ? since + operation.patienceNanos : operation.deadlineNanos,
+        () -> {
+          operation.deadlineNanos += patient ? clock.monotonicNanos() - since : 0;
+          again(operation, RetryCause.NO_ROOM, full);
+        },
+        () -> end(operation, full));
+    return false;
+  }
+
+  /// Returns the room for large messages of this router.
+  public Room room() {
+    return room;
   }
 
   private void notLeader(Operation operation, Failure.NotLeader failure) {

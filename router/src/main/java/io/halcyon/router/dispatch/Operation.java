@@ -4,6 +4,8 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
+import io.halcyon.rpc.room.Room;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One operation on its way: what to send, and where its tries stand. Made by whoever asks, then
@@ -17,8 +19,14 @@ public final class Operation implements FrameConnection.ReplyHandler {
   final byte[] body;
   final int offset;
   final int length;
-  final long deadlineNanos;
   final Completion completion;
+  long deadlineNanos;
+
+  /// How long it may wait for room beside its deadline; 0 if that holds for the wait, too.
+  long patienceNanos;
+
+  /// What it uses of its completion's share.
+  int roomBytes;
 
   /// Whether the shard follows from the token and the current ring, or is fixed with its epoch.
   boolean byToken;
@@ -60,6 +68,13 @@ public final class Operation implements FrameConnection.ReplyHandler {
     return this;
   }
 
+  /// Lets it wait a minute for room for its answer, without that time counting: for an operation
+  /// whose deadline is not a client's.
+  public Operation patient() {
+    patienceNanos = TimeUnit.MINUTES.toNanos(1);
+    return this;
+  }
+
   void begin(Dispatcher owner) {
     dispatcher = owner;
   }
@@ -70,15 +85,21 @@ public final class Operation implements FrameConnection.ReplyHandler {
     if (asking != null && !(anyReplica && attempts == 1)) {
       asking.confirmed(asked);
     }
-    completion.ok(answer);
+    if (answer.length <= Room.SMALL_BYTES || owner().hasRoom(this, answer.length)) {
+      completion.ok(answer);
+    }
   }
 
   @Override
   public void failed(Failure failure, boolean sent) {
+    owner().failed(this, failure, sent);
+  }
+
+  private Dispatcher owner() {
     Dispatcher owner = dispatcher;
     if (owner == null) {
-      throw new IllegalStateException("operation failed before it was sent");
+      throw new IllegalStateException("operation ended before it was sent");
     }
-    owner.failed(this, failure, sent);
+    return owner;
   }
 }

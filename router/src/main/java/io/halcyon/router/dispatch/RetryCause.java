@@ -11,5 +11,6 @@ public enum RetryCause {
   AMBIGUOUS,
   CORRUPTED,
   CLOCK_SKEW,
-  NO_ROUTE
+  NO_ROUTE,
+  NO_ROOM
 }

@@ -9,11 +9,13 @@ import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardMultiGetRequest;
 import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.rpc.room.Share;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Calls to shards whose answers are waited for. Thread-safe.
 public final class ShardCalls {
@@ -48,6 +50,12 @@ public final class ShardCalls {
 
   /// Asks a shard that is fixed by its epoch. Once the future is cancelled it is not asked again.
   public CompletableFuture<CallResult> ask(OpKind kind, Call call, int shard, long epoch) {
+    return ask(kind, call, shard, epoch, null);
+  }
+
+  /// The same for a read whose answer needs room.
+  public CompletableFuture<CallResult> ask(
+      OpKind kind, Call call, int shard, long epoch, @Nullable Share share) {
     byte[] body = call.toByteArray();
     CompletableFuture<CallResult> answered = new CompletableFuture<>();
     Completion whenDone =
@@ -70,9 +78,14 @@ public final class ShardCalls {
           public boolean wanted() {
             return !answered.isCancelled();
           }
+
+          @Override
+          public @Nullable Share share() {
+            return share;
+          }
         };
     dispatcher.sendToShard(
-        new Operation(kind, body, 0, body.length, deadline(), whenDone), shard, epoch);
+        new Operation(kind, body, 0, body.length, deadline(), whenDone).patient(), shard, epoch);
     return answered;
   }
 

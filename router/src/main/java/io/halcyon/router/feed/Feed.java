@@ -13,6 +13,7 @@ import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.Cursor;
 import io.halcyon.router.watch.Watch;
 import io.halcyon.router.watch.Watched;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.engine.FedSchema;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.session.Client.ClientGone;
@@ -44,6 +45,8 @@ final class Feed {
   private final FeedOutlet outlet;
   private final FeedRights rights;
   private final Changes changes;
+  // Holds the page or the messages that have yet to be told.
+  private final Share share;
   private final List<FeedEvent> told = new ArrayList<>();
   private int toldBytes;
   private Position position;
@@ -59,6 +62,7 @@ final class Feed {
     this.owner = owner;
     this.request = request;
     this.outlet = outlet;
+    this.share = owner.watches().room().share();
     this.rights = rights;
     this.changes = new Changes(request.getBefore());
     this.position = beginning();
@@ -126,7 +130,7 @@ final class Feed {
   /// @throws SqlError if the caller may not read any more what he follows
   /// @throws ClientGone if there is nobody to tell
   void run() {
-    try {
+    try (share) {
       // From here on the client can go on elsewhere.
       flush();
       while (!position.isOver()) {
@@ -158,7 +162,7 @@ final class Feed {
     byte[] start = last.length == 0 ? prefix : Arrays.copyOf(last, last.length + 1);
     byte[] end = Objects.requireNonNull(StoredKey.prefixEnd(prefix));
     long at = position.cursor().resolved();
-    StorageTransaction transaction = owner.storage().beginAt(at);
+    StorageTransaction transaction = owner.storage().beginAt(at, share);
     ScanPage page;
     try {
       page = transaction.scan(new ScanRequest(start, end, null, PAGE_ROWS, false));
@@ -175,6 +179,7 @@ final class Feed {
       position = position.scannedTo(source, ByteString.EMPTY);
     }
     flush();
+    share.keep(0);
   }
 
   private byte[] prefix(Source source) {
@@ -186,7 +191,7 @@ final class Feed {
 
   /// Tells changes until something has to be scanned, or the watch begun anew.
   private void follow() {
-    Inbox inbox = new Inbox();
+    Inbox inbox = new Inbox(share);
     List<ByteString> prefixes = new ArrayList<>();
     prefixes.add(VERSION);
     for (Source source : position.sources()) {
@@ -205,18 +210,26 @@ final class Feed {
     try {
       boolean goesOn = true;
       while (goesOn) {
-        Inbox.Item item = inbox.next();
+        goesOn = takeNext(inbox);
         watch.wake();
-        goesOn =
-            switch (item) {
-              case Inbox.Item.Message(var message) -> take(message);
-              case Inbox.Item.Ended(var why) -> beginsAnew(why);
-            };
       }
     } finally {
       listening = null;
+      inbox.close();
       watch.cancel();
     }
+  }
+
+  /// Returns whether the watch is to go on.
+  private boolean takeNext(Inbox inbox) {
+    return switch (inbox.next()) {
+      case Inbox.Item.Message(var message) -> {
+        boolean goesOn = take(message);
+        inbox.told(message);
+        yield goesOn;
+      }
+      case Inbox.Item.Ended(var why) -> beginsAnew(why);
+    };
   }
 
   /// A watch gives up when its client is slow. A feed has all the time of the gc window.
@@ -286,6 +299,6 @@ final class Feed {
     }
     told.clear();
     toldBytes = 0;
-    outlet.send(response.build());
+    outlet.send(response.build(), share);
   }
 }

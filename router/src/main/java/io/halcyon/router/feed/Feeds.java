@@ -5,12 +5,12 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
+import io.halcyon.router.transact.TransactionStorage;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.engine.StoredEngine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Client.ClientGone;
-import io.halcyon.sql.storage.Storage;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,14 +25,19 @@ public final class Feeds implements AutoCloseable {
 
   private final Watches watches;
   private final StoredEngine engine;
-  private final Storage storage;
+  private final TransactionStorage storage;
   private final Access access;
   private final int feedsMax;
   private final Set<Running> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   /// @param feedsMax feeds open at a time, at most
-  public Feeds(Watches watches, StoredEngine engine, Storage storage, Access access, int feedsMax) {
+  public Feeds(
+      Watches watches,
+      StoredEngine engine,
+      TransactionStorage storage,
+      Access access,
+      int feedsMax) {
     this.watches = watches;
     this.engine = engine;
     this.storage = storage;
@@ -126,7 +131,7 @@ public final class Feeds implements AutoCloseable {
     return engine;
   }
 
-  Storage storage() {
+  TransactionStorage storage() {
     return storage;
   }
 }

@@ -1,9 +1,12 @@
 package io.halcyon.router.feed;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.watch.WatchSink;
+import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.room.Share;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -11,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 /// it sends. Thread-safe.
 final class Inbox implements WatchSink {
   private static final int MESSAGES_MAX = 4;
+  private static final int BYTES_ENOUGH = 1 << 20;
 
   sealed interface Item {
     record Message(WatchResponse response) implements Item {}
@@ -19,15 +23,57 @@ final class Inbox implements WatchSink {
   }
 
   private final BlockingQueue<Item> items = new LinkedBlockingQueue<>();
+  private final Share share;
 
-  @Override
-  public boolean ready() {
-    return items.size() < MESSAGES_MAX;
+  /// Of the large messages that have yet to be told.
+  @GuardedBy("this")
+  private long bytes;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  /// @param share holds the room for large messages, and for nothing else until {@link #close}
+  Inbox(Share share) {
+    this.share = share;
   }
 
   @Override
-  public void send(WatchResponse message) {
-    items.add(new Item.Message(message));
+  public synchronized boolean ready() {
+    return items.size() < MESSAGES_MAX && bytes < BYTES_ENOUGH;
+  }
+
+  @Override
+  public synchronized void send(WatchResponse message) {
+    if (!closed) {
+      count(size(message));
+      items.add(new Item.Message(message));
+    }
+  }
+
+  /// A message that was taken is not needed any more.
+  synchronized void told(WatchResponse message) {
+    count(-size(message));
+  }
+
+  @GuardedBy("this")
+  private void count(long more) {
+    bytes += more;
+    if (more > 0) {
+      share.add(more);
+    } else if (more < 0) {
+      share.keep(bytes);
+    }
+  }
+
+  private static long size(WatchResponse message) {
+    return message.getSerializedSize() > Room.SMALL_BYTES ? message.getSerializedSize() : 0;
+  }
+
+  /// Nothing is taken any more.
+  synchronized void close() {
+    closed = true;
+    items.clear();
+    count(-bytes);
   }
 
   @Override

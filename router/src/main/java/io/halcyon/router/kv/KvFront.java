@@ -10,6 +10,7 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
+import io.halcyon.rpc.room.Share;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -124,10 +125,12 @@ public final class KvFront {
     final long deadlineNanos;
     final int size;
     private final Completion completion;
+    private final @Nullable Share share;
     private KvOperation operation;
 
     Tracked(OpRequest request, Completion completion) {
       this.completion = completion;
+      this.share = request.kind().writes() ? null : dispatcher.room().share();
       this.size = OPERATION_BYTES + request.bodyLength();
       this.deadlineNanos = startNanos + config.deadlineNanos(request.deadlineMillis());
       this.operation =
@@ -149,7 +152,9 @@ public final class KvFront {
     public void ok(byte[] body) {
       admission.release(size);
       events.completed(operation, dispatcher.nowNanos() - startNanos);
+      // Its way to the client holds room of its own from here on.
       completion.ok(body);
+      leave();
     }
 
     @Override
@@ -157,6 +162,24 @@ public final class KvFront {
       admission.release(size);
       events.failed(operation, failure, dispatcher.nowNanos() - startNanos);
       completion.failed(failure);
+      leave();
+    }
+
+    @Override
+    public @Nullable Share share() {
+      return share;
+    }
+
+    /// A write goes on for whoever asks for its outcome.
+    @Override
+    public boolean wanted() {
+      return share == null || completion.wanted();
+    }
+
+    private void leave() {
+      if (share != null) {
+        share.close();
+      }
     }
   }
 }

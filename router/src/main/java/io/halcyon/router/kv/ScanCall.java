@@ -15,6 +15,7 @@ import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.rpc.room.Share;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -177,6 +178,16 @@ final class ScanCall {
             } else {
               fail(failure);
             }
+          }
+
+          @Override
+          public @Nullable Share share() {
+            return completion.share();
+          }
+
+          @Override
+          public boolean wanted() {
+            return completion.wanted();
           }
         };
     Operation operation =

@@ -9,6 +9,7 @@ import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.router.shardmap.ShardMap;
+import io.halcyon.rpc.room.Share;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,16 @@ final class SplitCall {
           @Override
           public void failed(Failure failed) {
             ended(part, failed);
+          }
+
+          @Override
+          public @Nullable Share share() {
+            return completion.share();
+          }
+
+          @Override
+          public boolean wanted() {
+            return completion.wanted();
           }
         };
     Operation operation =

@@ -6,8 +6,10 @@ import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.session.Cursor;
+import io.halcyon.sql.session.KeptByName;
 import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.text.BinaryFormats;
@@ -18,20 +20,24 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The extended query protocol of one connection: statements and portals by name. Owned by the
 /// connection's thread.
 final class ExtendedQuery {
+  private static final int PORTAL_BYTES = 256;
+
+  /// An unnamed statement of more characters is kept as its text alone once its transaction is
+  /// over.
+  private static final int UNNAMED_CHARS_MAX = 2 << 10;
+
   private final SqlSession session;
   private final WireClient client;
   private final MessageReader reader;
   private final OpenSession open;
-  private final Map<String, Parsed> statements = new HashMap<>();
-  private final Map<String, Portal> portals = new HashMap<>();
+  private final KeptByName<Parsed> statements;
+  private final KeptByName<Portal> portals;
   private String text = "";
 
   /// The unnamed statement, from its Parse until a transaction ends or its client is told about it.
@@ -44,7 +50,12 @@ final class ExtendedQuery {
   ///
   /// @param statement null if the text has none
   /// @param prepared null for what the session itself runs
-  private record Parsed(String sql, @Nullable Statement statement, @Nullable Prepared prepared) {}
+  /// @param shelved the types of its parameters, if nothing else is kept but its text
+  private record Parsed(
+      String sql,
+      @Nullable Statement statement,
+      @Nullable Prepared prepared,
+      @Nullable List<SqlType> shelved) {}
 
   /// A statement with its parameters.
   private static final class Portal {
@@ -66,7 +77,8 @@ final class ExtendedQuery {
     this.client = client;
     this.reader = reader;
     this.open = open;
-    session.sharePrepared(statements.keySet());
+    this.statements = session.named().ofProtocol();
+    this.portals = session.named().portals();
   }
 
   /// Returns the text of the statement that was last spoken of.
@@ -89,12 +101,19 @@ final class ExtendedQuery {
       }
       declared.add(type);
     }
+    Parsed parsed = parse(name, sql, declared);
+    untold = name.isEmpty() ? parsed : null;
+    client.plain('1');
+  }
+
+  private Parsed parse(String name, String sql, List<SqlType> declared) {
+    open.room().awaitParsing(sql);
     Script script = Scripts.parse(sql);
     if (script.parts().size() > 1) {
       throw new SqlError(
           SqlState.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement");
     }
-    if (!name.isEmpty() && statements.containsKey(name)) {
+    if (!name.isEmpty() && statements.get(name) != null) {
       throw new SqlError(
           SqlState.DUPLICATE_PREPARED_STATEMENT,
           "prepared statement \"%s\" already exists".formatted(name));
@@ -105,10 +124,10 @@ final class ExtendedQuery {
         statement == null || (failed && SqlSession.isOwn(statement))
             ? null
             : session.prepare(statement, declared);
-    Parsed parsed = new Parsed(sql, statement, prepared);
-    statements.put(name, parsed);
-    untold = name.isEmpty() ? parsed : null;
-    client.plain('1');
+    Parsed parsed = new Parsed(sql, statement, prepared, null);
+    // What is made of the unnamed one has the room of its request.
+    statements.put(name, parsed, name.isEmpty() ? sql.length() : PreparedMemory.estimate(sql));
+    return parsed;
   }
 
   void bind(Message message) {
@@ -132,7 +151,8 @@ final class ExtendedQuery {
     }
     int[] results = formats(message);
     close(portals.remove(portal));
-    portals.put(portal, new Portal(parsed, parameters, results));
+    long bytes = portal.isEmpty() ? 0 : PORTAL_BYTES + 2L * message.size();
+    portals.put(portal, new Portal(parsed, parameters, results), bytes);
     client.plain('2');
   }
 
@@ -166,7 +186,8 @@ final class ExtendedQuery {
               : "prepared statement \"%s\" does not exist".formatted(name));
     }
     text = parsed.sql();
-    return parsed;
+    List<SqlType> shelved = parsed.shelved();
+    return shelved == null ? parsed : parse(name, parsed.sql(), shelved);
   }
 
   private Portal portal(String name) {
@@ -309,7 +330,7 @@ final class ExtendedQuery {
     boolean ofStatement = message.int8() == 'S';
     String name = message.text();
     if (ofStatement) {
-      statements.remove(name);
+      var _ = statements.remove(name);
     } else {
       close(portals.remove(name));
     }
@@ -320,13 +341,23 @@ final class ExtendedQuery {
   void transactionEnded() {
     untold = null;
     owed = null;
-    portals.values().forEach(ExtendedQuery::close);
-    portals.clear();
+    portals.clear().forEach(ExtendedQuery::close);
+    Parsed unnamed = statements.get("");
+    Prepared prepared = unnamed == null ? null : unnamed.prepared();
+    if (unnamed != null && prepared != null && unnamed.sql().length() > UNNAMED_CHARS_MAX) {
+      statements.replace("", new Parsed(unnamed.sql(), null, null, prepared.parameters()));
+    }
+    text = "";
+  }
+
+  /// Returns whether a portal has been suspended, which keeps the page that it is in.
+  boolean hasCursors() {
+    return session.state() != SqlSession.State.IDLE && portals.any(portal -> portal.cursor != null);
   }
 
   /// A simple query takes the place of the unnamed statement and portal.
   void simpleQueryBegins() {
     close(portals.remove(""));
-    statements.remove("");
+    var _ = statements.remove("");
   }
 }

@@ -10,16 +10,33 @@ import org.jspecify.annotations.Nullable;
 /// A message of a client, read from its start to its end. Every read is checked against the end.
 /// Not thread-safe.
 final class Message {
+  private static final char REPLACEMENT = 0xFFFD;
+
   private final char type;
   private final ByteBuffer bytes;
+  private final @Nullable SqlError refusal;
 
   Message(char type, byte[] bytes) {
+    this(type, bytes, null);
+  }
+
+  private Message(char type, byte[] bytes, @Nullable SqlError refusal) {
     this.type = type;
     this.bytes = ByteBuffer.wrap(bytes);
+    this.refusal = refusal;
+  }
+
+  /// Returns a message whose body was passed over: to read of it fails.
+  static Message refused(char type, SqlError why) {
+    return new Message(type, new byte[0], why);
   }
 
   char type() {
     return type;
+  }
+
+  int size() {
+    return bytes.capacity();
   }
 
   boolean hasMore() {
@@ -42,7 +59,9 @@ final class Message {
   }
 
   /// Reads text up to a zero byte.
+  @SuppressWarnings("ByteBufferBackingArray") // it wraps a whole array
   String text() {
+    need(0);
     int start = bytes.position();
     int end = start;
     while (end < bytes.limit() && bytes.get(end) != 0) {
@@ -53,6 +72,12 @@ final class Message {
     }
     ByteBuffer part = bytes.slice(start, end - start);
     bytes.position(end + 1);
+    String text = new String(bytes.array(), start, end - start, StandardCharsets.UTF_8);
+    // Else nothing was replaced. The decoder takes two bytes more for each character.
+    return text.indexOf(REPLACEMENT) < 0 ? text : strictly(part);
+  }
+
+  private static String strictly(ByteBuffer part) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(part).toString();
     } catch (CharacterCodingException e) {
@@ -75,12 +100,16 @@ final class Message {
 
   /// Reads what is left.
   byte[] rest() {
+    need(0);
     byte[] rest = new byte[bytes.remaining()];
     bytes.get(rest);
     return rest;
   }
 
   private void need(int count) {
+    if (refusal != null) {
+      throw refusal;
+    }
     if (count < 0 || bytes.remaining() < count) {
       throw violation();
     }

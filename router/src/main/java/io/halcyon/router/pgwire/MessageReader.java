@@ -4,12 +4,11 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Reads messages, whose lengths are checked before anything is made of them. Owned by the
-/// connection's thread.
+/// Reads messages, whose lengths are checked, and room is waited for, before anything is made of
+/// them. Owned by the connection's thread.
 final class MessageReader {
   private static final int LENGTH_BYTES = 4;
   private static final int STARTUP_BYTES_MAX = 10_000;
@@ -17,6 +16,7 @@ final class MessageReader {
 
   private final Buffer buffered;
   private final DataInputStream in;
+  private final ClientPace pace;
   private final int bytesMax;
 
   private static final class Buffer extends BufferedInputStream {
@@ -30,8 +30,9 @@ final class MessageReader {
     }
   }
 
-  MessageReader(InputStream in, int bytesMax) {
-    this.buffered = new Buffer(in);
+  MessageReader(InputStream in, ClientPace pace, int bytesMax) {
+    this.pace = pace;
+    this.buffered = new Buffer(pace.watch(in));
     this.in = new DataInputStream(buffered);
     this.bytesMax = bytesMax;
   }
@@ -65,10 +66,14 @@ final class MessageReader {
     if (length < LENGTH_BYTES || length - LENGTH_BYTES > most) {
       throw new SqlError(SqlState.PROTOCOL_VIOLATION, "invalid message length: " + length);
     }
-    byte[] bytes = in.readNBytes(length - LENGTH_BYTES);
-    if (bytes.length < length - LENGTH_BYTES) {
-      throw new EOFException();
+    try {
+      pace.awaitMessage(length - LENGTH_BYTES);
+    } catch (SqlError noRoom) {
+      in.skipNBytes(length - LENGTH_BYTES);
+      return Message.refused(type, noRoom);
     }
+    byte[] bytes = new byte[length - LENGTH_BYTES];
+    in.readFully(bytes);
     return new Message(type, bytes);
   }
 

@@ -11,8 +11,10 @@ import java.util.Arrays;
 final class MessageWriter {
   private static final int FLUSH_BYTES = 32 * 1024;
 
+  private static final int FIRST_BYTES = 8 * 1024;
+
   private final OutputStream out;
-  private byte[] buffer = new byte[8 * 1024];
+  private byte[] buffer = new byte[FIRST_BYTES];
   private int length;
   private int start;
 
@@ -81,6 +83,14 @@ final class MessageWriter {
       length = 0;
     } catch (IOException e) {
       throw new ClientGone(e);
+    }
+  }
+
+  /// Like {@link #flush}, at the end of an answer: what large rows have taken is not kept.
+  void finish() {
+    flush();
+    if (buffer.length > 2 * FLUSH_BYTES) {
+      buffer = new byte[FIRST_BYTES];
     }
   }
 

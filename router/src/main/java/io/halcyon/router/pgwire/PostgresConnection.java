@@ -33,11 +33,12 @@ final class PostgresConnection implements OpenSession.Control {
   private final Socket accepted;
   private final int processId;
   private final int secret;
+  private final ClientPace pace = new ClientPace();
   private Socket socket;
   private MessageReader reader;
   private MessageWriter writer;
   private volatile @Nullable SqlSession session;
-  private volatile boolean terminated;
+  private volatile OpenSession.@Nullable Ending terminated;
 
   @GuardedBy("this")
   private boolean ending;
@@ -53,8 +54,9 @@ final class PostgresConnection implements OpenSession.Control {
     this.socket = accepted;
     this.processId = processId;
     this.secret = secret;
-    this.reader = new MessageReader(accepted.getInputStream(), server.config().messageBytesMax());
-    this.writer = new MessageWriter(accepted.getOutputStream());
+    this.reader =
+        new MessageReader(accepted.getInputStream(), pace, server.config().messageBytesMax());
+    this.writer = new MessageWriter(pace.watch(accepted.getOutputStream()));
   }
 
   @Override
@@ -71,8 +73,8 @@ final class PostgresConnection implements OpenSession.Control {
   }
 
   @Override
-  public void terminate() {
-    terminated = true;
+  public void terminate(OpenSession.Ending why) {
+    terminated = why;
     cancel();
     stopReading();
   }
@@ -97,7 +99,7 @@ final class PostgresConnection implements OpenSession.Control {
   /// Takes note of whether it is between transactions; returns whether it has come to its end
   /// before or by that.
   private synchronized boolean ends(boolean restsNow) {
-    boolean over = terminated || (ending && (resting || restsNow));
+    boolean over = terminated != null || (ending && (resting || restsNow));
     resting = restsNow;
     return over;
   }
@@ -195,8 +197,8 @@ final class PostgresConnection implements OpenSession.Control {
     SSLSocket secured = tls.over(accepted);
     secured.startHandshake();
     socket = secured;
-    reader = new MessageReader(secured.getInputStream(), server.config().messageBytesMax());
-    writer = new MessageWriter(secured.getOutputStream());
+    reader = new MessageReader(secured.getInputStream(), pace, server.config().messageBytesMax());
+    writer = new MessageWriter(pace.watch(secured.getOutputStream()));
   }
 
   private void requireSecurity() {
@@ -219,6 +221,7 @@ final class PostgresConnection implements OpenSession.Control {
         OpenSession open = server.services().sql().session(engine, settings, who, caller, this)) {
       SqlSession opened = open.session();
       session = opened;
+      pace.serves(open);
       WireClient client = new WireClient(reader, writer, opened::context);
       greet(client, settings);
       Deliveries deliveries =
@@ -276,12 +279,19 @@ final class PostgresConnection implements OpenSession.Control {
       }
       // No notification is to be written beside this.
       deliveries.clientSpeaks();
-      client.error(
-          "FATAL",
-          new SqlError(
-              SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command"),
-          "");
+      client.error("FATAL", whyEnded(), "");
       client.flush();
+    }
+
+    private SqlError whyEnded() {
+      if (terminated == OpenSession.Ending.EVICTED) {
+        return new SqlError(
+                SqlState.OUT_OF_MEMORY, "terminating connection because others need its memory")
+            .withHint(
+                "Go on with cursors and COPY without long pauses, or give the router more heap.");
+      }
+      return new SqlError(
+          SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
     }
 
     /// Returns what the client says next; null if it says nothing any more.
@@ -343,7 +353,7 @@ final class PostgresConnection implements OpenSession.Control {
           }
         }
       } catch (SqlError e) {
-        if (terminated && e.sqlState().equals(SqlState.QUERY_CANCELED)) {
+        if (terminated != null && e.sqlState().equals(SqlState.QUERY_CANCELED)) {
           // The client's last news is why its session ends.
           return true;
         }
@@ -356,7 +366,7 @@ final class PostgresConnection implements OpenSession.Control {
         failed(message, new SqlError(SqlState.INTERNAL_ERROR, "internal error: " + e), sql);
       }
       if (isLast(message)) {
-        open.idle();
+        open.idle(extended.hasCursors());
         deliveries.ready(state());
       }
       return true;
@@ -383,6 +393,7 @@ final class PostgresConnection implements OpenSession.Control {
       extended.simpleQueryBegins();
       client.use(new int[0], true);
       try (var _ = open.begin(sql)) {
+        open.room().awaitParsing(sql);
         session.query(sql, client);
       }
       if (session.state() == SqlSession.State.IDLE) {

@@ -245,7 +245,7 @@ final class WireClient implements Client {
   /// Ends an answer.
   void ready(char state) {
     writer.begin('Z').int8(state).end();
-    writer.flush();
+    writer.finish();
   }
 
   void flush() {

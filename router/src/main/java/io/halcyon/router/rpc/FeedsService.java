@@ -10,6 +10,7 @@ import io.halcyon.proto.v1.FollowResponse;
 import io.halcyon.router.feed.FeedOutlet;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.rpc.Failures;
+import io.halcyon.rpc.room.Share;
 
 /// The public service of change feeds. Runs on event loops and never blocks; what blocks are the
 /// feeds' own threads.
@@ -46,8 +47,8 @@ final class FeedsService extends FeedsGrpc.FeedsImplBase {
 
   private record CallOutlet(PatientCall<FollowResponse> back) implements FeedOutlet {
     @Override
-    public void send(FollowResponse response) {
-      back.send(response);
+    public void send(FollowResponse response, Share share) {
+      back.send(response, share);
     }
 
     @Override

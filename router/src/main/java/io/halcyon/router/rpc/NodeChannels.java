@@ -1,6 +1,7 @@
 package io.halcyon.router.rpc;
 
 import io.grpc.ManagedChannel;
+import io.halcyon.rpc.ChannelConfig;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
 import java.util.Collection;
@@ -21,7 +22,8 @@ final class NodeChannels implements AutoCloseable {
   ///
   /// @throws IllegalArgumentException if the address is malformed
   ManagedChannel to(String address) {
-    return byAddress.computeIfAbsent(address, wanted -> Channels.open(wanted, loops));
+    return byAddress.computeIfAbsent(
+        address, wanted -> Channels.open(wanted, ChannelConfig.NARROW, loops));
   }
 
   /// Closes the channels to all other addresses once their calls have ended.

@@ -3,10 +3,12 @@ package io.halcyon.router.rpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.rpc.Failures;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.session.Client.ClientGone;
 import java.io.EOFException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// A call as the way back to its client: whoever sends waits while the transport is full.
 ///
@@ -40,11 +42,16 @@ final class PatientCall<A> {
     }
   }
 
+  /// @param share what the sender holds meanwhile, if anything: it is given up if the client stalls
+  ///   while others lack that
   /// @throws ClientGone if there is nobody to send to any more
-  void send(A response) {
+  void send(A response, @Nullable Share share) {
     lock.lock();
     try {
       while (!gone && !call.isReady()) {
+        if (share != null) {
+          share.stalled(this::gone);
+        }
         changed.await();
       }
       if (gone) {
@@ -55,6 +62,9 @@ final class PatientCall<A> {
       throw new ClientGone(e);
     } finally {
       lock.unlock();
+    }
+    if (share != null) {
+      share.moved();
     }
     call.onNext(response);
   }

@@ -14,6 +14,7 @@ final class PipelineHandler implements FrameHandler {
   private final KvFront front;
   private final KeyGuard guard;
   private final HlcExchange hlc;
+  private volatile boolean closed;
 
   PipelineHandler(KvFront front, KeyGuard guard, HlcExchange hlc) {
     this.front = front;
@@ -36,11 +37,21 @@ final class PipelineHandler implements FrameHandler {
           public void failed(Failure failure) {
             responder.fail(failure);
           }
+
+          @Override
+          public boolean wanted() {
+            return !closed;
+          }
         });
   }
 
   @Override
   public void frameEnd() {}
+
+  @Override
+  public void closed() {
+    closed = true;
+  }
 
   @Override
   public long hlc() {

@@ -21,6 +21,7 @@ import io.halcyon.rpc.FrameServerConfig;
 import io.halcyon.rpc.HlcExchange;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
+import io.halcyon.rpc.room.Room;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -30,6 +31,9 @@ public final class RouterServer implements AutoCloseable {
   private static final Duration CONVOY_MAX = Duration.ofMillis(1);
 
   /// What is served.
+  ///
+  /// @param room for large messages on their way to clients
+  /// @param incoming for those that have arrived in part
   public record Services(
       KvFront front,
       Transactions transactions,
@@ -44,7 +48,9 @@ public final class RouterServer implements AutoCloseable {
       Loader loader,
       TableRestores tables,
       HlcExchange hlc,
-      Access access) {}
+      Access access,
+      Room room,
+      Room incoming) {}
 
   private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
 
@@ -60,7 +66,8 @@ public final class RouterServer implements AutoCloseable {
   public static RouterServer start(RpcServerConfig config, EventLoops loops, Services services)
       throws IOException {
     FrameServer frames =
-        new FrameServer(FrameServerConfig.DEFAULT.withConvoyMax(CONVOY_MAX), loops);
+        new FrameServer(
+            FrameServerConfig.DEFAULT.withConvoyMax(CONVOY_MAX), services.room(), loops);
     Access access = services.access();
     KvService kv = new KvService(services.front(), services.watches(), access);
     RpcServer server =
@@ -89,6 +96,7 @@ public final class RouterServer implements AutoCloseable {
                 new BackupService(services.exporter(), services.loader(), services.tables())
                     .bindService())
             .frames(frames)
+            .bounded(services.room(), services.incoming(), _ -> true)
             .start();
     server.serving(false);
     return new RouterServer(server);

@@ -7,6 +7,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.SqlGrpc;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
+import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.sql.Outlet;
 import io.halcyon.router.sql.SqlConversation;
 import io.halcyon.router.sql.SqlSessions;
@@ -76,7 +77,7 @@ final class SqlService extends SqlGrpc.SqlImplBase {
       ServerCallStreamObserver<SqlResponse> call, PatientCall<SqlResponse> back) implements Outlet {
     @Override
     public void send(SqlResponse response) {
-      back.send(response);
+      back.send(response, OpenSession.shareOfThread());
     }
 
     @Override

@@ -92,6 +92,11 @@ final class UnaryCalls {
     }
 
     @Override
+    public boolean wanted() {
+      return !(observer instanceof ServerCallStreamObserver<R> call && call.isCancelled());
+    }
+
+    @Override
     public void failed(Failure failure) {
       observer.onError(Failures.exception(failure));
     }

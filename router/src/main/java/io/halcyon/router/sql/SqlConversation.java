@@ -52,6 +52,7 @@ public final class SqlConversation implements OpenSession.Control {
   private final Caller caller;
   // Bounded by the flow control of the call; empty: there are no more.
   private final BlockingQueue<Optional<SqlRequest>> requests = new LinkedBlockingQueue<>();
+  private final LargeRequests large;
   private final Set<Long> cancelled = ConcurrentHashMap.newKeySet();
   private final StatementCache statements = new StatementCache();
   private final Object lock = new Object();
@@ -73,6 +74,7 @@ public final class SqlConversation implements OpenSession.Control {
   SqlConversation(Outlet outlet, SqlServices services, int processId, Caller caller) {
     this.caller = caller;
     this.outlet = outlet;
+    this.large = new LargeRequests(services.open().room());
     this.services = services;
     this.processId = processId;
   }
@@ -83,7 +85,7 @@ public final class SqlConversation implements OpenSession.Control {
       cancel(request);
       outlet.takeOneMore();
     } else {
-      requests.add(Optional.of(request));
+      requests.add(Optional.of(large.admit(request)));
     }
   }
 
@@ -128,8 +130,12 @@ public final class SqlConversation implements OpenSession.Control {
   }
 
   @Override
-  public void terminate() {
-    dismiss("the session was ended by pg_terminate_backend()");
+  public void terminate(OpenSession.Ending why) {
+    dismiss(
+        switch (why) {
+          case ORDERED -> "the session was ended by pg_terminate_backend()";
+          case EVICTED -> "the session was ended: it has stalled, and others need its memory";
+        });
     cancel();
   }
 
@@ -173,6 +179,8 @@ public final class SqlConversation implements OpenSession.Control {
     } catch (RuntimeException | LinkageError | InvariantViolation e) {
       log.atError().setCause(e).log("a session of SQL broke");
       outlet.fail(new Failure.Internal("the session broke: " + e));
+    } finally {
+      large.close();
     }
   }
 
@@ -292,10 +300,12 @@ public final class SqlConversation implements OpenSession.Control {
       current = id;
     }
     try {
+      large.begin(request, shown.room());
       // Who has come since the request was taken has found nothing to cancel.
       if (cancelled.remove(id) || gone || dismissal != null) {
         throw SqlError.cancelled();
       }
+      shown.room().awaitParsing(sql);
       if (request.hasExecute()) {
         try (var _ = shown.begin(sql)) {
           execute(execute, session, client);
@@ -320,7 +330,7 @@ public final class SqlConversation implements OpenSession.Control {
         session.answered();
       }
     }
-    shown.idle();
+    shown.idle(false);
     send(id, end.setTransaction(transaction(session)).build());
   }
 

@@ -8,6 +8,7 @@ import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.siblings.ClusterSessions;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.engine.SqlEngine;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
@@ -28,7 +29,8 @@ public record SqlServices(
     IntSupplier processIds,
     Access access,
     OpenSessions open,
-    ClusterSessions everywhere) {
+    ClusterSessions everywhere,
+    PreparedMemory prepared) {
   /// Makes a session of what {@link #engine} has opened, for the calling thread to serve.
   public OpenSession session(
       EngineSession opened,
@@ -43,7 +45,8 @@ public record SqlServices(
             who,
             () -> Calendar.ofUnixMillis(clock.millis()),
             timeouts,
-            everywhere);
+            everywhere,
+            prepared);
     return open.open(session, caller.from(), control);
   }
 }

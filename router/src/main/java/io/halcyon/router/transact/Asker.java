@@ -6,6 +6,7 @@ import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Statement;
@@ -21,6 +22,7 @@ final class Asker {
 
   private final TransactionDriver driver;
   private final Coordinator coordinator;
+  private final Supplier<@Nullable Share> shares;
   private volatile boolean cancelled;
 
   // On the strand: who waits for the statement under way, and what that is.
@@ -31,7 +33,9 @@ final class Asker {
   // On the strand: what is said as soon as a read has ended that nobody waits for any more.
   private @Nullable Runnable next;
 
-  Asker(TransactionDriver driver) {
+  /// @param shares tells the owning thread what holds the room for the rows that it reads next
+  Asker(TransactionDriver driver, Supplier<@Nullable Share> shares) {
+    this.shares = shares;
     this.driver = driver;
     this.coordinator = driver.coordinator();
   }
@@ -79,7 +83,8 @@ final class Asker {
 
   Answer ask(Statement statement) {
     CompletableFuture<Answer> answered = new CompletableFuture<>();
-    driver.strand().execute(() -> say(statement, answered));
+    Share share = shares.get();
+    driver.strand().execute(() -> say(statement, share, answered));
     return OpenSession.awaiting(
         () -> RunningStatement.during(phase(statement), () -> await(answered)),
         () -> driver.strand().execute(this::reminded));
@@ -117,19 +122,24 @@ final class Asker {
     };
   }
 
-  private void say(Statement statement, CompletableFuture<Answer> answered) {
+  private void say(Statement statement, @Nullable Share share, CompletableFuture<Answer> answered) {
     Failure refused = cancelled ? cancellation() : driver.ended();
     if (refused != null) {
       answered.completeExceptionally(new HalcyonException(refused));
       return;
     }
     if (underWay != null) {
-      next = () -> say(statement, answered);
+      next = () -> say(statement, share, answered);
       return;
     }
     underWay = statement;
     waiter = answered;
     reminders = 0;
+    if (share != null) {
+      // Rows that a statement keeps beyond its next read are counted by its own budget.
+      share.reuse();
+    }
+    driver.readInto(share);
     driver.say(
         statement,
         new TransactionDriver.Hearer() {

@@ -5,9 +5,6 @@ import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.txn.coordinator.Effect;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
-import io.halcyon.txn.record.Row;
-import io.halcyon.txn.record.Value;
-import java.util.List;
 
 /// Tells a meter of a transaction's reads and locks. Stateless.
 final class MeteredCalls {
@@ -22,10 +19,8 @@ final class MeteredCalls {
     return new ShardCalls.Reply() {
       @Override
       public void answered(Response response) {
-        if (response instanceof Response.Rows read) {
-          meter.received(bytes(read.rows()));
-        } else if (response instanceof Response.Locked locked) {
-          meter.received(bytes(locked.rows()));
+        if (response instanceof Response.Rows || response instanceof Response.Locked) {
+          meter.received(response.rowBytes());
         } else {
           meter.inVain();
         }
@@ -38,14 +33,5 @@ final class MeteredCalls {
         reply.failed(failure);
       }
     };
-  }
-
-  private static long bytes(List<Row> rows) {
-    long bytes = 0;
-    for (Row row : rows) {
-      Value value = row.version().value();
-      bytes += row.key().bytes().length + (value == null ? 0L : value.bytes().length);
-    }
-    return bytes;
   }
 }

@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
 import io.halcyon.router.dispatch.LoopTimer;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
@@ -46,7 +48,24 @@ final class OneShot {
     }
   }
 
+  /// Gives the room of what was read back with the answer.
+  private record Leaving(OneShots.Reply reply, Share share) implements OneShots.Reply {
+    @Override
+    public void answered(OneShotResponse response) {
+      try (share) {
+        reply.answered(response);
+      }
+    }
+
+    @Override
+    public void failed(Failure failure) {
+      share.close();
+      reply.failed(failure);
+    }
+  }
+
   private final Transactions transactions;
+  private final Share share;
   private final Program program;
   private final OneShots.Reply reply;
   private final Strand strand = new Strand();
@@ -65,8 +84,10 @@ final class OneShot {
       OneShots.Reply reply) {
     this.transactions = transactions;
     this.program = program;
-    this.reply = reply;
+    this.share = transactions.dispatcher().room().share();
+    this.reply = new Leaving(reply, share);
     this.driver = transactions.begin(strand, settings, start, origin);
+    driver.readInto(share);
     this.run = newRun();
   }
 
@@ -252,6 +273,7 @@ final class OneShot {
       return;
     }
     run = newRun();
+    share.reuse();
     say(new Statement.Restart(), _ -> read());
   }
 }

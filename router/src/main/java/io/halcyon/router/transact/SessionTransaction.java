@@ -10,6 +10,7 @@ import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.TxnResponse;
 import io.halcyon.proto.v1.TxnRolledBack;
 import io.halcyon.proto.v1.TxnScan;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Statement;
@@ -213,16 +214,21 @@ final class SessionTransaction {
       Statement statement,
       Consumer<TxnResponse.Builder> reply,
       Function<Answer, TxnResponse.Builder> success) {
+    Share share = transactions.dispatcher().room().share();
+    driver.readInto(share);
     driver.say(
         statement,
         new TransactionDriver.Hearer() {
           @Override
           public void answered(Answer answer) {
-            reply.accept(response(answer, success));
+            try (share) {
+              reply.accept(response(answer, success));
+            }
           }
 
           @Override
           public void refused(Failure failure) {
+            share.close();
             over = failure;
             reply.accept(Answers.failed(failure, false));
           }

@@ -7,10 +7,12 @@ import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txnwire.TxnCodec;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// Sends requests of the transaction protocol to the leaders of shards. The dispatcher looks for
 /// the leader; who asked decides what to do when that takes too long. Thread-safe; never blocks.
@@ -32,6 +34,11 @@ final class ShardCalls {
   }
 
   void send(ShardId shard, long epoch, Request request, Reply reply) {
+    send(shard, epoch, request, reply, null);
+  }
+
+  /// @param share holds the room for rows that are answered
+  void send(ShardId shard, long epoch, Request request, Reply reply, @Nullable Share share) {
     byte[] body;
     try {
       body = TxnCodec.encode(request);
@@ -40,13 +47,15 @@ final class ShardCalls {
       return;
     }
     long deadline = dispatcher.nowNanos() + timeoutNanos;
+    boolean reads = request instanceof Request.Read || request instanceof Request.Lock;
+    Decoding decoding = new Decoding(shard, reply, reads ? share : null);
     dispatcher.sendToShard(
-        new Operation(OpKind.TXN_CALL, body, 0, body.length, deadline, new Decoding(shard, reply)),
+        new Operation(OpKind.TXN_CALL, body, 0, body.length, deadline, decoding).patient(),
         shard.value(),
         epoch);
   }
 
-  private record Decoding(ShardId shard, Reply reply) implements Completion {
+  private record Decoding(ShardId shard, Reply reply, @Nullable Share share) implements Completion {
     @Override
     public void ok(byte[] body) {
       Response response;

@@ -9,6 +9,7 @@ import io.halcyon.core.ring.Tokens;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -45,6 +46,7 @@ final class StoredTransaction implements StorageTransaction {
   private final BulkAccess bulk;
   private final TransactionDriver driver;
   private final Asker asker;
+  private final Supplier<@Nullable Share> shares;
   private final Coordinator coordinator;
   private long readTimestamp;
   private boolean validating;
@@ -52,11 +54,17 @@ final class StoredTransaction implements StorageTransaction {
   private volatile @Nullable RunningScan atShards;
   private @Nullable TrafficMeter meter;
 
-  StoredTransaction(Transactions transactions, TransactionDriver driver, BulkAccess bulk) {
+  /// @param shares tells the owning thread what holds the room for the rows that it reads next
+  StoredTransaction(
+      Transactions transactions,
+      TransactionDriver driver,
+      BulkAccess bulk,
+      Supplier<@Nullable Share> shares) {
+    this.shares = shares;
     this.clock = transactions.clock();
     this.bulk = bulk;
     this.driver = driver;
-    this.asker = new Asker(driver);
+    this.asker = new Asker(driver, shares);
     this.coordinator = driver.coordinator();
   }
 
@@ -181,7 +189,8 @@ final class StoredTransaction implements StorageTransaction {
             Answer.Rows.class);
     readTimestamp = rows.readAt();
     BulkAccess.Range range = new BulkAccess.Range(start, end, part, readTimestamp);
-    RunningScan scan = bulk.scan(range, fragment, meter == null ? new TrafficMeter() : meter);
+    RunningScan scan =
+        bulk.scan(range, fragment, meter == null ? new TrafficMeter() : meter, shares);
     atShards = scan;
     return scan;
   }

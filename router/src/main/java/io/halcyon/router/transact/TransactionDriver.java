@@ -3,6 +3,7 @@ package io.halcyon.router.transact;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.router.activity.TrafficMeter;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Effect;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// | an answer | `Answered` |
 /// | no leader, no answer, overload, a leader without its lease | `Undelivered`: it asks again |
 /// | `NotOwner` | `Undelivered`: it asks the key's owner by then, and reads anew what was read in part |
-/// | a refusal that lasts (`Invalid`, `OutOfRange`, ...) | the statement is given up |
+/// | a refusal that lasts (`Invalid`, `OutOfRange`, ...), or no room for its rows for a minute | the statement is given up |
 ///
 /// A statement that is given up ends the transaction, without effect; a commit that has asked for a
 /// decision is only given up while it waits for a lock.
@@ -67,6 +68,7 @@ final class TransactionDriver {
   private @Nullable Failure deserted;
   private boolean gone;
   private @Nullable TrafficMeter meter;
+  private @Nullable Share share;
 
   TransactionDriver(
       Transactions transactions,
@@ -143,6 +145,11 @@ final class TransactionDriver {
   /// Has reads and locks counted from now on.
   void meter(TrafficMeter by) {
     meter = by;
+  }
+
+  /// Has large rows take their room by a share from now on; null for none.
+  void readInto(@Nullable Share by) {
+    share = by;
   }
 
   /// All keys that there may be in a span have one token.
@@ -248,7 +255,8 @@ final class TransactionDriver {
             send.shard(),
             routing.epoch(send.request()),
             send.request(),
-            meter == null ? reply : MeteredCalls.counted(send, reply, meter));
+            meter == null ? reply : MeteredCalls.counted(send, reply, meter),
+            share);
   }
 
   private void failedCall(Effect.Send send, Failure failure) {
@@ -266,7 +274,8 @@ final class TransactionDriver {
         routing.refused(send.request());
       }
     }
-    if (lasting(failure) && inStatement(send.request()) && end(failure)) {
+    boolean givenUp = lasting(failure) || (lacksRoom(failure) && coordinator.awaits(send.call()));
+    if (givenUp && inStatement(send.request()) && end(failure)) {
       return;
     }
     if (lasting(failure)) {
@@ -278,6 +287,14 @@ final class TransactionDriver {
     }
     input(new Input.Undelivered(send.call()));
     transactions.afterRest(this);
+  }
+
+  /// Returns whether a call has waited for room in vain, rather than been left by its statement.
+  private boolean lacksRoom(Failure failure) {
+    return failure instanceof Failure.Overloaded full
+        && full.answerBytes() > 0
+        && share != null
+        && !share.isClosed();
   }
 
   private static boolean lasting(Failure failure) {

@@ -7,6 +7,7 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.watch.ChangedKeys;
 import io.halcyon.router.watch.Watches;
+import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyWatch;
@@ -21,6 +22,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// SQL's transactions over the router's. Thread-safe; blocks until keys can be located.
 public final class TransactionStorage implements Storage {
@@ -56,20 +59,38 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public StorageTransaction begin(TransactionMode mode) {
+    return begin(mode, TransactionStorage::noShare);
+  }
+
+  @Override
+  public StorageTransaction beginForClient(TransactionMode mode) {
+    return begin(mode, OpenSession::shareOfThread);
+  }
+
+  private StorageTransaction begin(TransactionMode mode, Supplier<@Nullable Share> shares) {
     Long asOf = mode.asOfMicros();
-    return begin(mode, asOf == null ? 0 : past(asOf));
+    return begin(mode, asOf == null ? 0 : past(asOf), shares);
   }
 
   @Override
   public StorageTransaction beginAt(long timestamp) {
-    return begin(TransactionMode.LOOK, timestamp);
+    return begin(TransactionMode.LOOK, timestamp, TransactionStorage::noShare);
+  }
+
+  /// The same for a client, whose large reads wait for room.
+  public StorageTransaction beginAt(long timestamp, Share share) {
+    return begin(TransactionMode.LOOK, timestamp, () -> share);
   }
 
   @Override
   public StorageTransaction keeper(Duration lockTimeout) {
     TransactionMode mode =
         new TransactionMode(TransactionMode.Isolation.READ_COMMITTED, false, false, null, 0);
-    return begin(mode, 0, transactions.config().ofKeeper(lockTimeout.toMillis()));
+    return begin(
+        mode,
+        0,
+        transactions.config().ofKeeper(lockTimeout.toMillis()),
+        TransactionStorage::noShare);
   }
 
   @Override
@@ -82,11 +103,17 @@ public final class TransactionStorage implements Storage {
     return ChangedKeys.after(watches, prefixes, after);
   }
 
-  private StorageTransaction begin(TransactionMode mode, long readAt) {
-    return begin(mode, readAt, transactions.config().coordinator(mode.lockTimeoutMillis(), 0, 0));
+  private StorageTransaction begin(
+      TransactionMode mode, long readAt, Supplier<@Nullable Share> shares) {
+    return begin(
+        mode, readAt, transactions.config().coordinator(mode.lockTimeoutMillis(), 0, 0), shares);
   }
 
-  private StorageTransaction begin(TransactionMode mode, long readAt, CoordinatorConfig settings) {
+  private StorageTransaction begin(
+      TransactionMode mode,
+      long readAt,
+      CoordinatorConfig settings,
+      Supplier<@Nullable Share> shares) {
     awaitRouting();
     Isolation isolation = isolation(mode, readAt != 0);
     Coordinator.Start start =
@@ -96,7 +123,13 @@ public final class TransactionStorage implements Storage {
     boolean readOnly = mode.readOnly() || readAt != 0;
     Origin origin = new Origin("", "sql", isolation, readOnly, OpenSession.ofThread());
     TransactionDriver driver = transactions.begin(strand, settings, start, origin);
-    return new StoredTransaction(transactions, driver, bulk);
+    return new StoredTransaction(transactions, driver, bulk, shares);
+  }
+
+  /// What the router reads for itself, such as the catalog, waits for no room: those who hold room
+  /// may be waiting for it.
+  private static @Nullable Share noShare() {
+    return null;
   }
 
   private void awaitRouting() {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// A lane whose stream ends is opened again, on the new leader, from the lane's last resolved
 /// timestamp. When the ring moves, all lanes begin anew after what has been emitted. Flow control
 /// goes end to end: a client that does not read lets the buffer fill, then shards are not asked for
-/// more; a client that stays so for too long is told to resume later.
+/// more; a client that stays so for too long is told to resume later. One that finds no room for
+/// its buffer is *suspended*: it has no lanes until its turn has come ({@link BufferRoom}).
 ///
 /// Owned by its event loop: every method but {@link #start}, {@link #wake} and {@link #cancel} runs
 /// there.
@@ -42,6 +43,9 @@ public final class Watch {
     long asked;
     long heardNanos;
 
+    /// Whether more is about to come: it has yet to say something, or has told changes last.
+    boolean busy = true;
+
     /// When its resolved timestamp last moved, or was last helped to.
     long movedNanos;
 
@@ -63,6 +67,8 @@ public final class Watch {
   private final WatchSink sink;
   private final Watches owner;
   private final int progressMillis;
+  private final BufferRoom room;
+  private final Runnable evict;
 
   private final List<Lane> lanes = new ArrayList<>();
   private WatchMerge merge;
@@ -70,6 +76,7 @@ public final class Watch {
   private int rounds;
   private int generation;
   private boolean opened;
+  private boolean suspended;
   private boolean ended;
   private long sentNanos;
   private long takenNanos;
@@ -84,6 +91,8 @@ public final class Watch {
     this.watched = watched;
     this.sink = sink;
     this.progressMillis = watched.progressMillis();
+    this.room = new BufferRoom(owner.room(), config.bufferBytesMax());
+    this.evict = () -> loop.execute(this::suspend);
     this.merge = merge(0, watched.after());
   }
 
@@ -221,13 +230,51 @@ public final class Watch {
     }
     lane.pauses = 0;
     lane.withheld++;
+    lane.busy = message.getEventsCount() > 0;
     rounds = 1;
     lane.route.confirmed(lane.asked);
     if (!merge.add(lane.index, message)) {
       laneEnded(lane, attempt, new Failure.Internal("changes out of order"));
       return;
     }
+    if (!room.holds(merge.bufferedBytes(), lane.heardNanos)) {
+      suspend();
+    }
     drain();
+  }
+
+  private void suspend() {
+    if (ended || suspended) {
+      return;
+    }
+    suspended = true;
+    generation++;
+    closeLanes();
+    room.dropped(merge.bufferedBytes());
+    merge = merge(0, merge.emitted());
+  }
+
+  private void resume() {
+    room.granted(dispatcher.nowNanos());
+    suspended = false;
+    rounds = 0;
+    restart();
+  }
+
+  /// Waits for its turn, once the client takes messages; and lets him know meanwhile that the
+  /// stream lives.
+  private void whileSuspended() {
+    long now = dispatcher.nowNanos();
+    room.await(
+        now,
+        () -> loop.execute(this::resume),
+        () -> loop.execute(() -> finish(overloaded("the router has no memory for the watch"))));
+    takenNanos = now;
+    if (opened && now - sentNanos >= progressMillis * PROGRESS_SLACK_NANOS) {
+      sentNanos = now;
+      sink.send(
+          WatchResponse.newBuilder().setResolvedTimestamp(merge.emitted().resolved()).build());
+    }
   }
 
   private void laneEnded(Lane lane, int attempt, Failure failure) {
@@ -271,6 +318,12 @@ public final class Watch {
 
   /// Sends what is complete as far as the client takes it, then lets the shards go on.
   private void drain() {
+    if (suspended) {
+      if (!ended && sink.ready()) {
+        whileSuspended();
+      }
+      return;
+    }
     while (!ended && sink.ready()) {
       long now = dispatcher.nowNanos();
       boolean progress = !opened || now - sentNanos >= progressMillis * PROGRESS_SLACK_NANOS;
@@ -287,9 +340,13 @@ public final class Watch {
       opened = true;
       sentNanos = now;
       takenNanos = now;
+      room.stalled(false, evict);
       sink.send(message);
     }
     if (!ended) {
+      boolean busy = lanes.isEmpty() || lanes.stream().anyMatch(lane -> lane.busy);
+      room.drained(merge.bufferedBytes(), busy, dispatcher.nowNanos());
+      room.stalled(!sink.ready(), evict);
       pull();
     }
   }
@@ -354,6 +411,7 @@ public final class Watch {
     }
     ended = true;
     closeLanes();
+    room.close();
     if (failure != null) {
       sink.end(failure);
     }

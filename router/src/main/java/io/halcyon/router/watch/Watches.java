@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
+import io.halcyon.rpc.room.Room;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,6 +69,11 @@ public final class Watches implements AutoCloseable {
 
   void ended(Watch watch) {
     open.remove(watch);
+  }
+
+  /// Returns the room for large messages.
+  public Room room() {
+    return dispatcher.room();
   }
 
   Dispatcher dispatcher() {

@@ -24,7 +24,8 @@ class RunningScanTest {
           access.scan(
               new BulkAccess.Range(start, end, null, harness.cluster.now()),
               new byte[0],
-              new TrafficMeter())) {
+              new TrafficMeter(),
+              () -> null)) {
         assertThatThrownBy(scan::next)
             .asInstanceOf(InstanceOfAssertFactories.type(SqlError.class))
             .extracting(SqlError::sqlState)

@@ -3,9 +3,12 @@ package io.halcyon.router.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.fake.FakeLinks.Fault;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.router.fake.Outcome;
+import io.halcyon.rpc.room.Share;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +45,39 @@ class DispatcherTest {
 
     assertThat(harness.cluster.asked(leader)).isEqualTo(before + 10);
     assertThat(askedInAll() - harness.cluster.asked(leader)).isEqualTo(others);
+  }
+
+  @Test
+  void aLargeAnswerWithoutRoomIsAskedForAgainWhenThereIsSomeAndSmallOnesPass() {
+    String large = "x".repeat(100_000);
+    harness.put("large", large).body();
+    harness.put("small", "1").body();
+    Outcome waiting;
+    try (Share others = harness.room.share()) {
+      others.add(harness.room.bytesMax());
+
+      waiting = harness.get("large");
+      while (harness.room.waiting() == 0) {
+        assertThat(Harness.value(harness.get("small").body())).isEqualTo("1");
+      }
+      assertThat(waiting.isDone()).isFalse();
+    }
+
+    assertThat(Harness.value(waiting.body())).isEqualTo(large);
+    harness.get("small").body();
+    assertThat(harness.room.bytes()).isZero();
+  }
+
+  @Test
+  void whoGetsNoRoomBeforeHisDeadlineIsToldSo() {
+    harness.put("large", "x".repeat(100_000)).body();
+    harness.room.share().add(harness.room.bytesMax());
+
+    Outcome outcome = harness.submit(OpKind.GET, Bodies.get(Harness.key("large"), 0, 0), 1_000);
+
+    // The latter if the machine has been too slow for the first try.
+    assertThat(outcome.failure())
+        .isInstanceOfAny(Failure.Overloaded.class, Failure.DeadlineExceeded.class);
   }
 
   private int askedInAll() {
@@ -117,6 +153,7 @@ class DispatcherTest {
           new Dispatcher(
               empty,
               young.links,
+              young.room,
               young.loop,
               io.halcyon.core.hlc.SystemClock.INSTANCE,
               Harness.RETRY,

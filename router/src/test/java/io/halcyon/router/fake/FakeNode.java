@@ -3,6 +3,7 @@ package io.halcyon.router.fake;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.wire.OpKind;
@@ -30,6 +31,7 @@ import io.halcyon.rpc.FrameServerConfig;
 import io.halcyon.rpc.Responder;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
+import io.halcyon.rpc.room.Room;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -66,7 +68,9 @@ public final class FakeNode implements AutoCloseable {
             defaults.keepAlive(),
             Duration.ofMillis(50),
             defaults.callsPerConnectionMax());
-    FrameServer frames = new FrameServer(FrameServerConfig.DEFAULT, loops);
+    FrameServer frames =
+        new FrameServer(
+            FrameServerConfig.DEFAULT, Room.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
     server =
         RpcServer.builder(config, loops)
             .service(frames.bind(new Shards().bindService(), FrameHop.SHARDS, Handler::new))

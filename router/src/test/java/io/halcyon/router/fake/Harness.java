@@ -23,6 +23,7 @@ import io.halcyon.router.transact.OneShots;
 import io.halcyon.router.transact.TransactionEvents;
 import io.halcyon.router.transact.Transactions;
 import io.halcyon.router.transact.TransactionsConfig;
+import io.halcyon.rpc.room.Room;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -38,6 +39,7 @@ public final class Harness implements AutoCloseable {
   public final ScheduledExecutorService loop =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("test-loop").factory());
+  public final Room room = new Room(1 << 20, SystemClock.INSTANCE, loop);
   public final FakeCluster cluster;
   public final FakeLinks links;
   public final ClusterView view = new ClusterView();
@@ -59,7 +61,7 @@ public final class Harness implements AutoCloseable {
     view.accept(cluster.state());
     view.refreshWith(() -> view.accept(cluster.state()));
     dispatcher =
-        new Dispatcher(view, links, loop, SystemClock.INSTANCE, RETRY, DispatchEvents.NONE);
+        new Dispatcher(view, links, room, loop, SystemClock.INSTANCE, RETRY, DispatchEvents.NONE);
     admission = new Admission(admissionConfig);
     Transactions transactions =
         new Transactions(

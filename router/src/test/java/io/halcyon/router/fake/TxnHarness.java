@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.testing.VirtualLoop;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.router.access.KeyGuard;
@@ -25,6 +26,7 @@ import io.halcyon.router.transact.TransactionEvents;
 import io.halcyon.router.transact.Transactions;
 import io.halcyon.router.transact.TransactionsConfig;
 import io.halcyon.rpc.FrameConnection;
+import io.halcyon.rpc.room.Room;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +82,14 @@ public final class TxnHarness {
       view.accept(cluster.state());
       view.refreshWith(() -> view.accept(cluster.state()));
       Dispatcher dispatcher =
-          new Dispatcher(view, links(), loop, loop, Harness.RETRY, DispatchEvents.NONE);
+          new Dispatcher(
+              view,
+              links(),
+              new Room(1 << 30, loop, loop),
+              loop,
+              loop,
+              Harness.RETRY,
+              DispatchEvents.NONE);
       admission = new Admission(admissionConfig);
       transactions = new Transactions(dispatcher, loop, loop, admission, config, events);
       oneShots = new OneShots(transactions);

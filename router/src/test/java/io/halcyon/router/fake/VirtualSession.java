@@ -3,6 +3,7 @@ package io.halcyon.router.fake;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.testing.VirtualLoop;
 import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.proto.v1.TxnCommit;
 import io.halcyon.proto.v1.TxnDelete;

@@ -12,12 +12,14 @@ import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.fake.FakeShardStreams;
 import io.halcyon.router.fake.Harness;
+import io.halcyon.rpc.room.Share;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -136,6 +138,36 @@ class WatchTest {
 
     assertThat(follower.events).isEqualTo(harness.cluster.changes(start));
     assertThat(sink.end).isNull();
+  }
+
+  @Test
+  void watchesThatTakeTurnsForRoomDeliverEveryChangeOnceAndInOrder() throws Exception {
+    RandomGenerator random = Randomness.seeded(12);
+    long start = harness.cluster.now();
+    Watches watches = watches(WatchConfig.DEFAULT);
+    List<Sink> sinks = Stream.generate(Sink::new).limit(10).toList();
+    try (Share others = harness.room.share()) {
+      others.add(harness.room.bytesMax());
+      sinks.forEach(sink -> open(watches, everything(start), sink));
+      harness.put("first", "x".repeat(50_000)).body();
+      while (harness.room.waiting() < sinks.size()) {
+        assertThat(sinks.getFirst().take().getEventsList()).isEmpty();
+      }
+    }
+
+    for (int i = 0; i < 60; i++) {
+      harness.put("key" + i, "x".repeat(random.nextInt(60_000))).body();
+      streams.resolving(random.nextInt(4) > 0);
+    }
+    streams.resolving(true);
+    long end = harness.cluster.now();
+    for (Sink sink : sinks) {
+      Follower follower = new Follower();
+      while (follower.resolved < end) {
+        follower.take(sink.take());
+      }
+      assertThat(follower.events.equals(harness.cluster.changes(start))).isTrue();
+    }
   }
 
   @Test

@@ -84,7 +84,7 @@ public final class EngineTransaction {
         mode.isolation() == TransactionMode.Isolation.SERIALIZABLE
             && !changing
             && leavesToOthers((int) table);
-    return alike ? engine.storage().begin(TransactionMode.LOOK) : null;
+    return alike ? engine.storage().beginForClient(TransactionMode.LOOK) : null;
   }
 
   private void mayLock(LockStrength strength) {

@@ -190,20 +190,22 @@ public final class StoredEngine implements SqlEngine {
       TransactionMode mode, TemporaryTables temporary, Supplier<Patience> patience) {
     upkeep.used();
     // A lease is of the present.
-    return begin(mode, temporary, patience, mode.asOfMicros() == null);
+    return begin(
+        storage.beginForClient(mode), mode, temporary, patience, mode.asOfMicros() == null);
   }
 
   /// As {@link #begin(TransactionMode)}; it reads the catalog's version.
   EngineTransaction beginWithoutLease(TransactionMode mode) {
-    return begin(mode, new TemporaryTables(0), this::endless, false);
+    return begin(storage.begin(mode), mode, new TemporaryTables(0), this::endless, false);
   }
 
   private EngineTransaction begin(
+      StorageTransaction stored,
       TransactionMode mode,
       TemporaryTables temporary,
       Supplier<Patience> patience,
       boolean leased) {
-    StorageTransaction transaction = temporary.within(storage.begin(mode));
+    StorageTransaction transaction = temporary.within(stored);
     boolean begun = false;
     try {
       Lease lease = leased ? leases.enter() : null;

@@ -22,6 +22,10 @@ final class CursorStatements {
     this.session = session;
   }
 
+  boolean isEmpty() {
+    return cursors.isEmpty();
+  }
+
   /// Returns the columns of a cursor; none if there is no such cursor.
   List<OutputColumn> columns(String name) {
     Cursor cursor = cursors.get(name);

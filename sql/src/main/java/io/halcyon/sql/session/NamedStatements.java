@@ -8,40 +8,60 @@ import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.type.SqlType;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The statements that a session has prepared by `PREPARE`. Owned by its thread.
-final class NamedStatements {
+/// The statements that a session has prepared, by `PREPARE` or by its protocol. Owned by its
+/// thread.
+public final class NamedStatements {
   private record Named(Statement statement, List<SqlType> declared) {}
 
   private final SqlSession session;
-  private final Map<String, Named> named = new HashMap<>();
-  private Set<String> ofProtocol = new HashSet<>();
+  private final PreparedMemory memory;
+  private final KeptByName<Named> named;
+  private KeptByName<?> ofProtocol;
+  private KeptByName<?> portals;
 
-  NamedStatements(SqlSession session) {
+  NamedStatements(SqlSession session, PreparedMemory memory) {
     this.session = session;
+    this.memory = memory;
+    this.named = new KeptByName<>(memory);
+    this.ofProtocol = new KeptByName<>(memory);
+    this.portals = new KeptByName<>(memory);
   }
 
-  /// Takes the names of those that the protocol has prepared, to remove them from.
-  void share(Set<String> names) {
-    ofProtocol = names;
+  /// Returns where the protocol is to keep its statements, for `DEALLOCATE` and `DISCARD ALL` to
+  /// find them; once. The unnamed one's name is empty.
+  public <T> KeptByName<T> ofProtocol() {
+    KeptByName<T> statements = new KeptByName<>(memory);
+    ofProtocol = statements;
+    return statements;
+  }
+
+  /// Returns where the protocol is to keep its portals; once.
+  public <T> KeptByName<T> portals() {
+    KeptByName<T> made = new KeptByName<>(memory);
+    portals = made;
+    return made;
+  }
+
+  /// The session ends.
+  void close() {
+    List.of(named, ofProtocol, portals).forEach(KeptByName::clear);
   }
 
   void prepare(SessionStatement.Prepare prepare) {
     Named made = new Named(prepare.statement(), prepare.types().stream().map(this::type).toList());
     var _ = prepared(made);
-    if (ofProtocol.contains(prepare.name()) || named.putIfAbsent(prepare.name(), made) != null) {
+    if (ofProtocol.get(prepare.name()) != null || named.get(prepare.name()) != null) {
       throw new SqlError(
           SqlState.DUPLICATE_PREPARED_STATEMENT,
           "prepared statement \"%s\" already exists".formatted(prepare.name()));
     }
+    named.put(prepare.name(), made, PreparedMemory.estimate(Printer.print(prepare.statement())));
   }
 
   private SqlType type(TypeName name) {
@@ -91,10 +111,10 @@ final class NamedStatements {
   /// @param name null for all
   void deallocate(@Nullable String name) {
     if (name == null) {
-      named.clear();
+      named.removeNamed();
       // The protocol's unnamed statement may be the one that says so.
-      ofProtocol.removeIf(each -> !each.isEmpty());
-    } else if (named.remove(name) == null && !ofProtocol.remove(name)) {
+      ofProtocol.removeNamed();
+    } else if (named.remove(name) == null && ofProtocol.remove(name) == null) {
       throw unknown(name);
     }
   }

@@ -117,6 +117,8 @@ public final class Settings {
   private @Nullable ParsedSettings parsed;
   private final Map<String, String> beforeLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
+  // A copy of the values, for all savepoints until they change.
+  private @Nullable Map<String, String> saved;
   private final Savepoints<Savepoint> savepoints = new Savepoints<>();
 
   private record Savepoint(
@@ -174,6 +176,7 @@ public final class Settings {
       beforeTransaction = new TreeMap<>(values);
     }
     parsed = null;
+    saved = null;
     return values;
   }
 
@@ -185,6 +188,7 @@ public final class Settings {
       }
       return false;
     }
+    SettingBounds.require(values, name, value);
     beforeLocal.remove(name);
     return !value.equals(changing().put(name, value));
   }
@@ -274,8 +278,13 @@ public final class Settings {
     beforeLocal.clear();
   }
 
+  int savepoints() {
+    return savepoints.count();
+  }
+
   void savepoint(String name) {
-    savepoints.add(name, new Savepoint(Map.copyOf(values), Map.copyOf(beforeLocal), mode()));
+    saved = saved == null ? Map.copyOf(values) : saved;
+    savepoints.add(name, new Savepoint(saved, Map.copyOf(beforeLocal), mode()));
   }
 
   /// Undoes what was set since a savepoint that there is.
@@ -302,6 +311,7 @@ public final class Settings {
     }
     mode = null;
     savepoints.clear();
+    saved = null;
     beforeTransaction = null;
     beforeLocal.clear();
   }

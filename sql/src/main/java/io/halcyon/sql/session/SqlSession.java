@@ -15,10 +15,10 @@ import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.Notice;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -69,7 +69,8 @@ public final class SqlSession implements AutoCloseable {
       Identity identity,
       LongSupplier nowMicros,
       Timeouts timeouts,
-      Sessions sessions) {
+      Sessions sessions,
+      PreparedMemory memory) {
     this.engine = engine;
     this.settings = settings;
     this.identity = identity;
@@ -77,7 +78,7 @@ public final class SqlSession implements AutoCloseable {
     this.timeouts = timeouts;
     this.sessions = sessions;
     this.runs = new Runs(this, timeouts);
-    this.named = new NamedStatements(this);
+    this.named = new NamedStatements(this, memory);
     this.cursors = new CursorStatements(this);
     this.cancels = new Cancels(engine, timeouts);
   }
@@ -390,6 +391,7 @@ public final class SqlSession implements AutoCloseable {
 
   // The engine comes first: it refuses a name that no savepoint has.
   void savepoint(String name) {
+    SettingBounds.requireSavepoint(settings.savepoints());
     engine.savepoint(name);
     settings.savepoint(name);
   }
@@ -469,14 +471,12 @@ public final class SqlSession implements AutoCloseable {
     return engine;
   }
 
-  /// Lets `DEALLOCATE` and `DISCARD ALL` remove the statements that the protocol has prepared.
-  ///
-  /// @param names a view of theirs; the unnamed one's is empty
-  public void sharePrepared(Set<String> names) {
-    named.share(names);
+  /// Returns whether it has declared a cursor that may be reading pages.
+  public boolean hasCursors() {
+    return state != State.IDLE && !cursors.isEmpty();
   }
 
-  NamedStatements named() {
+  public NamedStatements named() {
     return named;
   }
 
@@ -486,6 +486,7 @@ public final class SqlSession implements AutoCloseable {
 
   @Override
   public void close() {
+    named.close();
     cursors.close(null);
     engine.close();
   }

@@ -41,6 +41,10 @@ public final class Savepoints<T> {
     stack.removeLast();
   }
 
+  public int count() {
+    return stack.size();
+  }
+
   /// Forgets all.
   public void clear() {
     stack.clear();

@@ -14,6 +14,11 @@ public interface Storage {
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused
   StorageTransaction begin(TransactionMode mode);
 
+  /// The same for a client's statements: their large reads take turns with those of others.
+  default StorageTransaction beginForClient(TransactionMode mode) {
+    return begin(mode);
+  }
+
   /// Begins a transaction that reads what there was at a timestamp of the past.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that is refused

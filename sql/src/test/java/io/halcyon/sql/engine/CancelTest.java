@@ -6,6 +6,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.Sessions;
@@ -32,7 +33,8 @@ class CancelTest implements Timeouts {
           new Identity("test", "test", 1, false, Oversight.NONE),
           () -> 0,
           this,
-          Sessions.NONE);
+          Sessions.NONE,
+          PreparedMemory.ofHeap());
   private Runnable whenAsked = () -> {};
   private Runnable afterAStatement = () -> {};
 

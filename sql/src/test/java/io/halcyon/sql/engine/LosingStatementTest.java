@@ -9,6 +9,7 @@ import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.Sessions;
@@ -39,7 +40,8 @@ class LosingStatementTest implements Timeouts {
           new Identity("alice", "test", 1, true, Oversight.NONE),
           () -> 0,
           this,
-          Sessions.NONE);
+          Sessions.NONE,
+          PreparedMemory.ofHeap());
   private Runnable betweenAttempts = () -> {};
   private int attempts;
 

@@ -4,6 +4,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Client;
 import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.KeptStatement;
@@ -52,7 +53,8 @@ public final class SessionRunner implements Client {
             new Identity("test", "test", 1, false, Oversight.NONE),
             () -> 0,
             NEVER,
-            Sessions.NONE);
+            Sessions.NONE,
+            PreparedMemory.ofHeap());
   }
 
   /// Runs a text. Returns its rows, each as its texts with commas between.

@@ -12,6 +12,22 @@ import org.jspecify.annotations.Nullable;
 
 /// What a shard's leader answers.
 public sealed interface Response {
+  /// Returns the bytes of the keys and values of the rows that it has.
+  default long rowBytes() {
+    List<Row> rows =
+        switch (this) {
+          case Rows read -> read.rows();
+          case Locked locked -> locked.rows();
+          default -> List.of();
+        };
+    long bytes = 0;
+    for (Row row : rows) {
+      Value value = row.version().value();
+      bytes += row.key().bytes().length + (value == null ? 0L : value.bytes().length);
+    }
+    return bytes;
+  }
+
   /// What was read.
   ///
   /// @param rows of each point its row, absent or not, and the existing rows of ranges, in the

@@ -1,5 +1,6 @@
 package io.halcyon.txn.participant;
 
+import io.halcyon.core.failure.Failure;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -7,8 +8,15 @@ import java.util.List;
 final class Turn {
   static final Wait SETTLED = new Wait.Settled();
 
+  /// Bytes of rows in the answers of one step: it may wake any number of reads.
+  private static final long ROW_BYTES_MAX = 8 << 20;
+
+  /// Answers of fewer bytes are given in any case.
+  private static final long SMALL_BYTES = 16 << 10;
+
   private final Now now;
   private final List<Effect> effects = new ArrayList<>();
+  private long rowBytes;
 
   Turn(Now now) {
     this.now = now;
@@ -26,9 +34,16 @@ final class Turn {
     effects.add(effect);
   }
 
-  /// Answers a call; `shown` is what the floor must have passed.
+  /// Answers a call; `shown` is what the floor must have passed. Rows for which the step has no
+  /// room are dropped, like an answer that is lost: they are asked for again.
   Wait reply(Call call, Response response, long shown) {
-    effects.add(new Effect.Reply(call.id, response, shown));
+    long bytes = response.rowBytes();
+    if (bytes > SMALL_BYTES && rowBytes >= ROW_BYTES_MAX) {
+      effects.add(new Effect.Refuse(call.id, Failure.Overloaded.noRoom(bytes)));
+    } else {
+      rowBytes += bytes;
+      effects.add(new Effect.Reply(call.id, response, shown));
+    }
     return Turn.SETTLED;
   }
 

@@ -1,4 +1,4 @@
-package io.halcyon.router.fake;
+package io.halcyon.core.testing;
 
 import io.halcyon.core.hlc.PhysicalClock;
 import java.util.Comparator;

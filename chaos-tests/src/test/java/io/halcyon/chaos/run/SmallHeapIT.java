@@ -1,0 +1,267 @@
+package io.halcyon.chaos.run;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.halcyon.chaos.cluster.LocalCluster;
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.Scan;
+import io.halcyon.client.Watch;
+import io.halcyon.client.WatchSpec;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Servers of 256 MiB, of which clients ask more than that at once (docs/adr/0062).
+@Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SmallHeapIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String LARGE = "x".repeat(900_000);
+  private static final int VALUES = 12;
+
+  private static LocalCluster cluster;
+  private static HalcyonClient client;
+  private static int port;
+  private static String url;
+
+  /// What one of many clients does.
+  private interface Work {
+    void run(int number) throws Exception;
+  }
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = ThisBuild.started("small-heap");
+    client =
+        HalcyonClient.builder()
+            .addresses(cluster.routerAddresses().getFirst())
+            .timeout(PATIENCE)
+            .build();
+    port = Integer.parseInt(postgresPort());
+    url = "jdbc:postgresql://127.0.0.1:%d/halcyon?user=root".formatted(port);
+    client.sql().update("create table t (id int primary key, v text)");
+    for (int i = 0; i < VALUES; i++) {
+      client.put("large/" + i, LARGE);
+      client.sql().update("insert into t values ($1, $2)", i, LARGE);
+    }
+  }
+
+  private static String postgresPort() throws IOException {
+    for (Path log : cluster.logs()) {
+      Matcher said =
+          Pattern.compile("PostgreSQL protocol served.*?port\\W+(\\d+)")
+              .matcher(Files.readString(log));
+      if (said.find()) {
+        return said.group(1);
+      }
+    }
+    throw new AssertionError("no router has told its port");
+  }
+
+  @AfterEach
+  void allServersLive() {
+    assertThat(cluster.unexpectedExits()).isEmpty();
+    assertThat(ServerLogs.errors(cluster.logs(), List.of())).isEmpty();
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    cluster.close();
+  }
+
+  private static void atOnce(int clients, Work work) throws Exception {
+    try (var threads = Executors.newCachedThreadPool()) {
+      List<Future<Integer>> running = new ArrayList<>();
+      for (int i = 0; i < clients; i++) {
+        int number = i;
+        running.add(
+            threads.submit(() -> {
+              work.run(number);
+              return number;
+            }));
+      }
+      for (Future<Integer> each : running) {
+        var _ = each.get();
+      }
+    }
+  }
+
+  private static void assertFails(String state, ThrowingCallable statements) {
+    assertThatThrownBy(statements)
+        .isInstanceOfSatisfying(
+            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo(state));
+  }
+
+  @Test
+  void scansOfLargeValuesTakeTurns() throws Exception {
+    atOnce(
+        80,
+        _ ->
+            assertThat(client.scanPage(Scan.prefix("large/"), new byte[0]).entries()).isNotEmpty());
+  }
+
+  @Test
+  void everyWatcherOfLargeValuesGetsEachOnce() throws Exception {
+    int watchers = 80;
+    List<String> keys = List.of("watched/a", "watched/b", "watched/c", "watched/d");
+    CyclicBarrier open =
+        new CyclicBarrier(watchers, () -> keys.forEach(key -> client.put(key, LARGE)));
+    atOnce(
+        watchers,
+        _ -> {
+          try (Watch watch = client.watch(WatchSpec.prefix("watched/"))) {
+            var _ = watch.next();
+            open.await();
+            List<String> told = new ArrayList<>();
+            while (told.size() < keys.size()) {
+              watch
+                  .next()
+                  .orElseThrow()
+                  .events()
+                  .forEach(e -> told.add(new String(e.key(), UTF_8)));
+            }
+            assertThat(told).isEqualTo(keys);
+          }
+        });
+  }
+
+  @Test
+  void queriesOfLargeRowsTakeTurns() throws Exception {
+    CyclicBarrier connected = new CyclicBarrier(40);
+    atOnce(
+        connected.getParties(),
+        _ -> {
+          try (Connection connection = DriverManager.getConnection(url)) {
+            connected.await();
+            ResultSet rows =
+                connection.createStatement().executeQuery("select length(v) from t limit 5");
+            int count = 0;
+            while (rows.next()) {
+              count++;
+            }
+            assertThat(count).isEqualTo(5);
+          }
+        });
+  }
+
+  @Test
+  void largeStatementsTakeTurns() throws Exception {
+    CyclicBarrier connected = new CyclicBarrier(60);
+    String sql =
+        "select count(*) from (values "
+            + "(1, 'a', 1.5, null), ".repeat(8_000)
+            + "(1, 'a', 1, 1)) v";
+    atOnce(
+        connected.getParties(),
+        _ -> {
+          try (Connection connection = DriverManager.getConnection(url)) {
+            connected.await();
+            ResultSet rows = connection.createStatement().executeQuery(sql);
+            assertThat(rows.next() && rows.getInt(1) == 8_001).isTrue();
+            // Idle, they keep no more than its text.
+            connected.await();
+          }
+        });
+  }
+
+  /// As drivers do that ask for the types of parameters first.
+  @Test
+  void anUnnamedStatementOfWhichOnlyTheTextIsKeptCanStillBeBound() throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      send(out, "", "\0\3\0\0user\0root\0\0");
+      var _ = answers(in);
+      send(out, "P", "\0select $1::int + length('" + "x".repeat(5_000) + "')\0\0\0");
+      send(out, "S", "");
+      assertThat(answers(in)).containsExactly("1");
+
+      send(out, "B", "\0\0\0\0\0\1\0\0\0\1" + "7\0\0");
+      send(out, "E", "\0\0\0\0\0");
+      send(out, "S", "");
+
+      assertThat(answers(in)).containsExactly("2", "D\0\1\0\0\0\4" + "5007", "CSELECT 1\0");
+    }
+  }
+
+  private static void send(DataOutputStream out, String type, String body) throws IOException {
+    out.writeBytes(type);
+    out.writeInt(Integer.BYTES + body.length());
+    out.writeBytes(body);
+  }
+
+  /// Returns type and body of each message before the one that says "ready".
+  private static List<String> answers(DataInputStream in) throws IOException {
+    List<String> messages = new ArrayList<>();
+    while (true) {
+      char type = (char) in.readByte();
+      String body = new String(in.readNBytes(in.readInt() - Integer.BYTES), UTF_8);
+      if (type == 'Z') {
+        return messages;
+      }
+      messages.add(type + body);
+    }
+  }
+
+  @Test
+  void aMessageThatCannotFitIsRefusedAndTheSessionGoesOn() throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        PreparedStatement length = connection.prepareStatement("select length(?)")) {
+      length.setString(1, "x".repeat(60 << 20));
+      assertFails("53200", length::executeQuery);
+
+      length.setString(1, LARGE);
+      assertThat(length.executeQuery().next()).isTrue();
+    }
+  }
+
+  @Test
+  void whatASessionNeverLetsGoOfIsRefusedInTheEnd() throws SQLException {
+    String value = "'" + "x".repeat(100_000) + "'";
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      assertFails(
+          "53200",
+          () -> {
+            for (int i = 0; i < 3_000; i++) {
+              statement.execute("prepare p" + i + " as select " + value);
+            }
+          });
+      statement.execute("deallocate all");
+      statement.execute("prepare again as select " + value);
+      assertFails(
+          "54000",
+          () -> {
+            for (int i = 0; i < 3_000; i++) {
+              statement.execute("set own.v" + i + " to " + value);
+            }
+          });
+    }
+  }
+}

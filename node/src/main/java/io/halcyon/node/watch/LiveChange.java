@@ -1,0 +1,60 @@
+package io.halcyon.node.watch;
+
+import io.halcyon.raftstorage.engine.Change;
+import io.halcyon.raftstorage.entry.EffectKind;
+import io.halcyon.raftstorage.entry.EntryReader;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// A change that was applied. It is kept and counted once, however many watches have yet to tell
+/// it. Thread-safe.
+final class LiveChange {
+  /// Bytes of the changes that the watches of a node keep. Thread-safe.
+  static final class Total {
+    private final long bytesMax;
+    private final AtomicLong bytes = new AtomicLong();
+
+    Total(long bytesMax) {
+      this.bytesMax = bytesMax;
+    }
+
+    boolean isExceeded() {
+      return bytes.get() > bytesMax;
+    }
+  }
+
+  final Change change;
+  final Total total;
+  private final AtomicInteger keepers = new AtomicInteger();
+
+  /// @param entry stands at a put or a deletion
+  LiveChange(EntryReader entry, Total total) {
+    boolean deleted = entry.kind() == EffectKind.DELETE;
+    byte[] value =
+        deleted
+            ? new byte[0]
+            : Arrays.copyOfRange(
+                entry.buffer(), entry.valueOffset(), entry.valueOffset() + entry.valueLength());
+    this.change =
+        new Change(
+            entry.key(), entry.timestamp(), deleted, deleted ? 0 : entry.expiresAtMillis(), value);
+    this.total = total;
+  }
+
+  static int size(Change change) {
+    return change.key().length + change.value().length + 64;
+  }
+
+  void kept() {
+    if (keepers.getAndIncrement() == 0) {
+      total.bytes.addAndGet(size(change));
+    }
+  }
+
+  void dropped() {
+    if (keepers.decrementAndGet() == 0) {
+      total.bytes.addAndGet(-size(change));
+    }
+  }
+}

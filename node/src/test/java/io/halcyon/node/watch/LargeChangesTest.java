@@ -1,0 +1,67 @@
+package io.halcyon.node.watch;
+
+import static io.halcyon.node.testing.Requests.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.node.testing.TestShard;
+import io.halcyon.rpc.room.Share;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class LargeChangesTest extends WatchFixture {
+  private static final String LARGE = "x".repeat(600_000);
+
+  private static List<String> write(TestShard shard, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> event(shard.write(1, put("k" + i, LARGE)), "k" + i + "=" + LARGE))
+        .toList();
+  }
+
+  @Test
+  void withoutRoomWatchesWaitAndThenTellAllOnce() throws IOException {
+    try (TestShard shard = start(1)) {
+      List<Received> watchers = Stream.generate(() -> watch(shard, 0)).limit(3).toList();
+      drive(shard);
+      List<String> written;
+      try (Share others = room.share()) {
+        others.add(room.bytesMax());
+        // More than the node keeps: the first ones come from the store.
+        written = write(shard, 10);
+        tick(shard);
+        assertThat(watchers).allMatch(each -> each.events.isEmpty());
+      }
+
+      for (int turn = 0; turn < watchers.size(); turn++) {
+        timer.pass(0);
+        drive(shard);
+      }
+
+      assertThat(watchers).allMatch(each -> each.events.equals(written));
+      assertThat(room.bytes()).isZero();
+    }
+  }
+
+  @Test
+  void aWatchThatIsNotReadEndsWhenOthersNeedItsPage() throws IOException {
+    try (TestShard shard = start(1)) {
+      long before = shard.write(1, put("before", "x")).timestamp();
+      final List<String> written = write(shard, 10);
+      Received stalled = watch(shard, before);
+      stalled.messagesMax = 1;
+      drive(shard);
+      Received reading = watch(shard, before);
+      drive(shard);
+      assertThat(reading.events).isEmpty();
+
+      timer.pass(6_000);
+      drive(shard);
+
+      assertThat(stalled.failure).isInstanceOf(Failure.Unavailable.class);
+      assertThat(reading.events.equals(written)).isTrue();
+    }
+  }
+}

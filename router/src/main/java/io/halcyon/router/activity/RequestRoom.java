@@ -1,0 +1,109 @@
+package io.halcyon.router.activity;
+
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.ValueLimit;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// The room that a session's request holds for its large messages and pages: as much as the largest
+/// of them, from when it comes until the request is answered (docs/adr/0062).
+///
+/// Owned by the session's thread; {@link #share} for any.
+public final class RequestRoom {
+  /// Bytes of one message of a client, at most: what is made of it must fit the heap beside others.
+  public static final long MESSAGE_BYTES_MAX = ValueLimit.BYTES_MAX / 2;
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /// More copies are made of a statement than of a page.
+  private static final int MESSAGE_WEIGHT = 2;
+
+  /// What counts for each item of a list, as in `VALUES`: its words, and its parts in each tree.
+  private static final int ITEM_BYTES = 128;
+
+  private final Room room;
+  private final PhysicalClock clock;
+  private volatile Share share;
+
+  RequestRoom(Room room, PhysicalClock clock) {
+    this.room = room;
+    this.clock = clock;
+    this.share = room.share();
+  }
+
+  /// Returns the share of the request under way.
+  public Share share() {
+    return share;
+  }
+
+  /// A request begins that has a share already.
+  public void adopt(Share held) {
+    share.close();
+    share = held;
+  }
+
+  /// The request is answered.
+  void giveBack() {
+    adopt(room.share());
+  }
+
+  /// Waits for room for a message of the client.
+  ///
+  /// @throws SqlError 53200 if there never will be any, or was none for a minute; 57014 if the
+  ///   request is cancelled
+  public void awaitMessage(long bytes) {
+    if (bytes > MESSAGE_BYTES_MAX) {
+      throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for a message of the client")
+          .withDetail("It has %d bytes, and may have %d.".formatted(bytes, MESSAGE_BYTES_MAX))
+          .withHint(
+              "Send less at a time, or give the router more heap: a message gets a sixteenth.");
+    }
+    await(MESSAGE_WEIGHT * bytes);
+  }
+
+  /// The same for what parsing makes of a text.
+  public void awaitParsing(String sql) {
+    if ((long) sql.length() * ITEM_BYTES > Room.SMALL_BYTES) {
+      long items = 0;
+      for (int at = sql.indexOf(','); at >= 0; at = sql.indexOf(',', at + 1)) {
+        items++;
+      }
+      // Commas in strings count, too: at worst it runs alone.
+      await(Math.min(room.bytesMax(), (long) MESSAGE_WEIGHT * sql.length() + ITEM_BYTES * items));
+    }
+  }
+
+  private void await(long bytes) {
+    if (bytes <= Room.SMALL_BYTES) {
+      return;
+    }
+    share.reuse();
+    if (share.take(bytes)) {
+      return;
+    }
+    CompletableFuture<Optional<SqlError>> refusal = new CompletableFuture<>();
+    share.await(
+        bytes,
+        clock.monotonicNanos() + PATIENCE.toNanos(),
+        () -> refusal.complete(Optional.empty()),
+        () -> refusal.complete(Optional.of(full())));
+    Optional<SqlError> refused =
+        OpenSession.awaiting(
+            refusal::join, () -> refusal.complete(Optional.of(SqlError.cancelled())));
+    if (refused.isPresent()) {
+      giveBack();
+      throw refused.get();
+    }
+  }
+
+  /// Returns the error of a request that gets no room.
+  public static SqlError full() {
+    return new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for large statements at this router")
+        .withHint("Send fewer large ones at a time, or give the router more heap.");
+  }
+}

@@ -1,0 +1,82 @@
+package io.halcyon.router.pgwire;
+
+import io.halcyon.router.activity.OpenSession;
+import io.halcyon.rpc.room.Share;
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/// Tells a session's room when the connection waits for its client: one who stalls while he holds
+/// much that others lack loses his session. Thread-safe.
+final class ClientPace {
+  /// So much is written at a time: a client who takes as much has moved.
+  private static final int PIECE_BYTES = 64 << 10;
+
+  private volatile @Nullable OpenSession session;
+
+  /// The connection has a session from now on.
+  void serves(OpenSession open) {
+    session = open;
+  }
+
+  /// Waits for room for a message that has been announced.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if it gets none
+  void awaitMessage(int bytes) {
+    OpenSession open = session;
+    if (open != null) {
+      open.room().awaitMessage(bytes);
+    }
+  }
+
+  private @Nullable Share stalled() {
+    OpenSession open = session;
+    if (open == null) {
+      return null;
+    }
+    Share share = open.room().share();
+    share.stalled(open::evict);
+    return share;
+  }
+
+  private static void moved(@Nullable Share share) {
+    if (share != null) {
+      share.moved();
+    }
+  }
+
+  InputStream watch(InputStream socket) {
+    return new FilterInputStream(socket) {
+      @Override
+      public int read(byte[] into, int offset, int length) throws IOException {
+        Share share = stalled();
+        int count = in.read(into, offset, length);
+        moved(share);
+        return count;
+      }
+
+      /// By reading, which a socket's own does, too, but unseen.
+      @Override
+      public long skip(long count) throws IOException {
+        byte[] dropped = new byte[Math.clamp(count, 0, PIECE_BYTES)];
+        return Math.max(0, read(dropped, 0, dropped.length));
+      }
+    };
+  }
+
+  OutputStream watch(OutputStream socket) {
+    return new FilterOutputStream(socket) {
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        for (int done = 0; done < length; done += PIECE_BYTES) {
+          Share share = stalled();
+          out.write(bytes, offset + done, Math.min(PIECE_BYTES, length - done));
+          moved(share);
+        }
+      }
+    };
+  }
+}

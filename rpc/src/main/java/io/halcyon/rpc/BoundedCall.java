@@ -1,0 +1,253 @@
+package io.halcyon.rpc;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.rpc.room.Room;
+import io.halcyon.rpc.room.Share;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Counts what the transport holds for one call, which gRPC does not bound over all calls.
+///
+/// | what | when there is no room |
+/// |---|---|
+/// | messages that were sent and have not left | others wait; if the peer reads nothing for long, the call is reset |
+/// | a message that has arrived in part | the call ends with `Overloaded`; to its service it is cancelled |
+///
+/// Thread-safe. What arrives belongs to the call's event loop.
+final class BoundedCall {
+  private static final Logger log = LoggerFactory.getLogger(BoundedCall.class);
+  private static final Failure NO_ROOM =
+      new Failure.Overloaded(
+          "too many large messages are arriving at once: send fewer at a time",
+          Duration.ofMillis(100));
+
+  private static final long AHEAD_TIMES = 7;
+  private static final long AHEAD_BYTES_MAX = 1 << 20;
+
+  private final Executor loop;
+  private final Share outgoing;
+  private final Share incoming;
+  private volatile Context.@Nullable CancellableContext context;
+  private long arrivingBytes;
+  private long countedBytes;
+  private boolean judging;
+  private volatile boolean refused;
+
+  @GuardedBy("this")
+  private @Nullable ServerCall<?, ?> started;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  @GuardedBy("this")
+  private long unsentBytes;
+
+  BoundedCall(Executor loop, Share outgoing, Share incoming) {
+    this.loop = loop;
+    this.outgoing = outgoing;
+    this.incoming = incoming;
+  }
+
+  /// Returns the context that the call's own is to be made of.
+  Context resettable(Context outer) {
+    Context.CancellableContext made = outer.withCancellation();
+    context = made;
+    return made;
+  }
+
+  /// A status would queue behind what the peer does not read. The one way in which gRPC lets a
+  /// server drop that is a context that has timed out.
+  private void reset() {
+    Context.CancellableContext own = context;
+    if (own != null) {
+      own.cancel(new TimeoutException("others need the call's memory"));
+    }
+  }
+
+  private void evict() {
+    log.atWarn().log("a call was reset: its peer has stalled, and others need the memory");
+    reset();
+  }
+
+  /// More of a message has arrived.
+  void arriving(long bytes) {
+    arrivingBytes += bytes;
+    if (!counted() && !judging) {
+      // Not yet: the rest may be in the same read.
+      judging = true;
+      loop.execute(this::judge);
+    }
+  }
+
+  /// Returns whether what has arrived of a message needs no room, or has it.
+  private boolean counted() {
+    if (arrivingBytes <= Room.SMALL_BYTES) {
+      return true;
+    }
+    if (arrivingBytes > countedBytes) {
+      // Nobody tells its length. Counted ahead, those who will not fit are refused early: what has
+      // come of them stays in memory as long as the pieces of others lie in between.
+      long expected = arrivingBytes + Math.min(AHEAD_TIMES * arrivingBytes, AHEAD_BYTES_MAX);
+      if (!incoming.offer(expected - countedBytes)) {
+        return false;
+      }
+      countedBytes = expected;
+    }
+    incoming.moved();
+    incoming.stalled(this::evict);
+    return true;
+  }
+
+  private void judge() {
+    judging = false;
+    if (!counted()) {
+      refuse();
+    }
+  }
+
+  /// All of it has.
+  void arrived() {
+    if (countedBytes > 0) {
+      incoming.moved();
+      incoming.keep(0);
+    }
+    arrivingBytes = 0;
+    countedBytes = 0;
+  }
+
+  private synchronized void refuse() {
+    incoming.close();
+    if (started != null && !closed) {
+      refused = true;
+      closed = true;
+      started.close(Failures.status(NO_ROOM), Failures.trailers(NO_ROOM));
+      // Else the client would send the rest all the same.
+      reset();
+    }
+  }
+
+  <Q, A> ServerCall.Listener<Q> start(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    synchronized (this) {
+      started = call;
+    }
+    Context.current()
+        .addListener(
+            _ -> {
+              outgoing.close();
+              incoming.close();
+            },
+            Runnable::run);
+    return new Heard<>(next.startCall(new Sending<>(call), headers), call);
+  }
+
+  private static long size(Object message) {
+    return switch (message) {
+      case MessageLite proto -> proto.getSerializedSize();
+      case byte[] frame -> frame.length;
+      default -> 0;
+    };
+  }
+
+  private final class Sending<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    Sending(ServerCall<Q, A> call) {
+      super(call);
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {
+      synchronized (BoundedCall.this) {
+        if (!refused) {
+          super.sendHeaders(headers);
+        }
+      }
+    }
+
+    @Override
+    public void sendMessage(A message) {
+      synchronized (BoundedCall.this) {
+        if (refused) {
+          return;
+        }
+        super.sendMessage(message);
+        // The only message of a call is not handed to the transport before its end.
+        if (isReady() && !getMethodDescriptor().getType().serverSendsOneMessage()) {
+          return;
+        }
+        long before = unsentBytes;
+        unsentBytes += size(message);
+        if (unsentBytes > Room.SMALL_BYTES) {
+          outgoing.add(before > Room.SMALL_BYTES ? unsentBytes - before : unsentBytes);
+          outgoing.stalled(BoundedCall.this::evict);
+        }
+      }
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      synchronized (BoundedCall.this) {
+        if (!refused) {
+          closed = true;
+          super.close(status, trailers);
+        }
+      }
+    }
+  }
+
+  private final class Heard<Q> extends SimpleForwardingServerCallListener<Q> {
+    private final ServerCall<Q, ?> call;
+
+    Heard(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call) {
+      super(listener);
+      this.call = call;
+    }
+
+    @Override
+    public void onMessage(Q message) {
+      if (!refused) {
+        super.onMessage(message);
+      }
+    }
+
+    @Override
+    public void onHalfClose() {
+      if (!refused) {
+        super.onHalfClose();
+      }
+    }
+
+    @Override
+    public void onReady() {
+      synchronized (BoundedCall.this) {
+        if (unsentBytes > 0 && call.isReady()) {
+          unsentBytes = 0;
+          outgoing.moved();
+          outgoing.keep(0);
+        }
+      }
+      super.onReady();
+    }
+
+    @Override
+    public void onComplete() {
+      if (refused) {
+        super.onCancel();
+      } else {
+        super.onComplete();
+      }
+    }
+  }
+}

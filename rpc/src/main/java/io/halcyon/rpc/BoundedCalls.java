@@ -1,0 +1,60 @@
+package io.halcyon.rpc;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
+import io.halcyon.rpc.room.Room;
+import java.util.function.Predicate;
+
+/// Makes calls {@link BoundedCall}s. Thread-safe.
+final class BoundedCalls extends ServerStreamTracer.Factory implements ServerInterceptor {
+  private static final Context.Key<BoundedCall> CALL = Context.key("bounded call");
+  private static final ServerStreamTracer UNTRACED = new ServerStreamTracer() {};
+
+  private final EventLoops loops;
+  private final Room outgoing;
+  private final Room incoming;
+  private final Predicate<String> methods;
+
+  /// @param methods by their full names
+  BoundedCalls(EventLoops loops, Room outgoing, Room incoming, Predicate<String> methods) {
+    this.loops = loops;
+    this.outgoing = outgoing;
+    this.incoming = incoming;
+    this.methods = methods;
+  }
+
+  @Override
+  public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+    if (!methods.test(method)) {
+      return UNTRACED;
+    }
+    BoundedCall call = new BoundedCall(loops.here(), outgoing.share(), incoming.share());
+    return new ServerStreamTracer() {
+      @Override
+      public Context filterContext(Context context) {
+        return call.resettable(context.withValue(CALL, call));
+      }
+
+      @Override
+      public void inboundWireSize(long bytes) {
+        call.arriving(bytes);
+      }
+
+      @Override
+      public void inboundMessageRead(int number, long wireBytes, long bytes) {
+        call.arrived();
+      }
+    };
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    BoundedCall bounded = CALL.get();
+    return bounded == null ? next.startCall(call, headers) : bounded.start(call, headers, next);
+  }
+}

@@ -1,0 +1,304 @@
+package io.halcyon.rpc.room;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.netty.util.internal.PlatformDependent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A number of bytes, of which each request that has large messages holds a {@link Share}.
+///
+/// | who | gets more |
+/// |---|---|
+/// | a holder | as long as there is any; and one of them at a time beyond that, so that holders who wait for each other come to an end |
+/// | a newcomer who asks for little | as long as there is any: he does not queue behind large ones |
+/// | another newcomer | while less than half is held, which leaves the rest for holders to finish with |
+///
+/// Each kind waits in the order of coming. When somebody finds no room, holders whose peer has not
+/// moved for `stallMax` are evicted, the largest first, until such hold less than a quarter.
+///
+/// Thread-safe; never blocks. Whoever is called back is called by the timer, outside of the lock.
+public final class Room {
+  /// Messages up to this size need no room: the bounds on sessions and operations bound them.
+  public static final int SMALL_BYTES = 16 << 10;
+
+  private static final Logger log = LoggerFactory.getLogger(Room.class);
+  private static final Duration STALL_MAX = Duration.ofSeconds(5);
+  private static final Duration SWEEP = Duration.ofMillis(250);
+
+  /// What is at most one part of so many is little.
+  private static final int LITTLE_PART = 256;
+
+  private final long bytesMax;
+  private final PhysicalClock clock;
+  private final ScheduledExecutorService timer;
+
+  @GuardedBy("this")
+  private final Set<Share> holders = new HashSet<>();
+
+  @GuardedBy("this")
+  private final SequencedSet<Share> growing = new LinkedHashSet<>();
+
+  @GuardedBy("this")
+  private final SequencedSet<Share> little = new LinkedHashSet<>();
+
+  @GuardedBy("this")
+  private final SequencedSet<Share> large = new LinkedHashSet<>();
+
+  @GuardedBy("this")
+  private long bytes;
+
+  @GuardedBy("this")
+  private @Nullable Share overdrawing;
+
+  @GuardedBy("this")
+  private boolean sweeping;
+
+  @GuardedBy("this")
+  private long evictions;
+
+  /// @param timer calls back; what it is given does not block
+  public Room(long bytesMax, PhysicalClock clock, ScheduledExecutorService timer) {
+    this.bytesMax = bytesMax;
+    this.clock = clock;
+    this.timer = timer;
+  }
+
+  /// Returns a room of an eighth of the heap. What is made of a message takes some times its size.
+  public static Room ofHeap(PhysicalClock clock, ScheduledExecutorService timer) {
+    return new Room(Runtime.getRuntime().maxMemory() / 8, clock, timer);
+  }
+
+  /// Returns a room of a quarter of the transport's memory, which lies beside the heap.
+  public static Room ofTransport(PhysicalClock clock, ScheduledExecutorService timer) {
+    return new Room(PlatformDependent.maxDirectMemory() / 4, clock, timer);
+  }
+
+  /// Returns a share of nothing so far. Costs no lock until it holds something.
+  public Share share() {
+    return new Share(this);
+  }
+
+  public long bytesMax() {
+    return bytesMax;
+  }
+
+  /// Returns how many bytes are held.
+  public synchronized long bytes() {
+    return bytes;
+  }
+
+  /// Returns how many shares wait.
+  public synchronized int waiting() {
+    return growing.size() + little.size() + large.size();
+  }
+
+  /// Returns how many holders have been evicted so far.
+  public synchronized long evictions() {
+    return evictions;
+  }
+
+  /// Returns whether large newcomers would have to wait.
+  public synchronized boolean crowded() {
+    return bytes >= bytesMax / 2;
+  }
+
+  long nowNanos() {
+    return clock.monotonicNanos();
+  }
+
+  synchronized boolean take(Share share, long count) {
+    long lacking = share.lacking(count);
+    boolean behindOthers = !queue(share, lacking).isEmpty() && !share.equals(overdrawing);
+    if (lacking > 0 && (!share.waits.isEmpty() || behindOthers || !admits(share, lacking))) {
+      sweepSoon();
+      return false;
+    }
+    use(share, count);
+    return true;
+  }
+
+  synchronized boolean offer(Share share, long count) {
+    if (bytes > 0 && bytes + share.lacking(count) > bytesMax) {
+      sweepSoon();
+      return false;
+    }
+    use(share, count);
+    return true;
+  }
+
+  synchronized void use(Share share, long count) {
+    long lacking = share.lacking(count);
+    share.used += count;
+    if (lacking > 0) {
+      share.held += lacking;
+      bytes += lacking;
+      holders.add(share);
+    }
+  }
+
+  synchronized void await(Share share, Share.Wait wait) {
+    if (share.isClosed()) {
+      soon(wait.refused(), Duration.ZERO);
+      return;
+    }
+    if (share.waits.isEmpty()) {
+      share.waits = new ArrayList<>();
+      queue(share, share.lacking(wait.bytes())).add(share);
+    }
+    share.waits.add(wait);
+    grant();
+    sweepSoon();
+  }
+
+  /// Lets a share use at most so much, and hold at most so much.
+  synchronized void shrink(Share share, long usedMax, long heldMax) {
+    share.used = Math.min(share.used, usedMax);
+    if (share.held <= heldMax) {
+      return;
+    }
+    bytes -= share.held - heldMax;
+    share.held = heldMax;
+    if (heldMax == 0) {
+      holders.remove(share);
+    }
+    if (bytes <= bytesMax || (heldMax == 0 && share.equals(overdrawing))) {
+      overdrawing = null;
+    }
+    grant();
+  }
+
+  synchronized void close(Share share) {
+    refuse(share);
+    shrink(share, 0, 0);
+    grant();
+  }
+
+  @GuardedBy("this")
+  private SequencedSet<Share> queue(Share share, long lacking) {
+    if (share.held > 0) {
+      return growing;
+    }
+    return lacking <= bytesMax / LITTLE_PART ? little : large;
+  }
+
+  /// Returns whether a share may grow, if nobody is ahead of it; makes it the one that overdraws if
+  /// need be.
+  @GuardedBy("this")
+  private boolean admits(Share share, long lacking) {
+    boolean fits = bytes + lacking <= bytesMax;
+    boolean newcomer = share.held == 0 && !growing.contains(share);
+    if (newcomer && lacking <= bytesMax / LITTLE_PART) {
+      return fits;
+    }
+    if (newcomer && (crowded() || !growing.isEmpty())) {
+      return false;
+    }
+    if (!fits && overdrawing == null) {
+      overdrawing = share;
+    }
+    return fits || share.equals(overdrawing);
+  }
+
+  @GuardedBy("this")
+  private void grant() {
+    grant(growing);
+    grant(little);
+    grant(large);
+  }
+
+  @GuardedBy("this")
+  private void grant(SequencedSet<Share> queue) {
+    while (!queue.isEmpty()) {
+      Share first = queue.getFirst();
+      long count = first.waits.stream().mapToLong(Share.Wait::bytes).sum();
+      long lacking = first.lacking(count);
+      if (lacking > 0 && !admits(first, lacking)) {
+        return;
+      }
+      queue.removeFirst();
+      use(first, count);
+      first.waits.forEach(wait -> soon(wait.granted(), Duration.ZERO));
+      first.waits = List.of();
+    }
+  }
+
+  @GuardedBy("this")
+  private void refuse(Share share) {
+    if (!share.waits.isEmpty()) {
+      var _ = growing.remove(share) || little.remove(share) || large.remove(share);
+      share.waits.forEach(wait -> soon(wait.refused(), Duration.ZERO));
+      share.waits = List.of();
+    }
+  }
+
+  @GuardedBy("this")
+  private void sweepSoon() {
+    if (!sweeping) {
+      sweeping = true;
+      soon(this::sweep, SWEEP);
+    }
+  }
+
+  private synchronized void sweep() {
+    sweeping = false;
+    long now = nowNanos();
+    for (SequencedSet<Share> queue : List.of(growing, little, large)) {
+      queue.stream()
+          .filter(share -> now - share.waits.getFirst().untilNanos() >= 0)
+          .toList()
+          .forEach(this::refuse);
+    }
+    evictStalled(now);
+    grant();
+    if (waiting() > 0) {
+      sweepSoon();
+    }
+  }
+
+  @GuardedBy("this")
+  private void evictStalled(long now) {
+    List<Share> stalled =
+        holders.stream()
+            .filter(share -> share.stalledNanos(now) >= STALL_MAX.toNanos())
+            .sorted(Comparator.comparingLong(share -> -share.held))
+            .toList();
+    long held = stalled.stream().mapToLong(share -> share.held).sum();
+    for (Share share : stalled) {
+      if (held >= bytesMax / 4 || share.equals(overdrawing)) {
+        evictions++;
+        soon(share::evict, Duration.ZERO);
+      }
+      held -= share.held;
+    }
+  }
+
+  private void soon(Runnable task, Duration delay) {
+    try {
+      var _ = timer.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException stopped) {
+      log.atDebug().setCause(stopped).log("the timer has stopped");
+    }
+  }
+
+  /// The timer would keep a failure in a future that nobody looks at.
+  private static void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      log.atError().setCause(e).log("a task of the room for large messages failed");
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.memory.PreparedMemory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Prepared statements or portals of a session, and the memory for them. Owned by its thread.
+///
+/// @param <T> what is kept
+public final class KeptByName<T> {
+  private record Kept<T>(T value, long bytes) {}
+
+  private final PreparedMemory memory;
+  private final Map<String, Kept<T>> kept = new HashMap<>();
+  private long bytes;
+
+  KeptByName(PreparedMemory memory) {
+    this.memory = memory;
+  }
+
+  public @Nullable T get(String name) {
+    Kept<T> found = kept.get(name);
+    return found == null ? null : found.value;
+  }
+
+  /// Keeps something, in place of what has had the name.
+  ///
+  /// @param size in bytes
+  /// @throws io.halcyon.sql.error.SqlError 53200 if there is no memory; then the name has nothing
+  public void put(String name, T value, long size) {
+    var _ = remove(name);
+    resize(size);
+    kept.put(name, new Kept<>(value, size));
+  }
+
+  /// Keeps something that counts for as much as what has the name now.
+  public void replace(String name, T value) {
+    kept.computeIfPresent(name, (_, before) -> new Kept<>(value, before.bytes));
+  }
+
+  /// Returns what has had the name.
+  public @Nullable T remove(String name) {
+    Kept<T> gone = kept.remove(name);
+    if (gone == null) {
+      return null;
+    }
+    resize(-gone.bytes);
+    return gone.value;
+  }
+
+  /// Removes all; returns them.
+  public List<T> clear() {
+    List<T> all = kept.isEmpty() ? List.of() : kept.values().stream().map(Kept::value).toList();
+    kept.clear();
+    resize(-bytes);
+    return all;
+  }
+
+  /// Returns whether there is one of some kind.
+  public boolean any(Predicate<T> kind) {
+    return kept.values().stream().map(Kept::value).anyMatch(kind);
+  }
+
+  /// Removes all but the one whose name is empty.
+  void removeNamed() {
+    List.copyOf(kept.keySet()).stream().filter(name -> !name.isEmpty()).forEach(this::remove);
+  }
+
+  private void resize(long count) {
+    if (count != 0) {
+      memory.change(count, bytes);
+      bytes += count;
+    }
+  }
+}
