@@ -12,6 +12,7 @@ import io.halcyon.client.WatchSpec;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -36,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
 
 /// Servers of 256 MiB, of which clients ask more than that at once (docs/adr/0062).
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -238,6 +241,16 @@ class SmallHeapIT {
 
       length.setString(1, LARGE);
       assertThat(length.executeQuery().next()).isTrue();
+    }
+  }
+
+  @Test
+  void aQuoteThatIsNotClosedDoesNotMakeOneRowOfALargeFile() throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url)) {
+      CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();
+      String file = "-1,\"open\n" + "-2,and so on\n".repeat(4_500_000) + "\"";
+
+      assertFails("54000", () -> copies.copyIn("copy t from stdin csv", new StringReader(file)));
     }
   }
 

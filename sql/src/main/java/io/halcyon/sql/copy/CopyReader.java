@@ -3,6 +3,7 @@ package io.halcyon.sql.copy;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.ClientText;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Takes bytes apart into rows of texts, however the bytes come in pieces. A row that is not
 /// complete is kept, up to a bound. Owned by one thread.
 public final class CopyReader {
-  private static final int ROW_BYTES_MAX = 64 << 20;
+  /// A row is copied several times on its way into fields.
+  private static final long ROW_BYTES_MAX = Math.min(64 << 20, ValueLimit.BYTES_MAX / 4);
 
   private final CopyFormat format;
   private final Consumer<List<@Nullable String>> rows;
@@ -39,20 +41,21 @@ public final class CopyReader {
   static void requireRowFits(long bytes) {
     if (bytes > ROW_BYTES_MAX) {
       throw new SqlError(
-          SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "a row of COPY is larger than %d bytes".formatted(ROW_BYTES_MAX));
+              SqlState.PROGRAM_LIMIT_EXCEEDED,
+              "a row of COPY is larger than %d bytes".formatted(ROW_BYTES_MAX))
+          .withHint("Look for a quote that is not closed, or lines that end in another way.");
     }
   }
 
   /// Takes more bytes.
   public void add(byte[] bytes) {
-    requireRowFits(length + (long) bytes.length);
     if (buffer.length - length < bytes.length) {
       buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + bytes.length));
     }
     System.arraycopy(bytes, 0, buffer, length, bytes.length);
     length += bytes.length;
     take();
+    requireRowFits(length);
   }
 
   /// There are no more bytes.
