@@ -193,6 +193,28 @@ class SmallHeapIT {
         });
   }
 
+  /// Those who wait for the row hold all the room that newcomers may have.
+  @Test
+  void whoHasALockDoesNotWaitForTheRoomOfThoseWhoWantIt() throws Exception {
+    client.sql().update("create table hot (id int primary key, v text)");
+    client.sql().update("insert into hot values (1, '')");
+    CyclicBarrier connected = new CyclicBarrier(15);
+    atOnce(
+        connected.getParties(),
+        _ -> {
+          try (Connection connection = DriverManager.getConnection(url);
+              PreparedStatement update =
+                  connection.prepareStatement("update hot set v = left(?, 1) where id = 1")) {
+            connection.setAutoCommit(false);
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            update.setString(1, LARGE);
+            connected.await();
+            assertThat(update.executeUpdate() + update.executeUpdate()).isEqualTo(2);
+            connection.commit();
+          }
+        });
+  }
+
   /// As drivers do that ask for the types of parameters first.
   @Test
   void anUnnamedStatementOfWhichOnlyTheTextIsKeptCanStillBeBound() throws IOException {

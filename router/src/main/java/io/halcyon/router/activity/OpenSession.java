@@ -171,6 +171,8 @@ public final class OpenSession implements AutoCloseable {
     running = null;
     if (portalsOpen || session.hasCursors()) {
       room.share().stalled(this::evict);
+    } else if (session.state() == SqlSession.State.IDLE) {
+      room.giveBackAll();
     } else {
       room.giveBack();
     }

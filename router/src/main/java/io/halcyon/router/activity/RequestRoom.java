@@ -5,6 +5,7 @@ import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.value.ValueLimit;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,8 +24,8 @@ public final class RequestRoom {
   /// More copies are made of a statement than of a page.
   private static final int MESSAGE_WEIGHT = 2;
 
-  /// What counts for each item of a list, as in `VALUES`: its words, and its parts in each tree.
-  private static final int ITEM_BYTES = 128;
+  /// No text of so few characters makes much.
+  private static final int SHORT_CHARS = 400;
 
   private final Room room;
   private final PhysicalClock clock;
@@ -43,13 +44,22 @@ public final class RequestRoom {
 
   /// A request begins that has a share already.
   public void adopt(Share held) {
+    if (share.isAwaited()) {
+      held.awaited();
+    }
     share.close();
     share = held;
   }
 
-  /// The request is answered.
+  /// The request is answered; its transaction keeps its locks.
   void giveBack() {
     adopt(room.share());
+  }
+
+  /// The request is answered, and no transaction is under way.
+  void giveBackAll() {
+    share.close();
+    share = room.share();
   }
 
   /// Waits for room for a message of the client.
@@ -68,13 +78,9 @@ public final class RequestRoom {
 
   /// The same for what parsing makes of a text.
   public void awaitParsing(String sql) {
-    if ((long) sql.length() * ITEM_BYTES > Room.SMALL_BYTES) {
-      long items = 0;
-      for (int at = sql.indexOf(','); at >= 0; at = sql.indexOf(',', at + 1)) {
-        items++;
-      }
-      // Commas in strings count, too: at worst it runs alone.
-      await(Math.min(room.bytesMax(), (long) MESSAGE_WEIGHT * sql.length() + ITEM_BYTES * items));
+    if (sql.length() > SHORT_CHARS) {
+      // The room is of bytes that are copied; those of trees are not.
+      await(Math.max(PreparedMemory.estimate(sql) / 2, (long) MESSAGE_WEIGHT * sql.length()));
     }
   }
 

@@ -131,6 +131,11 @@ public final class ClusterNotifications implements NotificationFeed {
     }
 
     @Override
+    public boolean isInternal() {
+      return true;
+    }
+
+    @Override
     public boolean ready() {
       // Listeners bound what they keep.
       return true;

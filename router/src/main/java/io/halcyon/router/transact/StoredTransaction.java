@@ -252,6 +252,10 @@ final class StoredTransaction implements StorageTransaction {
     }
     Answer.Locked locked = expect(answer, Answer.Locked.class);
     readTimestamp = locked.readAt();
+    Share share = shares.get();
+    if (share != null) {
+      share.awaited();
+    }
     Map<Key, Row> found = new HashMap<>();
     locked.rows().forEach(row -> found.put(row.key(), row));
     List<byte @Nullable []> values = new ArrayList<>(keys.size());

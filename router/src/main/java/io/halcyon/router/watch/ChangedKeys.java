@@ -160,6 +160,11 @@ public final class ChangedKeys implements KeyWatch {
     private @Nullable Watch watch;
 
     @Override
+    public boolean isInternal() {
+      return true;
+    }
+
+    @Override
     public boolean ready() {
       return true;
     }

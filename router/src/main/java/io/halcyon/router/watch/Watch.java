@@ -92,6 +92,9 @@ public final class Watch {
     this.sink = sink;
     this.progressMillis = watched.progressMillis();
     this.room = new BufferRoom(owner.room(), config.bufferBytesMax());
+    if (sink.isInternal()) {
+      room.close(); // nothing is counted from then on
+    }
     this.evict = () -> loop.execute(this::suspend);
     this.merge = merge(0, watched.after());
   }

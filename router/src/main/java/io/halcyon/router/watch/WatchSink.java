@@ -17,4 +17,10 @@ public interface WatchSink {
   void send(WatchResponse message);
 
   void end(Failure failure);
+
+  /// Returns whether it is the router's own, which waits for no room: those who hold room may be
+  /// waiting for it, as for an index that is being built.
+  default boolean isInternal() {
+    return false;
+  }
 }

@@ -22,12 +22,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// | who | gets more |
 /// |---|---|
-/// | a holder | as long as there is any; and one of them at a time beyond that, so that holders who wait for each other come to an end |
+/// | a holder, or one whom holders may be waiting for | as long as there is any; and one of them at a time beyond that, so that holders who wait for each other come to an end |
 /// | a newcomer who asks for little | as long as there is any: he does not queue behind large ones |
 /// | another newcomer | while less than half is held, which leaves the rest for holders to finish with |
 ///
-/// Each kind waits in the order of coming. When somebody finds no room, holders whose peer has not
-/// moved for `stallMax` are evicted, the largest first, until such hold less than a quarter.
+/// Each kind waits in the order of coming. When somebody finds no room, or more is added than fits,
+/// holders whose peer has not moved for `stallMax` are evicted, the largest first, until such hold
+/// less than a quarter.
 ///
 /// Thread-safe; never blocks. Whoever is called back is called by the timer, outside of the lock.
 public final class Room {
@@ -147,6 +148,9 @@ public final class Room {
       bytes += lacking;
       holders.add(share);
     }
+    if (bytes > bytesMax && overdrawing == null) {
+      sweepSoon();
+    }
   }
 
   synchronized void await(Share share, Share.Wait wait) {
@@ -188,7 +192,7 @@ public final class Room {
 
   @GuardedBy("this")
   private SequencedSet<Share> queue(Share share, long lacking) {
-    if (share.held > 0) {
+    if (share.held > 0 || share.isAwaited()) {
       return growing;
     }
     return lacking <= bytesMax / LITTLE_PART ? little : large;
@@ -199,7 +203,7 @@ public final class Room {
   @GuardedBy("this")
   private boolean admits(Share share, long lacking) {
     boolean fits = bytes + lacking <= bytesMax;
-    boolean newcomer = share.held == 0 && !growing.contains(share);
+    boolean newcomer = share.held == 0 && !share.isAwaited() && !growing.contains(share);
     if (newcomer && lacking <= bytesMax / LITTLE_PART) {
       return fits;
     }

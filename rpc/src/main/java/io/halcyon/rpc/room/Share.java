@@ -23,6 +23,7 @@ public final class Share implements AutoCloseable {
   private volatile boolean involved;
   private volatile boolean closed;
 
+  private volatile boolean awaited;
   private volatile @Nullable Stall stall;
 
   Share(Room room) {
@@ -76,6 +77,15 @@ public final class Share implements AutoCloseable {
     synchronized (room) {
       keep(Math.max(0, used - bytes));
     }
+  }
+
+  /// Says that holders may be waiting for it, as for a lock: so it must not queue behind them.
+  public void awaited() {
+    awaited = true;
+  }
+
+  public boolean isAwaited() {
+    return awaited;
   }
 
   /// Says that from now on only its peer can let it go on, by reading or writing.

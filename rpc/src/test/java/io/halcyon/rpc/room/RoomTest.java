@@ -75,6 +75,29 @@ class RoomTest {
   }
 
   @Test
+  void oneWhomHoldersWaitForPassesTheNewcomers() {
+    holding(60_000);
+    waiting(room.share(), "newcomer", 5_000);
+    Share locker = room.share();
+
+    locker.awaited();
+
+    assertThat(locker.take(5_000)).isTrue();
+  }
+
+  @Test
+  void whoStallsAndIsGivenEverMoreIsEvicted() {
+    Share deaf = holding(1);
+    deaf.stalled(() -> heard.add("evicted"));
+    loop.pass(10_000);
+
+    deaf.add(BYTES);
+    loop.pass(1_000);
+
+    assertThat(heard).containsExactly("evicted");
+  }
+
+  @Test
   void whatIsHeldIsUsedAgainWithoutWaiting() {
     Share reader = holding(10_000);
     assertThat(holding(10_000).take(BYTES)).isTrue();
