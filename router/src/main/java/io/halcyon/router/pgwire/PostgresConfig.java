@@ -15,7 +15,8 @@ import java.time.Duration;
 public record PostgresConfig(
     @Describe("Whether SQL is served over the PostgreSQL protocol.") boolean enabled,
     @Describe("Connections at a time, at most; more are refused (53300).") int connectionsMax,
-    @Describe("Bytes of one message of a client, at most.") int messageBytesMax,
+    @Describe("Bytes of one message of a client, at most; never more than a sixteenth of the heap.")
+        int messageBytesMax,
     @Describe(
             "Bytes of notifications that wait for one client, at most; one that lets more wait loses its connection (53400).")
         int notificationBytesMax,

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /// | another newcomer | while less than half is held, which leaves the rest for holders to finish with |
 ///
 /// Each kind waits in the order of coming. When somebody finds no room, or more is added than fits,
-/// holders whose peer has not moved for `stallMax` are evicted, the largest first, until such hold
-/// less than a quarter.
+/// holders whose peer has not moved for five seconds are evicted, the largest first, until such
+/// hold less than a quarter.
 ///
 /// Thread-safe; never blocks. Whoever is called back is called by the timer, outside of the lock.
 public final class Room {
@@ -161,6 +161,10 @@ public final class Room {
     if (share.waits.isEmpty()) {
       share.waits = new ArrayList<>();
       queue(share, share.lacking(wait.bytes())).add(share);
+    }
+    if (share.equals(overdrawing) && growing.contains(share)) {
+      // The others wait for it.
+      growing.addFirst(share);
     }
     share.waits.add(wait);
     grant();

@@ -68,10 +68,11 @@ class RoomTest {
     assertThat(one.take(500_000)).isTrue();
     waiting(other, "other", 500_000);
     assertThat(one.take(1_000)).isTrue();
+    one.await(1_000, minuteFromNow(), () -> heard.add("one"), () -> heard.add("one refused"));
 
     one.close();
     loop.pass(0);
-    assertThat(heard).containsExactly("other");
+    assertThat(heard).containsExactly("one", "other");
   }
 
   @Test
