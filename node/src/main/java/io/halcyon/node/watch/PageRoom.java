@@ -4,14 +4,11 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.raftstorage.engine.ChangePage;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.room.Share;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The room for the page that one watch is telling: watches of large changes take turns. Owned by
 /// the watch's drive; {@link #close} by anyone.
 final class PageRoom {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
-
   private final Share share;
   private final PhysicalClock clock;
   private volatile boolean waiting;
@@ -40,7 +37,7 @@ final class PageRoom {
         };
     waiting = true;
     share.keep(0);
-    share.await(bytes, clock.monotonicNanos() + PATIENCE.toNanos(), again, again);
+    share.await(bytes, clock.monotonicNanos() + Room.PATIENCE.toNanos(), again, again);
     return false;
   }
 

@@ -7,7 +7,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.value.ValueLimit;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,9 +16,7 @@ import java.util.concurrent.CompletableFuture;
 /// Owned by the session's thread; {@link #share} for any.
 public final class RequestRoom {
   /// Bytes of one message of a client, at most: what is made of it must fit the heap beside others.
-  public static final long MESSAGE_BYTES_MAX = ValueLimit.BYTES_MAX / 2;
-
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final long MESSAGE_BYTES_MAX = ValueLimit.BYTES_MAX / 2;
 
   /// More copies are made of a statement than of a page.
   private static final int MESSAGE_WEIGHT = 2;
@@ -95,7 +92,7 @@ public final class RequestRoom {
     CompletableFuture<Optional<SqlError>> refusal = new CompletableFuture<>();
     share.await(
         bytes,
-        clock.monotonicNanos() + PATIENCE.toNanos(),
+        clock.monotonicNanos() + Room.PATIENCE.toNanos(),
         () -> refusal.complete(Optional.empty()),
         () -> refusal.complete(Optional.of(full())));
     Optional<SqlError> refused =

@@ -2,6 +2,7 @@ package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.rpc.room.Share;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Receives the end of an operation: exactly one call, on an event loop or on the caller's thread,
@@ -21,5 +22,32 @@ public interface Completion {
   /// to be no waiting for that.
   default @Nullable Share share() {
     return null;
+  }
+
+  /// Returns the completion of a part of this one's work: it has the same share, and is wanted as
+  /// long as this one is.
+  default Completion part(Consumer<byte[]> answered, Consumer<Failure> refused) {
+    Completion whole = this;
+    return new Completion() {
+      @Override
+      public void ok(byte[] body) {
+        answered.accept(body);
+      }
+
+      @Override
+      public void failed(Failure failure) {
+        refused.accept(failure);
+      }
+
+      @Override
+      public boolean wanted() {
+        return whole.wanted();
+      }
+
+      @Override
+      public @Nullable Share share() {
+        return whole.share();
+      }
+    };
   }
 }

@@ -272,12 +272,11 @@ public final class Dispatcher {
     }
     Failure full = Failure.Overloaded.noRoom(bytes);
     long since = clock.monotonicNanos();
-    boolean patient = operation.patienceNanos > 0;
     share.await(
         lacking,
-        patient ? since + operation.patienceNanos : operation.deadlineNanos,
+        operation.patient ? since + Room.PATIENCE.toNanos() : operation.deadlineNanos,
         () -> {
-          operation.deadlineNanos += patient ? clock.monotonicNanos() - since : 0;
+          operation.deadlineNanos += operation.patient ? clock.monotonicNanos() - since : 0;
           again(operation, RetryCause.NO_ROOM, full);
         },
         () -> end(operation, full));

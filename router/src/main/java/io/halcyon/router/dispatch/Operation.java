@@ -5,7 +5,6 @@ import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.room.Room;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One operation on its way: what to send, and where its tries stand. Made by whoever asks, then
@@ -22,8 +21,8 @@ public final class Operation implements FrameConnection.ReplyHandler {
   final Completion completion;
   long deadlineNanos;
 
-  /// How long it may wait for room beside its deadline; 0 if that holds for the wait, too.
-  long patienceNanos;
+  /// Whether it waits for room beside its deadline, rather than within it.
+  boolean patient;
 
   /// What it uses of its completion's share.
   int roomBytes;
@@ -71,7 +70,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
   /// Lets it wait a minute for room for its answer, without that time counting: for an operation
   /// whose deadline is not a client's.
   public Operation patient() {
-    patienceNanos = TimeUnit.MINUTES.toNanos(1);
+    patient = true;
     return this;
   }
 

@@ -15,7 +15,6 @@ import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.room.Share;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -165,31 +164,15 @@ final class ScanCall {
   private void send(Ask ask) {
     byte[] body = Call.newBuilder().setShardScan(ask.piece()).build().toByteArray();
     Completion whenDone =
-        new Completion() {
-          @Override
-          public void ok(byte[] answer) {
-            received(ask, answer);
-          }
-
-          @Override
-          public void failed(Failure failure) {
-            if (failure instanceof Failure.NotOwner) {
-              ringMoved(ask);
-            } else {
-              fail(failure);
-            }
-          }
-
-          @Override
-          public @Nullable Share share() {
-            return completion.share();
-          }
-
-          @Override
-          public boolean wanted() {
-            return completion.wanted();
-          }
-        };
+        completion.part(
+            answer -> received(ask, answer),
+            failure -> {
+              if (failure instanceof Failure.NotOwner) {
+                ringMoved(ask);
+              } else {
+                fail(failure);
+              }
+            });
     Operation operation =
         new Operation(OpKind.READ_CALL, body, 0, body.length, deadlineNanos, whenDone);
     if (ask.piece().getMaxStalenessMillis() > 0) {

@@ -9,7 +9,6 @@ import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
 import io.halcyon.router.shardmap.ShardMap;
-import io.halcyon.rpc.room.Share;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,27 +86,7 @@ final class SplitCall {
       body = work.part(part.indices()).toByteArray();
     }
     Completion whenDone =
-        new Completion() {
-          @Override
-          public void ok(byte[] answer) {
-            answered(part, answer);
-          }
-
-          @Override
-          public void failed(Failure failed) {
-            ended(part, failed);
-          }
-
-          @Override
-          public @Nullable Share share() {
-            return completion.share();
-          }
-
-          @Override
-          public boolean wanted() {
-            return completion.wanted();
-          }
-        };
+        completion.part(answer -> answered(part, answer), failed -> ended(part, failed));
     Operation operation =
         new Operation(OpKind.READ_CALL, body, 0, body.length, deadlineNanos, whenDone);
     if (work.fromAnyReplica()) {

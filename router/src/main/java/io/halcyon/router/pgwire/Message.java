@@ -2,16 +2,13 @@ package io.halcyon.router.pgwire;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.ClientText;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// A message of a client, read from its start to its end. Every read is checked against the end.
 /// Not thread-safe.
 final class Message {
-  private static final char REPLACEMENT = 0xFFFD;
-
   private final char type;
   private final ByteBuffer bytes;
   private final @Nullable SqlError refusal;
@@ -70,20 +67,8 @@ final class Message {
     if (end == bytes.limit()) {
       throw violation();
     }
-    ByteBuffer part = bytes.slice(start, end - start);
     bytes.position(end + 1);
-    String text = new String(bytes.array(), start, end - start, StandardCharsets.UTF_8);
-    // Else nothing was replaced. The decoder takes two bytes more for each character.
-    return text.indexOf(REPLACEMENT) < 0 ? text : strictly(part);
-  }
-
-  private static String strictly(ByteBuffer part) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(part).toString();
-    } catch (CharacterCodingException e) {
-      throw new SqlError(
-          SqlState.CHARACTER_NOT_IN_REPERTOIRE, "invalid byte sequence for encoding \"UTF8\"");
-    }
+    return ClientText.of(bytes.array(), start, end - start);
   }
 
   /// Reads a length and as many bytes; null if the length is -1.

@@ -12,8 +12,6 @@ final class BufferRoom {
   /// For so long a watch that is busy keeps what it has had: to begin anew costs its shards a walk.
   private static final Duration TURN = Duration.ofSeconds(1);
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
-
   /// A watch that begins anew gets so many times what it has lacked: it is behind by then.
   private static final int AHEAD = 4;
 
@@ -74,7 +72,7 @@ final class BufferRoom {
   void await(long nowNanos, Runnable granted, Runnable refused) {
     if (!waiting) {
       waiting = true;
-      share.await(wanted(), nowNanos + PATIENCE.toNanos(), granted, refused);
+      share.await(wanted(), nowNanos + Room.PATIENCE.toNanos(), granted, refused);
     }
   }
 

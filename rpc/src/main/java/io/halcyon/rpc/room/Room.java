@@ -35,6 +35,9 @@ public final class Room {
   /// Messages up to this size need no room: the bounds on sessions and operations bound them.
   public static final int SMALL_BYTES = 16 << 10;
 
+  /// How long those wait for room whom no client's deadline bounds.
+  public static final Duration PATIENCE = Duration.ofMinutes(1);
+
   private static final Logger log = LoggerFactory.getLogger(Room.class);
   private static final Duration STALL_MAX = Duration.ofSeconds(5);
   private static final Duration SWEEP = Duration.ofMillis(250);

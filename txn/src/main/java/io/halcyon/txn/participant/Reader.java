@@ -8,7 +8,6 @@ import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
-import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -62,8 +61,7 @@ final class Reader {
     }
 
     void add(Row row) {
-      Value value = row.version().value();
-      bytes += row.key().bytes().length + (value == null ? 0 : value.bytes().length);
+      bytes += row.bytes();
       rows.add(row);
     }
   }

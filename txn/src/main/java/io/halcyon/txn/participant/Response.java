@@ -22,8 +22,7 @@ public sealed interface Response {
         };
     long bytes = 0;
     for (Row row : rows) {
-      Value value = row.version().value();
-      bytes += row.key().bytes().length + (value == null ? 0L : value.bytes().length);
+      bytes += row.bytes();
     }
     return bytes;
   }
