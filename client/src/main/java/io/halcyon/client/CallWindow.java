@@ -1,7 +1,8 @@
 package io.halcyon.client;
 
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds the calls that are on the wire; the others wait here, in order.
@@ -14,12 +15,17 @@ import org.jspecify.annotations.Nullable;
 /// halves at a sign of congestion and grows by a step with each window of calls without one (Chiu
 /// and Jain, "Analysis of the Increase and Decrease Algorithms for Congestion Avoidance", 1989).
 ///
+/// A large call takes as many places as small ones of the same bytes would.
+///
 /// Thread-safe.
 final class CallWindow {
   /// By so many places it grows, and it never has fewer.
   static final int STEP = 32;
 
-  private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
+  private static final int BYTES_OF_A_PLACE = 4096;
+
+  // With the places that each needs.
+  private final SequencedMap<Runnable, Integer> waiting = new LinkedHashMap<>();
   private final int placesMax;
   private volatile int places;
   private volatile int halvings;
@@ -30,6 +36,12 @@ final class CallWindow {
   CallWindow(int places) {
     this.placesMax = places;
     this.places = places;
+  }
+
+  /// Returns how many places a call with a body of so many bytes takes: never so many that it would
+  /// keep all others waiting by itself.
+  int placesOf(int bytes) {
+    return Math.clamp(bytes / BYTES_OF_A_PLACE, 1, Math.max(1, places / 2));
   }
 
   int places() {
@@ -52,8 +64,9 @@ final class CallWindow {
   }
 
   /// An attempt was answered in good time; its [#leave] follows.
-  synchronized void answered() {
-    if (++answeredInTime >= places) {
+  synchronized void answered(int size) {
+    answeredInTime += size;
+    if (answeredInTime >= places) {
       answeredInTime = 0;
       places = Math.min(placesMax, places + STEP);
     }
@@ -64,16 +77,17 @@ final class CallWindow {
     return taken > places;
   }
 
-  /// Runs `start` when it has a place, which is then its own until [#leave].
+  /// Runs `start` when there is a place; it has all that it needs then, until [#leave].
   ///
+  /// @param size how many places it takes
   /// @return false if it had to queue
-  boolean enter(Runnable start) {
+  boolean enter(Runnable start, int size) {
     synchronized (this) {
       if (taken >= places || starting || !waiting.isEmpty()) {
-        waiting.add(start);
+        waiting.put(start, size);
         return false;
       }
-      taken++;
+      taken += size;
     }
     start.run();
     return true;
@@ -81,13 +95,13 @@ final class CallWindow {
 
   /// Takes a call out of the queue; returns false if it has got its place meanwhile.
   synchronized boolean withdraw(Runnable start) {
-    return waiting.remove(start);
+    return waiting.remove(start) != null;
   }
 
-  /// Gives a place to the next in line.
-  void leave() {
+  /// Gives places to the next in line.
+  void leave(int size) {
     synchronized (this) {
-      taken--;
+      taken -= size;
       if (starting || waiting.isEmpty()) {
         return; // a loop, not a recursion: a call may leave as soon as it starts
       }
@@ -103,7 +117,8 @@ final class CallWindow {
       starting = false;
       return null;
     }
-    taken++;
-    return waiting.removeFirst();
+    Map.Entry<Runnable, Integer> first = waiting.pollFirstEntry();
+    taken += first.getValue();
+    return first.getKey();
   }
 }

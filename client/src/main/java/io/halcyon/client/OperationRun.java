@@ -29,6 +29,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
   private int attempts;
   private boolean open;
   private boolean inWindow;
+  private int places;
   private int generation;
   private long lateNanos;
 
@@ -49,12 +50,13 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
       send();
       return;
     }
+    places = session.window().placesOf(request.body().length);
     Runnable start =
         () -> {
           inWindow = true;
           send();
         };
-    if (!session.window().enter(start)) {
+    if (!session.window().enter(start, places)) {
       session.within(
           Duration.ofNanos((deadlineNanos - session.nowNanos()) / 4 * 3),
           future,
@@ -69,7 +71,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
   private void leaveWindow() {
     if (inWindow) {
       inWindow = false;
-      session.window().leave();
+      session.window().leave(places);
     }
   }
 
@@ -111,7 +113,7 @@ final class OperationRun<T> implements FrameConnection.ReplyHandler, Session.Cal
     if (session.nowNanos() - lateNanos > 0) {
       session.window().congested(generation);
     } else {
-      session.window().answered();
+      session.window().answered(places);
     }
     ended();
     future.complete(result);

@@ -12,7 +12,7 @@ class CallWindowTest {
   @BeforeEach
   void manyCallsWait() {
     for (int i = 0; i < 10_000; i++) {
-      var _ = window.enter(new Call());
+      var _ = window.enter(new Call(), 1);
     }
   }
 
@@ -27,7 +27,7 @@ class CallWindowTest {
     for (int i = 0; i < calls; i++) {
       how.run();
       onTheWire--;
-      window.leave();
+      window.leave(1);
     }
   }
 
@@ -39,12 +39,25 @@ class CallWindowTest {
   }
 
   @Test
+  void aLargeCallTakesManyPlacesButNeverAll() {
+    CallWindow own = new CallWindow(64);
+    int large = own.placesOf(1 << 20);
+    assertThat(own.enter(new Call(), large)).isTrue();
+    assertThat(own.enter(new Call(), large)).isTrue();
+    assertThat(own.enter(new Call(), large)).isFalse();
+    assertThat(own.enter(new Call(), large)).isFalse();
+    int before = onTheWire;
+    own.leave(large);
+    assertThat(onTheWire).isEqualTo(before + 1);
+  }
+
+  @Test
   void itNeverClosesAndOpensAgainStepByStep() {
     end(256, () -> window.congested(window.generation()));
     assertThat(onTheWire).isEqualTo(CallWindow.STEP);
-    end(CallWindow.STEP, window::answered);
+    end(CallWindow.STEP, () -> window.answered(1));
     assertThat(onTheWire).isEqualTo(2 * CallWindow.STEP);
-    end(5_000, window::answered);
+    end(5_000, () -> window.answered(1));
     assertThat(onTheWire).isEqualTo(256);
   }
 }

@@ -8,6 +8,9 @@ public interface DispatchEvents {
   /// An operation found no believed leader for its shard.
   void leaderMissed();
 
+  /// A large write has to wait for others to the same node.
+  void heldBack();
+
   /// Counts nothing.
   DispatchEvents NONE =
       new DispatchEvents() {
@@ -16,5 +19,8 @@ public interface DispatchEvents {
 
         @Override
         public void leaderMissed() {}
+
+        @Override
+        public void heldBack() {}
       };
 }

@@ -7,8 +7,12 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
+import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.room.Share;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// | Ambiguous | the same request id again after a pause: the shard remembers outcomes (T3) |
 /// | anything else | done, failed |
 ///
+/// A large write first waits for its turn at the node's {@link WriteWindow}.
+///
 /// A write is retried only because it carries a request id. When the deadline passes it ends
 /// `Ambiguous` if a try of it may have been applied, else `DeadlineExceeded`.
 ///
@@ -36,6 +42,8 @@ public final class Dispatcher {
   // More redirects in a row than this mean that nodes disagree: pause between them.
   private static final int REDIRECTS_AT_ONCE = 3;
   private static final int PAUSES_BEFORE_REFRESH = 8;
+  // A large write is late after this part of a try's time.
+  private static final int LATE = 4;
 
   private final ClusterView view;
   private final NodeLinks links;
@@ -45,6 +53,7 @@ public final class Dispatcher {
   private final RetryConfig config;
   private final Backoff backoff;
   private final DispatchEvents events;
+  private final Map<Long, WriteWindow> windows = new ConcurrentHashMap<>();
   private volatile @Nullable Unblocker unblocker;
 
   /// @param timers the event loop
@@ -141,7 +150,8 @@ public final class Dispatcher {
     return view;
   }
 
-  private void attempt(Operation operation) {
+  /// Makes the next try, or ends the operation.
+  void attempt(Operation operation) {
     long remaining = operation.deadlineNanos - clock.monotonicNanos();
     if (remaining <= 0
         || operation.attempts >= config.attemptsMax()
@@ -168,11 +178,12 @@ public final class Dispatcher {
       notOwner(operation, new Failure.NotOwner(new ShardId(operation.shard), new Epoch(owned)));
       return;
     }
+    long believed = route.leader();
     long node = choose(operation, route);
     NodeLink link = node == 0 ? null : links.to(node);
-    operation.attempts++;
     operation.asked = node;
     if (link == null) {
+      operation.attempts++;
       route.suspect(node);
       view.refresh();
       Failure failure =
@@ -180,6 +191,32 @@ public final class Dispatcher {
       pause(operation, RetryCause.NO_ROUTE, failure, 0);
       return;
     }
+    if (!operation.large) {
+      send(operation, link, owned, remaining, operation);
+      return;
+    }
+    LargeWrite write =
+        new LargeWrite(
+            this,
+            operation,
+            route,
+            believed,
+            told -> send(operation, link, owned, operation.deadlineNanos - nowNanos(), told));
+    if (windows
+        .computeIfAbsent(
+            node, _ -> new WriteWindow(clock, timers, config.attemptTimeout().dividedBy(LATE)))
+        .enter(write, operation.length, operation.deadlineNanos)) {
+      events.heldBack();
+    }
+  }
+
+  private void send(
+      Operation operation,
+      NodeLink link,
+      long owned,
+      long remaining,
+      FrameConnection.ReplyHandler told) {
+    operation.attempts++;
     link.send(
         operation.kind,
         operation.shard,
@@ -188,7 +225,7 @@ public final class Dispatcher {
         operation.body,
         operation.offset,
         operation.length,
-        operation);
+        told);
   }
 
   private @Nullable ShardRoute locate(Operation operation) {
@@ -219,7 +256,7 @@ public final class Dispatcher {
     long limit = config.attemptTimeout().toNanos() << Math.min(operation.timeouts, 10);
     long nanos = Math.min(remainingNanos, limit);
     // Rounded up: a try must not be given 0 ms.
-    return (int) Math.min(Integer.MAX_VALUE, (nanos + 999_999) / 1_000_000);
+    return Math.clamp((nanos + 999_999) / 1_000_000, 1, Integer.MAX_VALUE);
   }
 
   /// A try has failed; called by its operation on an event loop.
@@ -248,9 +285,9 @@ public final class Dispatcher {
         operation.uncertain |= writes && sent;
         timedOut(operation, f);
       }
-      case Failure.WrongValue f -> end(operation, operation.uncertain ? ambiguous(f) : f);
-      case Failure.Internal f -> end(operation, operation.uncertain ? ambiguous(f) : f);
-      case Failure.OutOfRange f -> end(operation, operation.uncertain ? ambiguous(f) : f);
+      case Failure.WrongValue f -> giveUp(operation, f);
+      case Failure.Internal f -> giveUp(operation, f);
+      case Failure.OutOfRange f -> giveUp(operation, f);
       case Failure.RetryWindowPassed f -> end(operation, f);
       case Failure.Invalid f -> end(operation, f);
       case Failure.Denied f -> end(operation, f);
@@ -283,6 +320,18 @@ public final class Dispatcher {
     return false;
   }
 
+  /// Returns why a transaction should not begin to write so many bytes now; null if it may. Its
+  /// commit would go on waiting for its turn when its client has given up.
+  public @Nullable Failure refusalOfWrite(int bytes) {
+    if (bytes <= Room.SMALL_BYTES) {
+      return null;
+    }
+    Duration most = config.attemptTimeout();
+    return windows.values().stream().anyMatch(window -> window.backlog().compareTo(most) > 0)
+        ? new Failure.Overloaded("more large writes wait than the shards can do soon", most)
+        : null;
+  }
+
   /// Returns the room for large messages of this router.
   public Room room() {
     return room;
@@ -305,7 +354,7 @@ public final class Dispatcher {
   private void notOwner(Operation operation, Failure.NotOwner failure) {
     if (!operation.byToken) {
       view.refresh();
-      end(operation, operation.uncertain ? ambiguous(failure) : failure);
+      giveUp(operation, failure);
       return;
     }
     if (view.current().epoch() > operation.epoch && ++operation.redirects <= REDIRECTS_AT_ONCE) {
@@ -394,6 +443,11 @@ public final class Dispatcher {
     } else {
       end(operation, last);
     }
+  }
+
+  /// Ends an operation with a failure that says that its last try had no effect.
+  static void giveUp(Operation operation, Failure failure) {
+    end(operation, operation.uncertain ? ambiguous(failure) : failure);
   }
 
   private static Failure ambiguous(Failure last) {

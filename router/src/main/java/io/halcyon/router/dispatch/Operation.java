@@ -24,6 +24,9 @@ public final class Operation implements FrameConnection.ReplyHandler {
   /// Whether it waits for room beside its deadline, rather than within it.
   boolean patient;
 
+  /// Whether it waits for its turn among large writes.
+  boolean large;
+
   /// What it uses of its completion's share.
   int roomBytes;
 
@@ -59,6 +62,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
     this.length = length;
     this.deadlineNanos = deadlineNanos;
     this.completion = completion;
+    this.large = kind.writes() && length > Room.SMALL_BYTES;
   }
 
   /// Lets the first try go to any replica: for reads that may be stale.
@@ -71,6 +75,12 @@ public final class Operation implements FrameConnection.ReplyHandler {
   /// whose deadline is not a client's.
   public Operation patient() {
     patient = true;
+    return this;
+  }
+
+  /// Says that it stores nothing, whatever its kind and its length.
+  public Operation reading() {
+    large = false;
     return this;
   }
 

@@ -1,6 +1,7 @@
 package io.halcyon.router.kv;
 
 import io.halcyon.core.failure.Failure;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,8 @@ public final class Admission {
   private static final double BULK_SHARE = 0.5;
 
   private static final double NEW_SHARE = 0.875;
+
+  private static final int BYTES_OF_A_PAUSE = 64 << 10;
 
   private final AdmissionConfig config;
   private final AtomicLong operations = new AtomicLong();
@@ -40,15 +43,17 @@ public final class Admission {
       return new Failure.Unavailable("the router is shutting down");
     }
     if (operations.get() >= share * config.operationsMax()) {
-      return overloaded(operations.get() + " operations");
+      return overloaded(operations.get() + " operations", size);
     }
     return bytes.get() >= share * config.bytesMax()
-        ? overloaded(bytes.get() + " bytes")
+        ? overloaded(bytes.get() + " bytes", size)
         : admitUnderWay(size);
   }
 
-  private Failure overloaded(String what) {
-    return new Failure.Overloaded("the router has " + what + " in flight", config.retryAfter());
+  private Failure overloaded(String what, int size) {
+    // To be refused costs as much as the request is long.
+    Duration pause = config.retryAfter().multipliedBy(Math.max(1, size / BYTES_OF_A_PAUSE));
+    return new Failure.Overloaded("the router has " + what + " in flight", pause);
   }
 
   /// Admits a part of something that is under way already: also at shutdown, so that it can end.
@@ -57,11 +62,11 @@ public final class Admission {
   public @Nullable Failure admitUnderWay(int size) {
     if (operations.incrementAndGet() > config.operationsMax()) {
       operations.decrementAndGet();
-      return overloaded(config.operationsMax() + " operations");
+      return overloaded(config.operationsMax() + " operations", size);
     }
     if (bytes.addAndGet(size) > config.bytesMax()) {
       release(size);
-      return overloaded(config.bytesMax() + " bytes");
+      return overloaded(config.bytesMax() + " bytes", size);
     }
     return null;
   }

@@ -12,7 +12,8 @@ import java.time.Duration;
 public record AdmissionConfig(
     @Describe("Operations in flight through the router, at most.") int operationsMax,
     @Describe("Bytes of requests in flight through the router, at most.") long bytesMax,
-    @Describe("What a shed client is told to wait.") Duration retryAfter) {
+    @Describe("What a shed client is told to wait; as long for each 64 KiB of a large request.")
+        Duration retryAfter) {
   public static final AdmissionConfig DEFAULT =
       new AdmissionConfig(20_000, 64L << 20, Duration.ofMillis(50));
 

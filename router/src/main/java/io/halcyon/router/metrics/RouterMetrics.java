@@ -42,6 +42,10 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
       Counter.builder("halcyon.router.leader.misses")
           .description("Operations that found no believed leader for their shard")
           .register(registry);
+  private final Counter heldBack =
+      Counter.builder("halcyon.router.writes.held.back")
+          .description("Large writes that had to wait for others to the same node")
+          .register(registry);
 
   private final Timer statements =
       timer("halcyon.router.sql.statement", "Statements of SQL, however they ended")
@@ -143,6 +147,11 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   @Override
   public void leaderMissed() {
     leaderMisses.increment();
+  }
+
+  @Override
+  public void heldBack() {
+    heldBack.increment();
   }
 
   /// Returns everything in the Prometheus text format.

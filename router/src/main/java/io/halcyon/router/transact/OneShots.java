@@ -48,7 +48,8 @@ public final class OneShots {
       OneShotRequest request, long millis, String client, KeyGuard guard, Reply reply) {
     Admission admission = transactions.admission();
     int bytes = REQUEST_BYTES + request.getSerializedSize();
-    Failure early = guard.early();
+    Failure limited = guard.early();
+    Failure early = limited == null ? transactions.dispatcher().refusalOfWrite(bytes) : limited;
     Failure refused = early == null ? admission.admit(bytes) : early;
     if (refused != null) {
       reply.failed(refused);

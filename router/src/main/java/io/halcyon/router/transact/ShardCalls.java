@@ -49,10 +49,9 @@ final class ShardCalls {
     long deadline = dispatcher.nowNanos() + timeoutNanos;
     boolean reads = request instanceof Request.Read || request instanceof Request.Lock;
     Decoding decoding = new Decoding(shard, reply, reads ? share : null);
-    dispatcher.sendToShard(
-        new Operation(OpKind.TXN_CALL, body, 0, body.length, deadline, decoding).patient(),
-        shard.value(),
-        epoch);
+    Operation operation =
+        new Operation(OpKind.TXN_CALL, body, 0, body.length, deadline, decoding).patient();
+    dispatcher.sendToShard(reads ? operation.reading() : operation, shard.value(), epoch);
   }
 
   private record Decoding(ShardId shard, Reply reply, @Nullable Share share) implements Completion {

@@ -43,6 +43,8 @@ public final class TransactionSession {
   private @Nullable SessionTransaction transaction;
   // Of the attempt: the first that was not awaited, perhaps, and has failed.
   private @Nullable TxnFailed failedWrite;
+  // By the client since its transaction began; of the thread that receives.
+  private long sentBytes;
   private boolean pumping;
   private boolean halfClosed;
   private boolean over;
@@ -61,6 +63,12 @@ public final class TransactionSession {
     boolean wayOut = request.hasRollback();
     // What a limited client has done is not lost at its end.
     Failure early = wayOut || request.hasCommit() ? null : guard.early();
+    sentBytes = request.hasBegin() ? 0 : sentBytes;
+    // Only while little is lost by that.
+    if (early == null && request.hasPut() && sentBytes < bytes) {
+      early = transactions.dispatcher().refusalOfWrite(bytes);
+    }
+    sentBytes += bytes;
     Failure refusal =
         wayOut || early != null ? early : transactions.admission().admitUnderWay(bytes);
     Received received = new Received(request, wayOut || refusal != null ? 0 : bytes, refusal);

@@ -9,6 +9,8 @@ import io.halcyon.router.fake.FakeLinks.Fault;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.router.fake.Outcome;
 import io.halcyon.rpc.room.Share;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +80,18 @@ class DispatcherTest {
     // The latter if the machine has been too slow for the first try.
     assertThat(outcome.failure())
         .isInstanceOfAny(Failure.Overloaded.class, Failure.DeadlineExceeded.class);
+  }
+
+  @Test
+  void largeWritesThatWaitForASilentNodeTurnToTheNewLeader() {
+    harness.put("a", "1").body();
+    harness.links.fault(moveLeader("a"), Fault.SILENT);
+    String large = "x".repeat(1_000_000);
+
+    List<Outcome> puts = Stream.generate(() -> harness.put("a", large)).limit(12).toList();
+
+    puts.forEach(Outcome::body);
+    assertThat(harness.cluster.get(Harness.key("a"))).contains(large);
   }
 
   private int askedInAll() {
