@@ -3,6 +3,7 @@ package io.halcyon.sql.catalog;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,11 @@ public final class CatalogEdit {
   private CatalogSnapshot base;
   private CatalogSnapshot now;
 
-  private record State(Map<Integer, Descriptor> written, Set<Integer> removed) {}
+  private record State(Map<Integer, Descriptor> written, Set<Integer> removed) {
+    boolean isEmpty() {
+      return written.isEmpty() && removed.isEmpty();
+    }
+  }
 
   public CatalogEdit(CatalogSnapshot base) {
     this.base = base;
@@ -53,13 +58,44 @@ public final class CatalogEdit {
   }
 
   private void renew() {
-    now = base.with(written.values(), removed);
+    now = written.isEmpty() && removed.isEmpty() ? base : base.with(written.values(), removed);
   }
 
-  /// Goes on from another committed version; nothing may have been changed so far.
+  /// Goes on from a later committed version, with the changes so far on top of that.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001 if they, or those before a savepoint, are not
+  ///   independent of what has been committed; nothing changes then
   public void rebase(CatalogSnapshot committed) {
+    State state = new State(written, removed);
+    if (state.isEmpty() && savepoints.count() == 0) {
+      base = committed;
+      now = committed;
+      return;
+    }
+    CatalogChange first = new CatalogChange(base, committed);
+    State moved = over(first, state);
+    Map<State, State> known = new HashMap<>();
+    savepoints.replaceAll(saved -> known.computeIfAbsent(saved, _ -> over(first, saved)));
     base = committed;
-    now = committed;
+    restore(moved);
+  }
+
+  /// Requires that the changes so far could be put on top of a later version.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001
+  public void requireIndependentOf(CatalogSnapshot committed) {
+    var _ = over(new CatalogChange(base, committed), new State(written, removed));
+  }
+
+  private State over(CatalogChange first, State state) {
+    CatalogChange own =
+        new CatalogChange(base, base.with(state.written().values(), state.removed()));
+    Set<Integer> ids = new HashSet<>(state.written().keySet());
+    ids.addAll(state.removed());
+    own.requireIndependentOf(first, ids);
+    Map<Integer, Descriptor> merged = new TreeMap<>(state.written());
+    merged.replaceAll((_, descriptor) -> own.over(first, descriptor));
+    return new State(merged, Set.copyOf(state.removed()));
   }
 
   public void savepoint(String name) {
@@ -67,7 +103,10 @@ public final class CatalogEdit {
   }
 
   public void rollbackTo(String name) {
-    State state = savepoints.backTo(name);
+    restore(savepoints.backTo(name));
+  }
+
+  private void restore(State state) {
     written.clear();
     written.putAll(state.written());
     removed.clear();

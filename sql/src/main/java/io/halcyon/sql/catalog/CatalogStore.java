@@ -9,6 +9,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.storage.StorageTransaction.LockStrength;
+import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// that is written beside it.
 ///
 /// Keys: `table 1 | index 1 | id`, with the object as JSON; `table 1 | index 2`, with the version
-/// (8 bytes), which every change reads and writes, so that two cannot pass each other; `table 1 |
-/// index 3`, with the next id (4 bytes). For the others see {@link CatalogIndex}. Stateless.
+/// (8 bytes), which every change locks and writes when it commits, so that two cannot pass each
+/// other; `table 1 | index 3`, with the next id (4 bytes). For the others see {@link CatalogIndex}.
+/// Stateless.
 public final class CatalogStore {
 
   static final ObjectMapper JSON =
@@ -40,6 +43,11 @@ public final class CatalogStore {
   /// As {@link #version}, but the transaction may commit though it changes.
   public static long peekVersion(StorageTransaction transaction) {
     return version(transaction.peek(List.of(versionKey())).getFirst());
+  }
+
+  /// Waits for the turn of a transaction to commit a change, and returns the last version.
+  public static long lockVersion(StorageTransaction transaction) {
+    return version(locked(transaction, versionKey()));
   }
 
   private static long version(byte @Nullable [] value) {
@@ -101,15 +109,24 @@ public final class CatalogStore {
     }
   }
 
-  /// Takes ids for new objects.
+  /// Takes ids for new objects; others who want some wait until the transaction has ended.
   ///
   /// @return the first of them
   public static int takeIds(StorageTransaction transaction, int count) {
-    byte[] value = transaction.get(List.of(single(CatalogIndex.NEXT_ID))).getFirst();
-    int first = value == null ? CatalogSnapshot.FIRST_USER_ID : ByteBuffer.wrap(value).getInt();
+    return count(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
+  }
+
+  /// Takes numbers of a counter, and returns the first of them.
+  static int count(StorageTransaction transaction, CatalogIndex counter, int start, int count) {
+    byte[] value = locked(transaction, single(counter));
+    int first = value == null ? start : ByteBuffer.wrap(value).getInt();
     byte[] next = ByteBuffer.allocate(Integer.BYTES).putInt(Math.addExact(first, count)).array();
-    transaction.put(single(CatalogIndex.NEXT_ID), next);
+    transaction.put(single(counter), next);
     return first;
+  }
+
+  private static byte @Nullable [] locked(StorageTransaction transaction, byte[] key) {
+    return transaction.lock(List.of(key), LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
   }
 
   /// Returns the key that every change of the catalog writes, and nothing else does.

@@ -10,12 +10,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A change of the schema that goes through many rows: the statement, who has asked for it, and
 /// what has become of it (docs/adr/0050). Immutable.
 ///
 /// @param table the name of the one whose rows it is about
+/// @param reach null in what earlier versions have stored
 /// @param owner who alone may carry it on or end it; each who takes it over is another
 /// @param resumed how often it was taken over
 /// @param end null until it has ended
@@ -23,6 +25,7 @@ public record Job(
     int id,
     String statement,
     String table,
+    @Nullable Reach reach,
     Asker asker,
     State state,
     long owner,
@@ -37,6 +40,15 @@ public record Job(
     SUCCEEDED,
     FAILED,
     CANCELED
+  }
+
+  /// The tables that it is about, by id, as they were when it was asked for.
+  ///
+  /// @param read whose rows count, `changed` among them
+  public record Reach(int changed, Set<Integer> read) {
+    public Reach {
+      read = Set.copyOf(read);
+    }
   }
 
   /// All of a session that the meaning of a statement depends on.
@@ -132,12 +144,23 @@ public record Job(
     }
   }
 
+  /// Returns whether it is to let another one end first, because the end of either would make the
+  /// other begin anew. It does not wait for one that is paused.
+  public boolean comesAfter(Job other) {
+    Reach theirs = other.reach;
+    return other.id < id
+        && other.state == State.RUNNING
+        && reach != null
+        && theirs != null
+        && (reach.read().contains(theirs.changed()) || theirs.read().contains(reach.changed()));
+  }
+
   public Job in(State newState) {
-    return new Job(id, statement, table, asker, newState, owner, resumed, end);
+    return new Job(id, statement, table, reach, asker, newState, owner, resumed, end);
   }
 
   public Job takenOverBy(long newOwner) {
-    return new Job(id, statement, table, asker, state, newOwner, resumed + 1, end);
+    return new Job(id, statement, table, reach, asker, state, newOwner, resumed + 1, end);
   }
 
   /// @param problem null if it has succeeded
@@ -147,6 +170,6 @@ public record Job(
       last = problem.sqlState().equals(SqlState.QUERY_CANCELED) ? State.CANCELED : State.FAILED;
     }
     End how = new End(timestamp, rows, problem == null ? null : Problem.of(problem));
-    return new Job(id, statement, table, asker, last, owner, resumed, how);
+    return new Job(id, statement, table, reach, asker, last, owner, resumed, how);
   }
 }

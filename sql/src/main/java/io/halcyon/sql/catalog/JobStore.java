@@ -9,13 +9,13 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.PrefixScan;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How jobs are stored: beside the catalog, on its shard.
@@ -31,18 +31,8 @@ public final class JobStore {
 
   /// Takes the id of a new job.
   public static int takeId(StorageTransaction transaction) {
-    byte[] key = CatalogIndex.NEXT_JOB.key().distributedBy(0, 0).toBytes();
-    byte[] last =
-        transaction
-            .lock(
-                List.of(key),
-                StorageTransaction.LockStrength.UPDATE,
-                StorageTransaction.LockWait.WAIT)
-            .values()
-            .getFirst();
-    int id = last == null ? 1 : Math.addExact(ByteBuffer.wrap(last).getInt(), 1);
-    transaction.put(key, ByteBuffer.allocate(Integer.BYTES).putInt(id).array());
-    return id;
+    // What is stored is the last one.
+    return CatalogStore.count(transaction, CatalogIndex.NEXT_JOB, 0, 1) + 1;
   }
 
   /// Returns a job; null if there is none, or it has ended long ago.
@@ -65,6 +55,14 @@ public final class JobStore {
         CatalogIndex.JOBS.key().toBytes(),
         (_, value) -> all.add(parse(value, Job.class)));
     return all;
+  }
+
+  /// Returns whether a job has to wait for another one.
+  public static boolean holdsBack(StorageTransaction transaction, Job job) {
+    return runs(transaction).keySet().stream()
+        .filter(id -> id < job.id())
+        .flatMap(id -> Stream.ofNullable(job(transaction, id)))
+        .anyMatch(job::comesAfter);
   }
 
   /// Returns all runs, by the ids of their jobs. One may outlast the end of its job.

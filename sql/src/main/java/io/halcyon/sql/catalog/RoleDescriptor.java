@@ -214,6 +214,14 @@ public record RoleDescriptor(
     return draft.done();
   }
 
+  /// Returns it without what it owns, and without its privileges on objects.
+  RoleDescriptor withoutObjects() {
+    Draft draft = new Draft(this);
+    draft.privileges = Map.of();
+    draft.owns = Set.of();
+    return draft.done();
+  }
+
   /// Returns it without any privilege that it has been granted, on objects or keys.
   public RoleDescriptor unprivileged() {
     Draft draft = new Draft(this);

@@ -79,11 +79,7 @@ public final class StorageNumbers {
   }
 
   private static int take(StorageTransaction transaction, int count) {
-    byte[] next = transaction.get(List.of(next())).getFirst();
-    int first = next == null ? FIRST : ByteBuffer.wrap(next).getInt();
-    transaction.put(
-        next(), ByteBuffer.allocate(Integer.BYTES).putInt(Math.addExact(first, count)).array());
-    return first;
+    return CatalogStore.count(transaction, CatalogIndex.NEXT_NUMBER, FIRST, count);
   }
 
   /// Keeps a draft for as long again as if it were new.
@@ -205,10 +201,6 @@ public final class StorageNumbers {
 
   private static byte[] value(byte kind, long timestamp) {
     return ByteBuffer.allocate(1 + Long.BYTES).put(kind).putLong(timestamp).array();
-  }
-
-  private static byte[] next() {
-    return CatalogIndex.NEXT_NUMBER.key().distributedBy(0, 0).toBytes();
   }
 
   private static byte[] givenUp(int number) {

@@ -251,6 +251,13 @@ public record TableDescriptor(
     return draft.done();
   }
 
+  /// Returns it for a comparison in which the version does not count.
+  public TableDescriptor unversioned() {
+    Draft draft = new Draft(this);
+    draft.version = 0;
+    return draft.done();
+  }
+
   /// A changed copy in the making: the one place that carries the fields over.
   private static final class Draft {
     private final int id;

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Concerned;
+import io.halcyon.sql.catalog.ObjectIds;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.session.SessionContext;
@@ -33,6 +34,7 @@ public final class EngineTransaction {
   private final long begunNanos;
   private final TemporaryTables temporary;
   private final CatalogEdit edit;
+  private final ObjectIds ids;
   private final StoredTables tables;
   private final Changes changes;
   private final List<Integer> drafts = new ArrayList<>();
@@ -40,7 +42,7 @@ public final class EngineTransaction {
   private LayoutCache committed;
   private LayoutCache layouts;
 
-  /// Whether it has begun to change the schema, and so depends on all of the catalog.
+  /// Whether it has begun to change the schema.
   private boolean changing;
 
   /// If it has closed gates so as not to lose to those who write rows: when it should be done.
@@ -65,6 +67,7 @@ public final class EngineTransaction {
     this.temporary = temporary;
     this.committed = temporary.over(storage.latest());
     this.edit = new CatalogEdit(committed.snapshot());
+    this.ids = new ObjectIds(engine.storage());
     this.layouts = committed;
     this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
     this.tables.searchAside(this::aside);
@@ -151,18 +154,24 @@ public final class EngineTransaction {
     var _ = adopt();
   }
 
-  /// Goes by the last catalog that is known from now on; returns whether that is another one.
-  private boolean adopt() {
-    if (storage.latest().snapshot().version() == committed.snapshot().version()) {
+  /// Goes by the last catalog that is known from now on; returns whether that is another one. Not
+  /// within a change of the schema, which is judged by comparing catalogs.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 40001, if its own changes do not go with that
+  boolean adopt() {
+    if (goesByLatest()) {
       return false;
     }
-    if (changing) {
-      throw CatalogStore.changedMeanwhile();
-    }
-    committed = temporary.over(storage.latest());
-    edit.rebase(committed.snapshot());
-    layouts = committed;
+    LayoutCache latest = temporary.over(storage.latest());
+    edit.rebase(latest.snapshot());
+    ids.forget();
+    committed = latest;
+    catalogChanged();
     return true;
+  }
+
+  private boolean goesByLatest() {
+    return storage.latest().snapshot().version() == committed.snapshot().version();
   }
 
   /// Moves the snapshot up to now, as far as the isolation lets it.
@@ -184,8 +193,8 @@ public final class EngineTransaction {
   boolean claim(Collection<Integer> ids) {
     CatalogSnapshot seen = committed.snapshot();
     List<Integer> shared = ids.stream().filter(id -> isShared(seen, id)).toList();
-    // One that changes the schema loses to any other change. Who has closed gates must not wait at
-    // its own, nor at those of one who may be waiting there.
+    // Who has closed gates, or will, must not wait at its own, nor at those of one who may be
+    // waiting there.
     if (mode.readOnly() || changing || precedes() || !storage.claim(shared, patience())) {
       return true;
     }
@@ -249,7 +258,11 @@ public final class EngineTransaction {
     storage.giveUpClaims();
     room().closeGates(tables, once, patience(), meanwhile);
     advance();
-    var _ = adopt();
+    if (!changing) {
+      var _ = adopt();
+    } else if (!goesByLatest()) {
+      edit.requireIndependentOf(temporary.over(storage.latest()).snapshot());
+    }
   }
 
   private SchemaChange room() {
@@ -269,17 +282,40 @@ public final class EngineTransaction {
       }
       return storage.commit(notAfter);
     }
+    requireSnapshotOfNewestCatalog();
     var _ = storage.validateReads(true);
     for (int draft : drafts) {
       if (edit.snapshot().leadsTo(draft)) {
         StorageNumbers.publish(storage, draft);
       }
     }
-    edit.write(storage);
     Set<Integer> concerned = Concerned.tables(committed.snapshot(), edit.snapshot());
     room().closeGates(concerned, storage.hasLocked(), patience(), () -> {});
-    room().keepLeasesAway(Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos));
+    Duration age = Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos);
+    room().keepLeasesAway(age);
+    if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {
+      advance();
+      var _ = adopt();
+      // The fence may have passed while others had their turn.
+      room().keepLeasesAway(age);
+    }
+    // A lock can be lost; what is validated cannot.
+    if (CatalogStore.version(storage) != committed.snapshot().version()) {
+      throw CatalogStore.changedMeanwhile();
+    }
+    edit.write(storage);
     return room().commit(storage, notAfter);
+  }
+
+  /// It would lose all the same, over a key that means nothing to its user.
+  private void requireSnapshotOfNewestCatalog() {
+    if (mode.isolation() == TransactionMode.Isolation.SNAPSHOT
+        && engine.catalog().version() != committed.snapshot().version()) {
+      throw CatalogStore.changedMeanwhile()
+          .withHint(
+              "Retry. With REPEATABLE READ any other change of the schema is in the way; with"
+                  + " SERIALIZABLE or READ COMMITTED only one of the same objects.");
+    }
   }
 
   /// Ends it, without effect unless it has committed.
@@ -333,8 +369,7 @@ public final class EngineTransaction {
 
   /// Goes by the newest catalog if it can; returns whether that is another one.
   boolean seeNewestCatalog() {
-    boolean stays = changing || mode.asOfMicros() != null;
-    if (stays || engine.catalog().version() == committed.snapshot().version()) {
+    if (mode.asOfMicros() != null || engine.catalog().version() == committed.snapshot().version()) {
       return false;
     }
     advance();
@@ -382,13 +417,14 @@ public final class EngineTransaction {
     return snapshot();
   }
 
-  /// A change of the schema begins: it goes by the version itself, and what it reads must stay so,
+  /// A change of the schema begins: it needs no lease, and the rows that it reads must stay so,
   /// also under weaker isolation.
   void changesSchema() {
     if (!changing) {
       storage.giveUpClaims();
+      boolean unconfirmed = storage.unconfirmed();
       storage.catchUp();
-      if (CatalogStore.version(storage) != committed.snapshot().version()) {
+      if (unconfirmed && !goesByLatest()) {
         throw CatalogStore.changedMeanwhile();
       }
       changing = true;
@@ -409,6 +445,11 @@ public final class EngineTransaction {
   /// Returns the catalog as it is changed here. After a change, call {@link #catalogChanged}.
   public CatalogEdit edit() {
     return edit;
+  }
+
+  /// Returns where the ids of new objects come from.
+  public ObjectIds ids() {
+    return ids;
   }
 
   public CatalogSnapshot snapshot() {

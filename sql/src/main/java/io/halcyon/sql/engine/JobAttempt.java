@@ -91,6 +91,9 @@ final class JobAttempt implements AutoCloseable {
   /// @throws JobLease.Lost if the job is not this one's any more
   void run() {
     JobRun.Checkpoint from = engine.storage().boundsLoads() ? lease.run().checkpoint() : null;
+    if (from == null) {
+      awaitTurn();
+    }
     for (int beginnings = 1; ; beginnings++) {
       try {
         runFrom(from);
@@ -106,6 +109,14 @@ final class JobAttempt implements AutoCloseable {
         }
         from = null;
       }
+    }
+  }
+
+  private void awaitTurn() {
+    Runnable waiting = patience.begin();
+    while (engine.storage().look(transaction -> JobStore.holdsBack(transaction, lease.job()))) {
+      waiting.run();
+      Patience.pause(PAUSE);
     }
   }
 

@@ -10,6 +10,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.RowWork;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -60,14 +61,15 @@ final class JobLease implements AutoCloseable {
 
   /// Stores a new job, and returns its lease.
   static JobLease ofNew(
-      Storage storage, Duration length, String statement, String table, Job.Asker asker) {
+      Storage storage, Duration length, String statement, RowWork work, Job.Asker asker) {
     Held held =
         storage.transact(transaction -> {
           Job job =
               new Job(
                   JobStore.takeId(transaction),
                   statement,
-                  table,
+                  work.after().name(),
+                  new Job.Reach(work.after().id(), work.tables()),
                   asker,
                   Job.State.RUNNING,
                   Randomness.identity(),

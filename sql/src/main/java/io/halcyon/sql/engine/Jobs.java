@@ -14,6 +14,7 @@ import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.RowWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -82,11 +83,11 @@ public final class Jobs implements AutoCloseable {
 
   /// Runs a statement as a job, and returns when that has succeeded.
   ///
-  /// @param table whose rows it is about
+  /// @param work that it has come to just now
   /// @param cancelled whether it is to be given up
   /// @throws SqlError if it has not; 57P01 or 40003 if it still may
-  void run(Statement statement, String table, Job.Asker asker, BooleanSupplier cancelled) {
-    JobLease lease = JobLease.ofNew(storage(), length(), Printer.print(statement), table, asker);
+  void run(Statement statement, RowWork work, Job.Asker asker, BooleanSupplier cancelled) {
+    JobLease lease = JobLease.ofNew(storage(), length(), Printer.print(statement), work, asker);
     int id = lease.job().id();
     carryOn(lease, cancelled);
     for (int failed = 0; ; Patience.pause(LOOK)) {

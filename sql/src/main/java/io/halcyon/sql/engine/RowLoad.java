@@ -153,10 +153,10 @@ public final class RowLoad implements AutoCloseable {
   /// Drops the table's keys if there are none; that there are none is validated at the commit.
   private boolean giveUpEmptyTable() {
     TableDescriptor before = transaction.snapshot().table(table);
-    transaction.changesSchema();
     if (!isEmpty(before, transaction.storage())) {
       return false;
     }
+    transaction.changesSchema();
     transaction.edit().put(before.next());
     StorageNumbers.drop(transaction.storage(), before);
     return true;

@@ -48,6 +48,7 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
     TableDescriptor subject = ReadTables.subject(statement, view);
     if (subject == null || !mayGoBeside(List.of(subject.id())) || !hasManyRows(subject)) {
       transaction.keepOthersAway(tables, () -> {});
+      var _ = transaction.adopt();
     }
   }
 

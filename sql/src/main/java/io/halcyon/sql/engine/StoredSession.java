@@ -369,7 +369,7 @@ final class StoredSession implements EngineSession {
       // The job has transactions of its own.
       transaction = null;
       now.end();
-      engine.jobs().run(statement, work.after().name(), Job.Asker.of(context), () -> cancelled);
+      engine.jobs().run(statement, work, Job.Asker.of(context), () -> cancelled);
     } else {
       runner.complete(before, changed, null, context);
     }

@@ -9,7 +9,6 @@ import io.halcyon.sql.ast.RoleStatement.DropRole;
 import io.halcyon.sql.ast.RoleStatement.GrantRole;
 import io.halcyon.sql.ast.RoleStatement.Privilege;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
@@ -120,7 +119,7 @@ public final class RoleChanges {
     Set<Attribute> attributes = create.kind().equals("USER") ? Set.of(Attribute.LOGIN) : Set.of();
     RoleDescriptor made =
         new RoleDescriptor(
-            CatalogStore.takeIds(transaction.storage(), 1),
+            transaction.ids().take(1),
             name,
             attributes,
             null,

@@ -6,7 +6,6 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -45,7 +44,7 @@ final class EnumMaker {
     SchemaDescriptor place = schema.view().schemaForNew(create.name().parts());
     requireFree(place.id(), name);
     // One id for the type, one for its arrays, one for each value.
-    int first = CatalogStore.takeIds(schema.transaction().storage(), texts.size() + 2);
+    int first = schema.transaction().ids().take(texts.size() + 2);
     List<Label> labels = new ArrayList<>();
     Set<String> known = new HashSet<>();
     for (String text : texts) {

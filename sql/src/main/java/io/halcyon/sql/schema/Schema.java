@@ -12,7 +12,6 @@ import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -46,8 +45,6 @@ public final class Schema {
   private final IntSupplier positions;
   private final List<String> cascaded = new ArrayList<>();
   private @Nullable RowPlan plan;
-  // Whether the statement makes a temporary table.
-  private boolean temporary;
 
   public Schema(EngineTransaction transaction, SessionContext session, Storage storage) {
     this(transaction, session, storage, () -> StorageNumbers.ofPosition(storage));
@@ -121,14 +118,11 @@ public final class Schema {
 
   /// Takes the id of a new object.
   int newId() {
-    // What is temporary makes nobody lose who changes the schema.
-    return temporary
-        ? storage.transact(apart -> CatalogStore.takeIds(apart, 1))
-        : CatalogStore.takeIds(transaction.storage(), 1);
+    return transaction.ids().take(1);
   }
 
-  /// Returns a sequence that begins at a position of its own. An id would not do for that: it is
-  /// given again after a rollback, perhaps to a table.
+  /// Returns a sequence that begins at a position of its own. Its id would not do for that: a job
+  /// runs its statement twice, and a restart that is rolled back must leave the old position alone.
   ///
   /// @param first null for its start value
   SequenceDescriptor positioned(SequenceDescriptor sequence, @Nullable Long first) {
@@ -278,7 +272,6 @@ public final class Schema {
           "cannot create temporary relation in non-temporary schema",
           name.at());
     }
-    temporary = true;
     if (snapshot().find(SchemaDescriptor.TEMPORARY.id()) == null) {
       transaction.edit().put(SchemaDescriptor.TEMPORARY);
     }

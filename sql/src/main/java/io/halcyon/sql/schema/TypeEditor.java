@@ -7,8 +7,8 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
-import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.OwnType;
@@ -21,9 +21,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Skips;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// `DROP`, `RENAME`, `SET SCHEMA` and `COMMENT` of types and domains.
@@ -145,7 +143,7 @@ final class TypeEditor {
   private static boolean reads(Relation relation, OwnType type) {
     boolean returns =
         relation instanceof ViewDescriptor view && view.types().stream().anyMatch(type::is);
-    return returns || (relation.query() != null && names(relation.query(), type));
+    return returns || (relation.query() != null && Dependencies.names(relation.query(), type));
   }
 
   private void removeColumn(TableDescriptor table, ColumnDescriptor column, Position at) {
@@ -191,35 +189,12 @@ final class TypeEditor {
   /// Expressions are kept as text, which would lose the type.
   private void requireUnnamed(OwnType type, Position at) {
     for (Descriptor other : schema.snapshot().all()) {
-      if (texts(other).stream().filter(Objects::nonNull).anyMatch(text -> names(text, type))) {
+      if (Dependencies.names(other, type)) {
         throw SqlError.unsupported(
             "renaming type \"%s\", which an expression of \"%s\" names"
                 .formatted(type.name(), other.name()),
             at);
       }
     }
-  }
-
-  private static List<@Nullable String> texts(Descriptor object) {
-    List<@Nullable String> texts = new ArrayList<>();
-    if (object instanceof Relation relation) {
-      texts.add(relation.query());
-    }
-    if (object instanceof TableDescriptor table) {
-      table.columns().forEach(column -> texts.add(column.defaultText()));
-      table.checks().forEach(check -> texts.add(check.condition()));
-      table.indexes().forEach(index -> texts.add(index.predicate()));
-    }
-    if (object instanceof DomainDescriptor domain) {
-      texts.add(domain.defaultText());
-      domain.checks().stream().map(CheckDescriptor::condition).forEach(texts::add);
-    }
-    return texts;
-  }
-
-  private static boolean names(String text, OwnType type) {
-    return Pattern.compile("(?<![\\w$'])%s(?![\\w$'])".formatted(Pattern.quote(type.name())))
-        .matcher(text)
-        .find();
   }
 }

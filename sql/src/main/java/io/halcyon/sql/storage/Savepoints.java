@@ -2,6 +2,7 @@ package io.halcyon.sql.storage;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// What some part of a transaction was at each of its savepoints, by PostgreSQL's rules: a name
 /// means the last savepoint that has it, and hides earlier ones until that is gone.
@@ -39,6 +40,16 @@ public final class Savepoints<T> {
   public void release(String name) {
     var _ = backTo(name);
     stack.removeLast();
+  }
+
+  /// Keeps something else for each; nothing changes if the function throws.
+  public void replaceAll(UnaryOperator<T> change) {
+    List<Saved<T>> changed =
+        stack.stream()
+            .map(saved -> new Saved<>(saved.name(), change.apply(saved.state())))
+            .toList();
+    stack.clear();
+    stack.addAll(changed);
   }
 
   public int count() {

@@ -210,7 +210,10 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
     for (Descriptor object : committed.all()) {
       if (tables.contains(object.id())
           || (object instanceof OwnType type && after().columns().stream().anyMatch(type::isOf))) {
-        digest.update(CatalogStore.format(object));
+        // A table's version alone grows when a foreign key comes to refer to it, or rights change.
+        digest.update(
+            CatalogStore.format(
+                object instanceof TableDescriptor table ? table.unversioned() : object));
       }
     }
     // What a constant default has come to may differ from one run of the statement to the next.

@@ -124,12 +124,18 @@ final class EngineRunner {
   /// Runs statements as one transaction, `savepoint` and `rollback to` among them. Returns the rows
   /// of the last.
   List<String> block(String... statements) {
+    return block(() -> {}, statements);
+  }
+
+  /// @param meanwhile is run where one of the statements is `meanwhile`
+  List<String> block(Runnable meanwhile, String... statements) {
     session.begin(TransactionMode.DEFAULT, statements.length == 1);
     boolean done = false;
     try {
       List<String> rows = List.of();
       for (String sql : statements) {
         switch (sql) {
+          case "meanwhile" -> meanwhile.run();
           case "savepoint" -> session.savepoint("s");
           case "rollback to" -> session.rollbackTo("s");
           default -> rows = rows(sql);

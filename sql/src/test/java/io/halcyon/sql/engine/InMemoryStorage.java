@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.storage.KeyLoad;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.KeyWatch;
@@ -173,13 +174,19 @@ final class InMemoryStorage implements Storage {
       return values;
     }
 
-    /// Sees keys that are new.
+    /// Sees keys that are new, and the catalog's version.
     @Override
     public void advance(long timestamp) {
+      byte[] version = CatalogStore.versionKey();
       synchronized (InMemoryStorage.this) {
         committed.forEach((key, value) -> {
-          if (base.putIfAbsent(key, value) == null) {
+          if (!base.containsKey(key) || Arrays.equals(key, version)) {
+            base.put(key, value);
             now.put(key, value);
+            savepoints.replaceAll(saved -> {
+              saved.put(key, value);
+              return saved;
+            });
           }
         });
       }

@@ -138,7 +138,9 @@ class SchemaJobsIT {
   private Future<?> halted(String sql) throws SQLException {
     run(other, "select pg_advisory_lock(1)");
     Future<?> change = later(sql);
-    await("(select is_called from seen)");
+    while (!ask("select is_called from seen, pg_sleep(0.05)").equals("t")) {
+      assertThat(change).isNotDone();
+    }
     return change;
   }
 
@@ -260,6 +262,37 @@ class SchemaJobsIT {
     goOn();
     change.get();
     assertThat(ask("select sum(v - id) || ' ' || sum(extra) from t")).isEqualTo("30000 210001");
+  }
+
+  @Test
+  void jobsOfOneTableTakeTurnsAndNoneBeginsAnew() throws Exception {
+    Future<?> first = halted("alter table t alter v type bigint using v + " + HALTING);
+    try (Connection second = connect(cluster.routerPostgresAddress())) {
+      run(second, "set lock_timeout = 300");
+      assertThatThrownBy(() -> run(second, "create index t_v on t (v)"))
+          .hasFieldOrPropertyWithValue("SQLState", "55P03");
+      run(second, "reset lock_timeout");
+      Future<?> index =
+          threads.submit(() -> {
+            run(second, "create index t_v on t (v)");
+            return true;
+          });
+      await("(select count(*) = 2 from halcyon_jobs where status = 'running')");
+      goOn();
+      first.get();
+      index.get();
+    }
+    assertThat(ask("select last_value from seen")).as("passes of the first").isEqualTo("1");
+    run(other, "select bt_index_check('t_v')");
+  }
+
+  @Test
+  void aJobGoesOnWhenItsTableIsOnlyReferredTo() throws Exception {
+    Future<?> change = halted("alter table t alter v type bigint using v + " + HALTING);
+    run(other, "create table child (t int references t)");
+    goOn();
+    change.get();
+    assertThat(ask("select last_value from seen")).as("passes").isEqualTo("1");
   }
 
   @Test

@@ -1,0 +1,113 @@
+package io.halcyon.sql.catalog;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// What objects of a catalog rest on. Expressions and queries are kept as text, so where one only
+/// seems to name something, that counts. Immutable.
+public final class Dependencies {
+  private static final Pattern SEQUENCE = Pattern.compile("(\\d{1,9})::pg_catalog\\.regclass");
+
+  private final CatalogSnapshot catalog;
+  private final List<OwnType> types;
+
+  Dependencies(CatalogSnapshot catalog) {
+    this.catalog = catalog;
+    this.types =
+        catalog.all().stream().filter(OwnType.class::isInstance).map(OwnType.class::cast).toList();
+  }
+
+  /// Returns whether an expression or the query of an object seems to name a type.
+  public static boolean names(Descriptor object, OwnType type) {
+    return texts(object).stream().anyMatch(text -> names(text, type));
+  }
+
+  /// Returns whether a text seems to name a type.
+  public static boolean names(String text, OwnType type) {
+    String name = type.name().replace("\"", "\"\"");
+    return text.contains(name)
+        && Pattern.compile("(?<![\\w$'])%s(?![\\w$'])".formatted(Pattern.quote(name)))
+            .matcher(text)
+            .find();
+  }
+
+  /// Returns ids with those of all that they rest on, directly or not, and of the tables that their
+  /// own foreign keys refer to.
+  Set<Integer> of(Collection<Integer> ids) {
+    Set<Integer> reached = new HashSet<>(ids);
+    Deque<Integer> left = new ArrayDeque<>(ids);
+    for (Integer id = left.poll(); id != null; id = left.poll()) {
+      Descriptor object = catalog.find(id);
+      if (object != null) {
+        direct(object).stream().filter(reached::add).forEach(left::add);
+      }
+    }
+    for (int id : ids) {
+      if (catalog.find(id) instanceof TableDescriptor table) {
+        table.foreignKeys().forEach(key -> reached.add(key.table()));
+      }
+    }
+    return reached;
+  }
+
+  private List<Integer> direct(Descriptor object) {
+    List<Integer> ids = new ArrayList<>();
+    if (object instanceof Relation relation) {
+      ids.add(relation.schema());
+      ids.addAll(relation.uses());
+    }
+    if (object instanceof OwnType type) {
+      ids.add(type.schema());
+    }
+    if (object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0) {
+      ids.add(sequence.ownerTable());
+    }
+    List<String> texts = texts(object);
+    for (String text : texts) {
+      SEQUENCE.matcher(text).results().forEach(found -> ids.add(Integer.parseInt(found.group(1))));
+    }
+    for (OwnType type : types) {
+      if (isMadeOf(object, type) || texts.stream().anyMatch(text -> names(text, type))) {
+        ids.add(type.id());
+      }
+    }
+    return ids;
+  }
+
+  private static boolean isMadeOf(Descriptor object, OwnType type) {
+    return switch (object) {
+      case TableDescriptor table -> table.columns().stream().anyMatch(type::isOf);
+      case ViewDescriptor view -> view.types().stream().anyMatch(type::is);
+      case DomainDescriptor domain -> type.is(domain.type());
+      default -> false;
+    };
+  }
+
+  private static List<String> texts(Descriptor object) {
+    List<@Nullable String> texts = new ArrayList<>();
+    if (object instanceof Relation relation) {
+      texts.add(relation.query());
+    }
+    if (object instanceof TableDescriptor table) {
+      table.columns().forEach(column -> texts.add(column.defaultText()));
+      table.checks().forEach(check -> texts.add(check.condition()));
+      for (IndexDescriptor index : table.indexes()) {
+        texts.add(index.predicate());
+        index.parts().forEach(part -> texts.add(part.expression()));
+      }
+    }
+    if (object instanceof DomainDescriptor domain) {
+      texts.add(domain.defaultText());
+      domain.checks().stream().map(CheckDescriptor::condition).forEach(texts::add);
+    }
+    return texts.stream().filter(Objects::nonNull).toList();
+  }
+}
