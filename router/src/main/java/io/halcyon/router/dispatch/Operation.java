@@ -78,8 +78,9 @@ public final class Operation implements FrameConnection.ReplyHandler {
     return this;
   }
 
-  /// Says that it stores nothing, whatever its kind and its length.
-  public Operation reading() {
+  /// Lets it pass its node's window, whatever its kind and its length: for one that stores nothing,
+  /// or whose sender has a window of its own.
+  public Operation outOfTurn() {
     large = false;
     return this;
   }

@@ -85,7 +85,9 @@ public final class ShardCalls {
           }
         };
     dispatcher.sendToShard(
-        new Operation(kind, body, 0, body.length, deadline(), whenDone).patient(), shard, epoch);
+        new Operation(kind, body, 0, body.length, deadline(), whenDone).patient().outOfTurn(),
+        shard,
+        epoch);
     return answered;
   }
 

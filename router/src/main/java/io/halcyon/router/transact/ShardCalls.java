@@ -51,7 +51,7 @@ final class ShardCalls {
     Decoding decoding = new Decoding(shard, reply, reads ? share : null);
     Operation operation =
         new Operation(OpKind.TXN_CALL, body, 0, body.length, deadline, decoding).patient();
-    dispatcher.sendToShard(reads ? operation.reading() : operation, shard.value(), epoch);
+    dispatcher.sendToShard(reads ? operation.outOfTurn() : operation, shard.value(), epoch);
   }
 
   private record Decoding(ShardId shard, Reply reply, @Nullable Share share) implements Completion {

@@ -112,8 +112,14 @@ public final class CatalogStore {
   /// Takes ids for new objects; others who want some wait until the transaction has ended.
   ///
   /// @return the first of them
+  /// @throws SqlError 54000 if they are used up: greater numbers are those of drafts
   public static int takeIds(StorageTransaction transaction, int count) {
-    return count(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
+    int first = count(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
+    if (StorageNumbers.isDraft(first + count - 1)) {
+      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "the ids of objects are used up")
+          .withHint("Move the database to a new cluster with pg_dump.");
+    }
+    return first;
   }
 
   /// Takes numbers of a counter, and returns the first of them.

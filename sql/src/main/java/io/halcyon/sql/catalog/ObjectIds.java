@@ -12,15 +12,21 @@ public final class ObjectIds {
   private int next;
   private int end;
   private int used;
+  private int expected;
 
   public ObjectIds(Storage storage) {
     this.storage = storage;
   }
 
+  /// About so many are about to be taken.
+  public void expect(int count) {
+    expected = Math.max(expected, count);
+  }
+
   /// Returns the first of some that follow each other.
   public int take(int count) {
     if (end - next < count) {
-      int taken = Math.max(count, Math.min(used, AHEAD_MAX));
+      int taken = Math.max(count, Math.min(Math.max(used, expected), AHEAD_MAX));
       next = storage.transact(apart -> CatalogStore.takeIds(apart, taken));
       end = next + taken;
     }

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /// `CREATE TABLE`, and the making of columns.
 final class TableMaker {
+  private static final int IDS_EXPECTED_MAX = 8;
+
   private static final int COLUMNS_MAX = 1_600;
   private static final String HIDDEN_DEFAULT = "gen_random_uuid()";
 
@@ -54,6 +56,8 @@ final class TableMaker {
       return "CREATE TABLE";
     }
     String name = create.name().last();
+    // Itself, its primary index, and some for sequences and constraints.
+    schema.transaction().ids().expect(Math.min(IDS_EXPECTED_MAX, 2 + 2 * create.elements().size()));
     int id = schema.newId();
     List<ColumnDescriptor> columns = new ArrayList<>();
     List<Constraint> constraints = new ArrayList<>();

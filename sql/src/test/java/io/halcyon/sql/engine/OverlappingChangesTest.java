@@ -218,6 +218,13 @@ class OverlappingChangesTest {
   }
 
   @Test
+  void idsEndBeforeTheNumbersOfDraftsBegin() {
+    numberFrom(storage, (1 << 30) - 1);
+    block.run("create schema last");
+    assertThatThrownBy(() -> block.run("create schema beyond")).hasMessageContaining("used up");
+  }
+
+  @Test
   void aNameThatASavepointWouldBringBackIsNotFree() {
     assertThatThrownBy(() ->
             block.block(
