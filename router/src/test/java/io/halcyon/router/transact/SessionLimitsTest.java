@@ -13,6 +13,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.RequestId;
+import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpKind;
+import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.proto.v1.TxnCommit;
 import io.halcyon.proto.v1.TxnLockKeys;
@@ -21,6 +25,9 @@ import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.TxnResponse;
 import io.halcyon.proto.v1.TxnSavepoint;
 import io.halcyon.proto.v1.TxnScan;
+import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.fake.Harness;
+import io.halcyon.router.fake.Outcome;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.TxnShards;
 import io.halcyon.router.fake.VirtualSession;
@@ -84,6 +91,31 @@ class SessionLimitsTest {
     assertThat(late).isInstanceOf(Failure.TxnEnded.class);
     assertThat(((Failure.TxnEnded) late).cause()).isEqualTo(Failure.EndCause.TIMEOUT);
     assertThat(session.begin().hasBegun()).isTrue();
+  }
+
+  @Test
+  void whileLargeWritesQueueOnlyThoseAreRefusedWhoWouldBeginWithOne() {
+    // The router gets to know the leader, so that all want the same node.
+    write(b, "1");
+    String large = "x".repeat(100_000);
+    VirtualSession advanced = router.session();
+    advanced.begin();
+    advanced.say(put(a, large + large));
+    VirtualSession fresh = router.session();
+    fresh.begin();
+    // Nothing is answered any more.
+    router.kill();
+    byte[] body = Bodies.put(Harness.key(b), new byte[1_000_000], 0, new RequestId(7, 1, 1));
+    for (int i = 0; i < 40; i++) {
+      router.front.submit(
+          new OpRequest(1, OpKind.PUT, 0, 0, 20_000, body, 0, body.length),
+          KeyGuard.OPEN,
+          new Outcome());
+    }
+
+    assertThat(failure(fresh.say(put(b, large)))).isInstanceOf(Failure.Overloaded.class);
+    assertThat(fresh.say(put(b, "small")).hasFailed()).isFalse();
+    assertThat(advanced.say(put(b, large)).hasFailed()).isFalse();
   }
 
   @Test

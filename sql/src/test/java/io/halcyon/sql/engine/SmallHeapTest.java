@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.io.IOException;
@@ -57,6 +58,17 @@ public class SmallHeapTest {
     }
     // Nothing has stayed reserved.
     assertThat(sql.run("select length(repeat('x', 25000000) || 'y')")).containsExactly("25000001");
+    savepointsThatAreNeverReleasedComeToAnEnd();
+  }
+
+  private static void savepointsThatAreNeverReleasedComeToAnEnd() {
+    SessionRunner session = new SessionRunner();
+    session.run("begin");
+    Answer.Failure refused = null;
+    while (refused == null) {
+      refused = session.ask("savepoint s").error();
+    }
+    assertThat(refused.sqlState()).isEqualTo(SqlState.PROGRAM_LIMIT_EXCEEDED);
   }
 
   private static List<String> statements() throws IOException {
