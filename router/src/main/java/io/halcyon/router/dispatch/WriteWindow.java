@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe; never blocks. Those who have waited are called on the event loop.
 final class WriteWindow {
-  static final int BYTES_MIN = 256 << 10;
   static final int BYTES_AT_FIRST = 4 << 20;
+  private static final int BYTES_MIN = 256 << 10;
   private static final int BYTES_MAX = 32 << 20;
 
   /// It grows by this part of what is answered; by all of it if that has taken a third of the time

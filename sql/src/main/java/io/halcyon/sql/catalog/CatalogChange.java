@@ -90,9 +90,6 @@ final class CatalogChange {
   /// @param written the ids of all that this would store, be it changed or not
   /// @throws SqlError 40001, with what is in the way
   void requireIndependentOf(CatalogChange first, Set<Integer> written) {
-    if (written.isEmpty()) {
-      return;
-    }
     RoleDescriptor role = first.sweeping == null ? sweeping : first.sweeping;
     if (role != null) {
       throw lost("One of them changes role \"%s\", which may bear on all objects.", role.name());
@@ -122,9 +119,8 @@ final class CatalogChange {
   }
 
   private static SqlError lost(String why, String name) {
-    return CatalogStore.changedMeanwhile()
-        .withDetail("Another transaction has committed first. " + why.formatted(name))
-        .withHint("The transaction might succeed if retried.");
+    return CatalogStore.changedMeanwhile(
+        "Another transaction has committed first. " + why.formatted(name));
   }
 
   private String nameOf(int id, CatalogChange other) {

@@ -88,6 +88,9 @@ public final class CatalogEdit {
   }
 
   private State over(CatalogChange first, State state) {
+    if (state.isEmpty()) {
+      return new State(Map.of(), Set.of());
+    }
     CatalogChange own =
         new CatalogChange(base, base.with(state.written().values(), state.removed()));
     Set<Integer> ids = new HashSet<>(state.written().keySet());

@@ -74,9 +74,13 @@ public final class CatalogStore {
 
   /// As {@link #changedMeanwhile()}, of one table.
   public static SqlError changedMeanwhile(TableDescriptor table) {
+    return changedMeanwhile(
+        "Table \"%s\" was changed after this transaction had begun.".formatted(table.name()));
+  }
+
+  static SqlError changedMeanwhile(String detail) {
     return changedMeanwhile()
-        .withDetail(
-            "Table \"%s\" was changed after this transaction had begun.".formatted(table.name()))
+        .withDetail(detail)
         .withHint("The transaction might succeed if retried.");
   }
 

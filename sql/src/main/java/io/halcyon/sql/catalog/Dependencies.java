@@ -14,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// What objects of a catalog rest on. Expressions and queries are kept as text, so where one only
 /// seems to name something, that counts. Immutable.
 public final class Dependencies {
-  private static final Pattern SEQUENCE = Pattern.compile("(\\d{1,9})::pg_catalog\\.regclass");
+  /// What follows the id of a sequence where a text names one.
+  public static final String AS_SEQUENCE = "::pg_catalog.regclass";
+
+  private static final Pattern SEQUENCE =
+      Pattern.compile("(\\d{1,10})" + Pattern.quote(AS_SEQUENCE));
 
   private final CatalogSnapshot catalog;
   private final List<OwnType> types;
@@ -72,7 +76,10 @@ public final class Dependencies {
     }
     List<String> texts = texts(object);
     for (String text : texts) {
-      SEQUENCE.matcher(text).results().forEach(found -> ids.add(Integer.parseInt(found.group(1))));
+      SEQUENCE
+          .matcher(text)
+          .results()
+          .forEach(found -> ids.add((int) Long.parseLong(found.group(1))));
     }
     for (OwnType type : types) {
       if (isMadeOf(object, type) || texts.stream().anyMatch(text -> names(text, type))) {

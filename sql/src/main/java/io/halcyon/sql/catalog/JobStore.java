@@ -60,7 +60,6 @@ public final class JobStore {
   /// Returns whether a job has to wait for another one.
   public static boolean holdsBack(StorageTransaction transaction, Job job) {
     return runs(transaction).keySet().stream()
-        .filter(id -> id < job.id())
         .flatMap(id -> Stream.ofNullable(job(transaction, id)))
         .anyMatch(job::comesAfter);
   }

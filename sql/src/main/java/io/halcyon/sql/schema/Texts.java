@@ -9,6 +9,7 @@ import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.error.SqlError;
@@ -55,7 +56,7 @@ final class Texts {
 
   /// Returns how texts name a sequence.
   static String sequence(int id) {
-    return id + "::pg_catalog.regclass";
+    return id + Dependencies.AS_SEQUENCE;
   }
 
   /// Returns whether a column's default takes from a sequence.

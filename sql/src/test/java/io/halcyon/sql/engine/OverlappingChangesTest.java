@@ -218,6 +218,18 @@ class OverlappingChangesTest {
   }
 
   @Test
+  void aSequenceWithTheLongestOfIdsIsDependedOnToo() {
+    numberFrom(storage, 1_000_000_000);
+    block.run("create sequence late");
+    assertThatThrownBy(() ->
+            block.block(
+                () -> other.run("drop sequence late"),
+                "create table n (id int default nextval('late'))",
+                "meanwhile"))
+        .hasMessageContaining("could not serialize");
+  }
+
+  @Test
   void idsEndBeforeTheNumbersOfDraftsBegin() {
     numberFrom(storage, (1 << 30) - 1);
     block.run("create schema last");

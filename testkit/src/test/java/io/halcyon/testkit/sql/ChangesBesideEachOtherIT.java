@@ -1,5 +1,7 @@
 package io.halcyon.testkit.sql;
 
+import static io.halcyon.testkit.sql.Jdbc.failsWith;
+import static io.halcyon.testkit.sql.Jdbc.rows;
 import static io.halcyon.testkit.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,9 +10,7 @@ import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -46,11 +46,8 @@ class ChangesBesideEachOtherIT {
   }
 
   private static long count(String from) throws SQLException {
-    try (Connection connection = connect();
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("select count(*) from " + from)) {
-      assertThat(rows.next()).isTrue();
-      return rows.getLong(1);
+    try (Connection connection = connect()) {
+      return Long.parseLong(rows(connection, "select count(*) from " + from).getFirst());
     }
   }
 
@@ -132,8 +129,7 @@ class ChangesBesideEachOtherIT {
       run(block, "begin; create table child (id int references parent)");
       run(block, "insert into child values (1)");
       run(other, "create table unrelated (id int)", "truncate parent");
-      assertThatThrownBy(() -> run(block, "commit"))
-          .hasFieldOrPropertyWithValue("SQLState", "40001");
+      failsWith("40001", () -> run(block, "commit"));
     }
   }
 }
