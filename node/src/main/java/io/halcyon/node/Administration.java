@@ -9,10 +9,12 @@ import io.halcyon.node.placement.Placement;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.node.rpc.AdminService;
+import io.halcyon.node.system.HistoryHolds;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.HoldHistoryRequest;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ReplicaStatus;
@@ -146,6 +148,13 @@ final class Administration implements AdminService.Host {
                     ? before
                     : before.toBuilder().setLevel(Levels.possible(before)).build());
     return Levels.of(after);
+  }
+
+  @Override
+  public void holdHistory(HoldHistoryRequest request) {
+    current()
+        .systemLeader()
+        .change(before -> HistoryHolds.changed(before, request, node.nowMillis()));
   }
 
   private void change(long target, UnaryOperator<NodeRecord.Builder> change) {

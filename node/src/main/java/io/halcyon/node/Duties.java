@@ -12,12 +12,14 @@ import io.halcyon.node.placement.Placer;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
+import io.halcyon.node.system.HistoryHolds;
 import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.engine.Expired;
 import io.halcyon.txn.liveness.Vitality;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -112,7 +114,9 @@ final class Duties implements AutoCloseable {
           declaring.run();
         });
     alone(EXPIRE, this::expire);
-    alone(COLLECT, this::collect);
+    alone(
+        Collections.min(List.of(COLLECT, resources.config().replica().gcWindow())), this::collect);
+    alone(COLLECT, this::leadsSystem, this::expireHolds);
     each(BALANCE, balancing);
     if (resources.config().liveness().slowAfter().isPositive()) {
       alone(Stalls.LOOK, leadership::escapeStalls);
@@ -227,14 +231,29 @@ final class Duties implements AutoCloseable {
     node.tokenSteps().tidy(resources.view().current());
     ReplicaConfig config = resources.config().replica();
     long now = resources.clock().physical().millis();
+    // News comes with the lease: a node that has none may not know of all holds.
+    long horizon =
+        node.lease().valid()
+            ? HistoryHolds.collectible(
+                resources.view().current(),
+                HlcTimestamp.packMillis(now - config.gcWindow().toMillis()))
+            : 0;
     for (Replica replica : node.replicas().all()) {
       replica
           .store()
           .collectGarbage(
-              replica.collectible(HlcTimestamp.packMillis(now - config.gcWindow().toMillis())),
+              horizon,
               // Twice the window: an id is refused long before its outcome is forgotten.
               now - 2 * config.retryWindow().toMillis());
       forget(replica, now - config.retryWindow().toMillis());
+    }
+  }
+
+  private void expireHolds() {
+    long now = resources.clock().physical().millis();
+    ClusterState known = resources.view().current();
+    if (HistoryHolds.expired(known, now).getHoldsCount() < known.getHoldsCount()) {
+      var _ = node.systemLeader().change(before -> HistoryHolds.expired(before, now));
     }
   }
 

@@ -7,6 +7,7 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.internal.v1.RouterName;
+import io.halcyon.proto.v1.HoldHistoryRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.activity.Carriers;
 import io.halcyon.router.activity.ClusterEvents;
@@ -23,6 +24,8 @@ import io.halcyon.router.console.Console;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.NodeConnections;
 import io.halcyon.router.feed.Feeds;
+import io.halcyon.router.history.HistoryKeeper;
+import io.halcyon.router.history.OldReads;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.kv.KvFront;
 import io.halcyon.router.metrics.RouterMetrics;
@@ -158,7 +161,14 @@ public final class Router implements AutoCloseable {
     closers.push(() -> transactions.awaitEnd(config.closeGrace()));
     OneShots oneShots = new OneShots(transactions);
     KvFront front =
-        new KvFront(dispatcher, new KvPrograms(oneShots), admission, clock, config.kv(), metrics);
+        new KvFront(
+            dispatcher,
+            new KvPrograms(oneShots),
+            admission,
+            transactions.oldReads(),
+            clock,
+            config.kv(),
+            metrics);
     ClusterEvents events = new ClusterEvents(clock);
     view.onChange(map -> events.heard(map.state()));
     ClusterLink cluster = ClusterLink.start(config.contacts(), view, loops, config.retry(), clock);
@@ -205,7 +215,9 @@ public final class Router implements AutoCloseable {
         "Bytes of prepared statements and portals, estimated",
         services.prepared()::bytes);
     SqlSessions sql = new SqlSessions(config.sql(), services);
-    Feeds feeds = new Feeds(watches, engine, storage, access, config.watch().feedsMax());
+    Feeds feeds =
+        new Feeds(
+            watches, engine, storage, transactions.oldReads(), access, config.watch().feedsMax());
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
     metrics.gauge("halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", sql::count);
     gauges(metrics, engine.memory());
@@ -221,7 +233,7 @@ public final class Router implements AutoCloseable {
             feeds,
             operators,
             sql,
-            new Exporter(dispatcher),
+            new Exporter(dispatcher, transactions.oldReads()),
             new Loader(dispatcher, admission, storage, clock),
             new TableRestores(storage, engine),
             hlc,
@@ -229,6 +241,7 @@ public final class Router implements AutoCloseable {
             room,
             Room.ofTransport(clock, loops.next())));
     cluster.attend(name(), own);
+    keepHistory(transactions.oldReads(), operators, metrics, clock);
     if (config.postgres().enabled()) {
       servePostgres(new PostgresServer.Services(services, tls));
     }
@@ -240,6 +253,23 @@ public final class Router implements AutoCloseable {
     // First to go: a session that waits for its job would be waited for in vain.
     engine.jobs().start();
     closers.push(engine.jobs()::close);
+  }
+
+  private void keepHistory(
+      OldReads reads, ClusterAdmin operators, RouterMetrics metrics, PhysicalClock clock) {
+    HistoryKeeper keeper =
+        new HistoryKeeper(
+            reads,
+            HoldHistoryRequest.newBuilder().setId(id).setHolder(shownAddress()).build(),
+            () -> view.current().state(),
+            hold -> operators.holdHistory(hold, config.transactions().callTimeout()),
+            clock);
+    keeper.start();
+    closers.push(keeper::close);
+    metrics.gauge(
+        "halcyon.router.oldest.read.seconds",
+        "Age of the oldest snapshot for which old versions are kept, 0 without one",
+        reads::oldestSeconds);
   }
 
   private void gauges(RouterMetrics metrics, Watches watches) {

@@ -56,6 +56,8 @@ class RouterConfigTest {
             restarts-max: 27
             idle-timeout: 28s
             lifetime: 29s
+            read-lifetime: 2h
+            hold-after: 39s
             retry-window: 30s
             staleness-max: 31s
             heartbeat: 32ms
@@ -119,6 +121,8 @@ class RouterConfigTest {
                     27,
                     Duration.ofSeconds(28),
                     Duration.ofSeconds(29),
+                    Duration.ofHours(2),
+                    Duration.ofSeconds(39),
                     Duration.ofSeconds(30),
                     Duration.ofSeconds(31),
                     Duration.ofMillis(32),

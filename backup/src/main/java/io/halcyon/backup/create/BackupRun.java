@@ -3,12 +3,11 @@ package io.halcyon.backup.create;
 import com.google.protobuf.ByteString;
 import io.halcyon.backup.BackupException;
 import io.halcyon.backup.KeyRange;
-import io.halcyon.backup.Tasks;
 import io.halcyon.backup.Watcher;
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.DataFile;
 import io.halcyon.backup.format.Manifest;
-import io.halcyon.backup.rpc.BackupConnection;
+import io.halcyon.backup.rpc.Exports;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
@@ -16,21 +15,17 @@ import io.halcyon.proto.v1.BeginExportRequest;
 import io.halcyon.proto.v1.BeginExportResponse;
 import io.halcyon.proto.v1.ExportRequest;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Takes one backup: all shards at one timestamp, some of them at a time, each into files of its
 /// own. Memory is bounded by a few pages for each shard under way. The place has a backup only when
 /// this has ended well.
 ///
-/// Should tokens move between shards meanwhile, it begins anew at the same timestamp.
+/// Should tokens move between shards meanwhile, it goes on from the key that all shards have
+/// reached, at the same timestamp (docs/adr/0065).
 ///
 /// Used by one thread.
 public final class BackupRun {
@@ -43,21 +38,28 @@ public final class BackupRun {
   public record Request(
       BackupDirectory to, long at, @Nullable BackupDirectory base, KeyRange range) {}
 
-  private static final int SHARDS_AT_ONCE = 4;
-  private static final int ATTEMPTS_MAX = 10;
-  private static final Duration HOLD_EVERY = Duration.ofMinutes(2);
+  private static final int PAGE_BYTES = 2 << 20;
+  private static final long FILE_BYTES = 64L << 20;
 
-  private final BackupConnection connection;
+  /// Rings in a row under which it has not come any further.
+  private static final int FRUITLESS_MAX = 20;
+
+  private final Exports cluster;
   private final Request request;
   private final Watcher watcher;
   private final BackupDirectory target;
-  private long heldNanos;
+  private final long fileBytes;
 
-  public BackupRun(BackupConnection connection, Request request, Watcher watcher) {
-    this.connection = connection;
+  public BackupRun(Exports cluster, Request request, Watcher watcher) {
+    this(cluster, request, watcher, FILE_BYTES);
+  }
+
+  BackupRun(Exports cluster, Request request, Watcher watcher, long fileBytes) {
+    this.cluster = cluster;
     this.request = request;
     this.watcher = watcher;
     this.target = request.to();
+    this.fileBytes = fileBytes;
   }
 
   /// Takes the backup.
@@ -68,26 +70,48 @@ public final class BackupRun {
   public Manifest run() throws IOException, InterruptedException {
     Manifest base = base();
     target.begin();
-    long at = request.at();
-    for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-      BeginExportResponse plan =
-          connection.begin(BeginExportRequest.newBuilder().setAtTimestamp(at).build());
-      at = plan.getAtTimestamp();
-      check(plan, base);
-      Optional<List<DataFile>> files = export(plan, base == null ? 0 : base.timestamp());
-      // Ends with the ring it began with: no token was passed over, and none counted twice.
-      if (files.isPresent() && ringOf(at).getEpoch() == plan.getEpoch()) {
-        Manifest manifest = manifest(plan, base, files.get());
+    WrittenFiles files = new WrittenFiles(target);
+    BeginExportResponse plan = plan(request.at(), base);
+    ByteString from = ByteString.copyFrom(request.range().start());
+    for (int fruitless = 0; fruitless < FRUITLESS_MAX; ) {
+      long before = files.records();
+      Optional<ByteString> reached =
+          new RingExport(cluster, files, fileBytes)
+              .run(
+                  page(plan, base, from),
+                  plan.getShardsList(),
+                  records -> watcher.at(before + records, -1));
+      if (reached.isEmpty()) {
+        Manifest manifest = manifest(plan, base, files.all());
         target.finish(manifest);
         return manifest;
       }
-      target.clear();
+      fruitless = reached.get().equals(from) ? fruitless + 1 : 0;
+      from = reached.get();
+      files.keep(new KeyRange(request.range().start(), from.toByteArray()));
+      plan = plan(plan.getAtTimestamp(), base);
     }
-    throw new BackupException("tokens keep moving between shards; try again when they rest");
+    throw new BackupException(
+        "tokens move between shards faster than they can be read; try again after halcyon admin"
+            + " rebalance pause");
   }
 
-  private BeginExportResponse ringOf(long at) {
-    return connection.begin(BeginExportRequest.newBuilder().setAtTimestamp(at).build());
+  private BeginExportResponse plan(long at, @Nullable Manifest base) {
+    BeginExportResponse plan =
+        cluster.begin(BeginExportRequest.newBuilder().setAtTimestamp(at).build());
+    check(plan, base);
+    return plan;
+  }
+
+  private ExportRequest page(BeginExportResponse plan, @Nullable Manifest base, ByteString from) {
+    return ExportRequest.newBuilder()
+        .setEpoch(plan.getEpoch())
+        .setStart(from)
+        .setEnd(ByteString.copyFrom(request.range().end()))
+        .setAtTimestamp(plan.getAtTimestamp())
+        .setSinceTimestamp(base == null ? 0 : base.timestamp())
+        .setLimitBytes(PAGE_BYTES)
+        .build();
   }
 
   private @Nullable Manifest base() throws IOException {
@@ -119,54 +143,6 @@ public final class BackupRun {
               + base.moment()
               + ", which is not before "
               + new HlcTimestamp(plan.getAtTimestamp()));
-    }
-  }
-
-  /// Returns the files of all shards; empty if the ring has moved.
-  private Optional<List<DataFile>> export(BeginExportResponse plan, long since)
-      throws IOException, InterruptedException {
-    AtomicLong records = new AtomicLong();
-    hold(plan, since);
-    List<Callable<Optional<List<DataFile>>>> shards = new ArrayList<>();
-    for (int shard : plan.getShardsList()) {
-      shards.add(
-          new ShardExport(connection, target, plan, shard, since, request.range(), records)::run);
-    }
-    List<DataFile> files = new ArrayList<>();
-    for (Optional<List<DataFile>> own :
-        Tasks.run(
-            shards,
-            SHARDS_AT_ONCE,
-            () -> {
-              watcher.at(records.get(), -1);
-              if (SystemClock.INSTANCE.monotonicNanos() - heldNanos > HOLD_EVERY.toNanos()) {
-                hold(plan, since);
-              }
-            })) {
-      if (own.isEmpty()) {
-        return Optional.empty();
-      }
-      files.addAll(own.get());
-    }
-    return Optional.of(files);
-  }
-
-  /// Reads next to nothing from each shard: its leader keeps old versions for a while from then on.
-  /// Those that wait for their turn would drop them otherwise.
-  private void hold(BeginExportResponse plan, long since) {
-    heldNanos = SystemClock.INSTANCE.monotonicNanos();
-    byte[] start = request.range().start();
-    for (int shard : plan.getShardsList()) {
-      var _ =
-          connection.export(
-              ExportRequest.newBuilder()
-                  .setShard(shard)
-                  .setEpoch(plan.getEpoch())
-                  .setStart(ByteString.copyFrom(start))
-                  .setEnd(ByteString.copyFrom(Arrays.copyOf(start, start.length + 1)))
-                  .setAtTimestamp(plan.getAtTimestamp())
-                  .setSinceTimestamp(since)
-                  .build());
     }
   }
 

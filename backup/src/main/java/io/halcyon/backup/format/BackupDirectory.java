@@ -109,9 +109,9 @@ public final class BackupDirectory {
     return key;
   }
 
-  /// Deletes all files of records: they belong to an attempt that is given up.
-  public void clear() throws IOException {
-    store.clear(DATA);
+  /// Deletes a file of records that no manifest names.
+  public void remove(DataFile file) throws IOException {
+    store.remove(DATA + "/" + file.name());
   }
 
   /// Makes the backup one: all its files must be there.

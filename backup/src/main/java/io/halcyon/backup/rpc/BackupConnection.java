@@ -35,7 +35,7 @@ import java.util.function.Function;
 /// what may pass is tried again, at the next router, for `patience`.
 ///
 /// Every method blocks and may throw {@link HalcyonException}. Thread-safe.
-public final class BackupConnection implements AutoCloseable {
+public final class BackupConnection implements Exports, AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration PAUSE_MIN = Duration.ofMillis(50);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
@@ -55,10 +55,12 @@ public final class BackupConnection implements AutoCloseable {
         routers.addresses().stream().map(router -> Channels.open(router, loops)).toList();
   }
 
+  @Override
   public BeginExportResponse begin(BeginExportRequest request) {
     return call(stub -> stub.beginExport(request));
   }
 
+  @Override
   public ExportResponse export(ExportRequest request) {
     return call(stub -> stub.export(request));
   }

@@ -112,23 +112,16 @@ final class BucketStore implements Store {
   }
 
   @Override
-  public void clear(String folder) throws IOException {
-    String below = key(folder) + "/";
-    asked(
-        place(),
-        () -> {
-          abandon(below);
-          deleteAll(below);
-          return true;
-        });
+  public void remove(String name) throws IOException {
+    asked(show(name), () -> client.deleteObject(request -> request.bucket(bucket).key(key(name))));
   }
 
   @Override
   public void delete(String first) throws IOException {
+    remove(first);
     asked(
         place(),
         () -> {
-          client.deleteObject(request -> request.bucket(bucket).key(key(first)));
           abandon(root());
           deleteAll(root());
           return true;

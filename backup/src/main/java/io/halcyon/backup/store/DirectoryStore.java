@@ -118,17 +118,17 @@ final class DirectoryStore implements Store {
   }
 
   @Override
-  public void clear(String folder) throws IOException {
-    remove(directory.resolve(folder));
+  public void remove(String name) throws IOException {
+    Files.deleteIfExists(directory.resolve(name));
   }
 
   @Override
   public void delete(String first) throws IOException {
-    Files.deleteIfExists(directory.resolve(first));
-    remove(directory);
+    remove(first);
+    removeAll(directory);
   }
 
-  private static void remove(Path root) throws IOException {
+  private static void removeAll(Path root) throws IOException {
     if (!Files.exists(root)) {
       return;
     }

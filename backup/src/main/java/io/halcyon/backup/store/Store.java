@@ -30,8 +30,8 @@ public interface Store {
   /// Returns whether there is nothing at all.
   boolean isEmpty() throws IOException;
 
-  /// Deletes the files of a folder, those that were begun too.
-  void clear(String folder) throws IOException;
+  /// Deletes a file, if it is there.
+  void remove(String name) throws IOException;
 
   /// Deletes everything here; first the file that is named, so that what is left is seen to be
   /// incomplete if this is interrupted.

@@ -95,7 +95,8 @@ class StoreTest {
       assertThat(tuesday.locate(monday)).isEqualTo("../monday");
       assertThat(tuesday.at("../monday").size("small")).isEqualTo(3);
 
-      monday.clear("data");
+      monday.remove("data/large");
+      monday.remove("data/large");
       assertThat(monday.size("data/large")).isEqualTo(-1);
       assertThat(monday.size("small")).isEqualTo(3);
       monday.delete("small");

@@ -37,7 +37,7 @@ class DumpIT {
     try (EmbeddedCluster source = start();
         EmbeddedCluster target = start()) {
       run(source, "psql", "-X", "--set=ON_ERROR_STOP=1", "--file=" + SCHEMA);
-      run(source, "pg_dump", "--format=custom", "--file=" + archive);
+      run(source, "pg_dump", "--format=directory", "--jobs=3", "--file=" + archive);
       psql(target, "create role dump_owner; create role \"dump reader\"");
       run(target, "pg_restore", "--exit-on-error", "--dbname=halcyon", archive);
 

@@ -100,7 +100,13 @@ final class Evaluator {
       case Command.Records records ->
           entry.append(new EntryReader(records.effects(), 0, records.effects().length));
       case Command.Rule _ -> throw new IllegalStateException("a rule is evaluated alone");
-      case Command.Drop drop -> entry.drop(drop.start(), drop.end());
+      case Command.Drop drop -> {
+        entry.drop(drop.start(), drop.end());
+        if (drop.readUntil() > 0) {
+          // Only the leader's horizon is known to be beyond.
+          Tenancy.refuseReadsBelow(drop.readUntil() + 1, entry);
+        }
+      }
     }
     return NOTHING;
   }

@@ -79,7 +79,6 @@ final class Exports {
       throw failed(replica.notLeader());
     }
     long since = request.getSinceTimestamp();
-    replica.history().read(since == 0 ? readAt : since, serving.nowNanos());
     // Of the whole shard: an intent outside the range holds the resolved timestamp back, too.
     List<ByteString> blocking =
         blocking(replica, new byte[] {StoredKey.KV}, new byte[] {StoredKey.SQL + 1}, readAt);

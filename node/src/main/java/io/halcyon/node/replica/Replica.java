@@ -52,7 +52,6 @@ public final class Replica {
 
   private final ShardId shard;
   private final Serving serving;
-  private final HistoryHold history = new HistoryHold();
   private final Heat heat;
   private final ReplicaMetrics metrics;
   private final Listener listener;
@@ -272,17 +271,6 @@ public final class Replica {
   /// Returns how much this replica was asked for of late, and for which virtual nodes and keys.
   public ReplicaLoad load(Ring ring) {
     return heat.load(ring);
-  }
-
-  HistoryHold history() {
-    return history;
-  }
-
-  /// Returns below which timestamp old versions may be dropped here.
-  ///
-  /// @param wanted the same if nobody is reading older ones
-  public long collectible(long wanted) {
-    return history.below(wanted, serving.nowNanos());
   }
 
   public LogStatus status() {

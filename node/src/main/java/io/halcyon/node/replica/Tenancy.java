@@ -59,6 +59,11 @@ public final class Tenancy {
     }
   }
 
+  /// Has an entry raise the horizon of every replica.
+  static void refuseReadsBelow(long timestamp, EntryWriter entry) {
+    entry.meta(HISTORY, ByteBuffer.allocate(Long.BYTES).putLong(timestamp).array());
+  }
+
   void restored(ShardStore store) {
     byte[] session = store.meta(SESSION);
     if (session != null) {
@@ -158,8 +163,7 @@ public final class Tenancy {
                 return overtaken();
               }
               entry.forgetBefore(terms.forgottenBefore());
-              entry.meta(
-                  HISTORY, ByteBuffer.allocate(Long.BYTES).putLong(terms.historyFrom()).array());
+              refuseReadsBelow(terms.historyFrom(), entry);
               // Last: the tokens are served from then on.
               return owning(ring, entry);
             }));

@@ -12,6 +12,8 @@ import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.proto.v1.FinalizeUpgradeResponse;
 import io.halcyon.proto.v1.GetClusterRequest;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.HoldHistoryRequest;
+import io.halcyon.proto.v1.HoldHistoryResponse;
 import io.halcyon.proto.v1.RecommissionNodeRequest;
 import io.halcyon.proto.v1.RecommissionNodeResponse;
 import io.halcyon.proto.v1.SetRebalanceRequest;
@@ -45,6 +47,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     /// Makes the cluster work at the newest level that all its nodes can; returns that.
     int finalizeUpgrade();
+
+    /// Sets, renews or ends a router's hold on old versions.
+    void holdHistory(HoldHistoryRequest request);
 
     void transferLeader(int shard, long target);
   }
@@ -123,6 +128,17 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     Unary.answer(
         responses,
         () -> FinalizeUpgradeResponse.newBuilder().setLevel(host.finalizeUpgrade()).build());
+  }
+
+  @Override
+  public void holdHistory(
+      HoldHistoryRequest request, StreamObserver<HoldHistoryResponse> responses) {
+    Unary.answer(
+        responses,
+        () -> {
+          host.holdHistory(request);
+          return HoldHistoryResponse.getDefaultInstance();
+        });
   }
 
   @Override

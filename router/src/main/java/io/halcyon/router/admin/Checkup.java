@@ -1,8 +1,10 @@
 package io.halcyon.router.admin;
 
 import io.halcyon.core.config.ClusterSettings;
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.HistoryHold;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -10,6 +12,7 @@ import io.halcyon.proto.v1.ReplicaStatus;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.router.admin.Finding.Severity;
 import io.halcyon.rpc.release.Levels;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -28,6 +31,9 @@ public final class Checkup {
 
   /// Requests a second from which on it matters which keys they are for.
   private static final double BUSY_RATE = 1_000;
+
+  /// Backups and reports may take that long; a transaction that was forgotten does.
+  private static final Duration HELD_LONG = Duration.ofHours(1);
 
   private final ClusterState state;
   private final List<ReplicaStatus> replicas;
@@ -65,6 +71,7 @@ public final class Checkup {
     state.getNodesList().forEach(this::node);
     state.getShardsList().forEach(this::shard);
     problems();
+    state.getHoldsList().forEach(this::hold);
     settings();
     releases();
   }
@@ -206,6 +213,20 @@ public final class Checkup {
           problem.substring(colon + 2),
           "a failed replica is replaced by itself; if it stays, the node's log says why");
     });
+  }
+
+  private void hold(HistoryHold hold) {
+    Duration age =
+        Duration.ofMillis(hold.getRenewedMillis() - HlcTimestamp.millisOf(hold.getTimestamp()));
+    if (age.compareTo(HELD_LONG) >= 0) {
+      add(
+          Severity.WARNING,
+          "router " + hold.getHolder(),
+          "reads what was %d h %d min ago: all versions since then take room on the disks"
+              .formatted(age.toHours(), age.toMinutesPart()),
+          "unless it is a backup or a feed: halcyon admin txn list shows the transaction, and"
+              + " halcyon admin txn abort ends it");
+    }
   }
 
   /// An upgrade that was begun and not ended.

@@ -14,6 +14,7 @@ import io.halcyon.proto.v1.DrainNodeResponse;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.proto.v1.FinalizeUpgradeResponse;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.HoldHistoryRequest;
 import io.halcyon.proto.v1.RecommissionNodeRequest;
 import io.halcyon.proto.v1.RecommissionNodeResponse;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -143,6 +144,10 @@ public final class ClusterAdmin {
 
   public FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request, Duration timeout) {
     return atSystemLeader(timeout, (node, left) -> node.finalizeUpgrade(request, left));
+  }
+
+  public void holdHistory(HoldHistoryRequest request, Duration timeout) {
+    var _ = atSystemLeader(timeout, (node, left) -> node.holdHistory(request, left));
   }
 
   public TransferLeaderResponse transfer(TransferLeaderRequest request, Duration timeout) {

@@ -9,6 +9,8 @@ import io.halcyon.proto.v1.DrainNodeResponse;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.proto.v1.FinalizeUpgradeResponse;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.HoldHistoryRequest;
+import io.halcyon.proto.v1.HoldHistoryResponse;
 import io.halcyon.proto.v1.RecommissionNodeRequest;
 import io.halcyon.proto.v1.RecommissionNodeResponse;
 import io.halcyon.proto.v1.SetRebalanceRequest;
@@ -37,6 +39,8 @@ public interface NodeAdmin {
   ChangeRingResponse changeRing(ChangeRingRequest request, Duration timeout);
 
   FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request, Duration timeout);
+
+  HoldHistoryResponse holdHistory(HoldHistoryRequest request, Duration timeout);
 
   TransferLeaderResponse transfer(TransferLeaderRequest request, Duration timeout);
 

@@ -16,6 +16,7 @@ import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.ShardCalls;
+import io.halcyon.router.history.OldReads;
 import io.halcyon.router.shardmap.ShardMap;
 import java.time.Duration;
 
@@ -36,8 +37,10 @@ public final class Exporter {
 
   private final Dispatcher dispatcher;
   private final ShardCalls calls;
+  private final OldReads oldReads;
 
-  public Exporter(Dispatcher dispatcher) {
+  public Exporter(Dispatcher dispatcher, OldReads oldReads) {
+    this.oldReads = oldReads;
     this.dispatcher = dispatcher;
     this.calls = new ShardCalls(dispatcher, CALL_TIMEOUT);
   }
@@ -99,11 +102,12 @@ public final class Exporter {
           return moved();
         }
         // The shard has yet to take over what the ring gives it, as just after a cluster's start,
-        // or
-        // has given up what the next ring gives to another.
+        // or has given up what the next ring gives to another.
         page = ShardExportResponse.getDefaultInstance();
       }
       if (page.getResolved()) {
+        long since = request.getSinceTimestamp();
+        oldReads.paged(since == 0 ? request.getAtTimestamp() : since);
         return ExportResponse.newBuilder()
             .setRecords(page.getRecords())
             .setCount(page.getCount())

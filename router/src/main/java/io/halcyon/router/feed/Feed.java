@@ -232,7 +232,7 @@ final class Feed {
     };
   }
 
-  /// A watch gives up when its client is slow. A feed has all the time of the gc window.
+  /// A watch gives up when its client is slow. What a feed has yet to tell is kept for it.
   private boolean beginsAnew(Failure failure) {
     if (failure instanceof Failure.Overloaded && ending == null) {
       return false;
@@ -299,6 +299,7 @@ final class Feed {
     }
     told.clear();
     toldBytes = 0;
+    owner.oldReads().paged(position.cursor().resolved());
     outlet.send(response.build(), share);
   }
 }

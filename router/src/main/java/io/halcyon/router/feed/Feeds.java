@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
+import io.halcyon.router.history.OldReads;
 import io.halcyon.router.transact.TransactionStorage;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.sql.engine.StoredEngine;
@@ -26,6 +27,7 @@ public final class Feeds implements AutoCloseable {
   private final Watches watches;
   private final StoredEngine engine;
   private final TransactionStorage storage;
+  private final OldReads oldReads;
   private final Access access;
   private final int feedsMax;
   private final Set<Running> open = ConcurrentHashMap.newKeySet();
@@ -36,11 +38,13 @@ public final class Feeds implements AutoCloseable {
       Watches watches,
       StoredEngine engine,
       TransactionStorage storage,
+      OldReads oldReads,
       Access access,
       int feedsMax) {
     this.watches = watches;
     this.engine = engine;
     this.storage = storage;
+    this.oldReads = oldReads;
     this.access = access;
     this.feedsMax = feedsMax;
   }
@@ -125,6 +129,10 @@ public final class Feeds implements AutoCloseable {
 
   Watches watches() {
     return watches;
+  }
+
+  OldReads oldReads() {
+    return oldReads;
   }
 
   StoredEngine engine() {

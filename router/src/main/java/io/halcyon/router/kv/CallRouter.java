@@ -14,6 +14,7 @@ import io.halcyon.proto.v1.Write;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
+import io.halcyon.router.history.OldReads;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +24,19 @@ final class CallRouter {
   private final Dispatcher dispatcher;
   private final AcrossShards across;
   private final RequestIds ids;
+  private final OldReads oldReads;
   private final ScanConfig config;
 
-  CallRouter(Dispatcher dispatcher, AcrossShards across, RequestIds ids, ScanConfig config) {
+  CallRouter(
+      Dispatcher dispatcher,
+      AcrossShards across,
+      RequestIds ids,
+      OldReads oldReads,
+      ScanConfig config) {
     this.dispatcher = dispatcher;
     this.across = across;
     this.ids = ids;
+    this.oldReads = oldReads;
     this.config = config;
   }
 
@@ -69,7 +77,8 @@ final class CallRouter {
       }
       case SCAN -> {
         tracked.becomes(KvOperation.SCAN);
-        new ScanCall(dispatcher, config, call.getScan(), tracked.deadlineNanos, tracked).start();
+        new ScanCall(dispatcher, oldReads, config, call.getScan(), tracked.deadlineNanos, tracked)
+            .start();
       }
       case SHARD_SCAN,
           SHARD_MULTI_GET,

@@ -10,6 +10,7 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
+import io.halcyon.router.history.OldReads;
 import io.halcyon.rpc.room.Share;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +35,14 @@ public final class KvFront {
       Dispatcher dispatcher,
       AcrossShards across,
       Admission admission,
+      OldReads oldReads,
       PhysicalClock clock,
       KvConfig config,
       KvEvents events) {
     this.dispatcher = dispatcher;
     this.admission = admission;
     this.ids = new RequestIds(clock);
-    this.calls = new CallRouter(dispatcher, across, ids, config.scan());
+    this.calls = new CallRouter(dispatcher, across, ids, oldReads, config.scan());
     this.config = config;
     this.events = events;
   }

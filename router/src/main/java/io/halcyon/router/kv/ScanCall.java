@@ -14,6 +14,7 @@ import io.halcyon.proto.v1.ScanResponse;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.Operation;
+import io.halcyon.router.history.OldReads;
 import io.halcyon.router.shardmap.ShardMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ final class ScanCall {
   private record Ask(int generation, int lane, int shard, long epoch, ShardScanRequest piece) {}
 
   private final Dispatcher dispatcher;
+  private final OldReads oldReads;
   private final ScanConfig config;
   private final ScanRequest request;
   private final long deadlineNanos;
@@ -54,11 +56,13 @@ final class ScanCall {
 
   ScanCall(
       Dispatcher dispatcher,
+      OldReads oldReads,
       ScanConfig config,
       ScanRequest request,
       long deadlineNanos,
       Completion completion) {
     this.dispatcher = dispatcher;
+    this.oldReads = oldReads;
     this.config = config;
     this.request = request;
     this.deadlineNanos = deadlineNanos;
@@ -253,6 +257,7 @@ final class ScanCall {
       ByteString last = merged.page().getLast().getKey();
       PageToken next = new PageToken(whole.reverse(), readAt, whole.digest(), last);
       response.setNextPageToken(next.encode());
+      oldReads.paged(readAt);
     }
     return CallResult.newBuilder().setScan(response).build().toByteArray();
   }

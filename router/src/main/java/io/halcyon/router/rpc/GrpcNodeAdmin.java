@@ -13,6 +13,8 @@ import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.proto.v1.FinalizeUpgradeResponse;
 import io.halcyon.proto.v1.GetClusterRequest;
 import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.HoldHistoryRequest;
+import io.halcyon.proto.v1.HoldHistoryResponse;
 import io.halcyon.proto.v1.RecommissionNodeRequest;
 import io.halcyon.proto.v1.RecommissionNodeResponse;
 import io.halcyon.proto.v1.SetRebalanceRequest;
@@ -67,6 +69,11 @@ record GrpcNodeAdmin(NodeChannels channels, String address) implements NodeAdmin
   @Override
   public FinalizeUpgradeResponse finalizeUpgrade(FinalizeUpgradeRequest request, Duration timeout) {
     return call(timeout, stub -> stub.finalizeUpgrade(request));
+  }
+
+  @Override
+  public HoldHistoryResponse holdHistory(HoldHistoryRequest request, Duration timeout) {
+    return call(timeout, stub -> stub.holdHistory(request));
   }
 
   @Override

@@ -88,7 +88,7 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
   }
 
   /// A leader that read far ahead of all clocks would hold its writers back until then.
-  private static long past(long timestamp, Transactions transactions) {
+  static long past(long timestamp, Transactions transactions) {
     if (timestamp <= 0) {
       throw invalid("a timestamp to read at must be positive");
     }
@@ -96,7 +96,9 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
     if (timestamp > HlcTimestamp.packMillis(ahead)) {
       throw new HalcyonException(
           new Failure.OutOfRange(
-              "the snapshot at " + timestamp + " lies ahead of the cluster's clocks"));
+              "the snapshot at "
+                  + new HlcTimestamp(timestamp)
+                  + " lies ahead of the cluster's clocks"));
     }
     return timestamp;
   }

@@ -201,6 +201,9 @@ final class TransactionDriver {
     if (!gone) {
       input(new Input.Tick());
       contender.tick();
+      if (!coordinator.over()) {
+        transactions.oldReads().open(coordinator.snapshot());
+      }
     }
   }
 

@@ -1,8 +1,6 @@
 package io.halcyon.router.transact;
 
-import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.watch.ChangedKeys;
@@ -14,7 +12,6 @@ import io.halcyon.sql.storage.KeyWatch;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.TableUses;
-import io.halcyon.sql.text.Calendar;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.CoordinatorConfig;
 import io.halcyon.txn.coordinator.Isolation;
@@ -68,8 +65,8 @@ public final class TransactionStorage implements Storage {
   }
 
   private StorageTransaction begin(TransactionMode mode, Supplier<@Nullable Share> shares) {
-    Long asOf = mode.asOfMicros();
-    return begin(mode, asOf == null ? 0 : past(asOf), shares);
+    Long asOf = mode.readAt();
+    return begin(mode, asOf == null ? 0 : Beginning.past(asOf, transactions), shares);
   }
 
   @Override
@@ -147,14 +144,5 @@ public final class TransactionStorage implements Storage {
       // A moment of the past has one snapshot only.
       case READ_COMMITTED -> past ? Isolation.SNAPSHOT : Isolation.READ_COMMITTED;
     };
-  }
-
-  private long past(long micros) {
-    long millis = Math.floorDiv(micros, 1_000L) + Calendar.EPOCH_SECONDS * 1_000;
-    if (millis <= 0 || millis > transactions.clock().millis()) {
-      throw new HalcyonException(new Failure.OutOfRange("a time to read at must lie in the past"));
-    }
-    long within = Math.floorMod(micros, 1_000L);
-    return within == 0 ? HlcTimestamp.packMillis(millis) : HlcTimestamp.packMillis(millis + 1) - 1;
   }
 }

@@ -11,6 +11,7 @@ import io.halcyon.router.dispatch.Backoff;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.LoopTimer;
 import io.halcyon.router.dispatch.RetryConfig;
+import io.halcyon.router.history.OldReads;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.txn.coordinator.Conflict;
@@ -56,6 +57,7 @@ public final class Transactions {
   private final TransactionsConfig config;
   private final TransactionEvents events;
   private final Recent<Conflict> conflicts;
+  private final OldReads oldReads;
   private final Backoff backoff;
   private final Latches latches = new Latches();
   private final long names = Randomness.identity();
@@ -88,6 +90,7 @@ public final class Transactions {
         Math.min(config.bufferedBytesMax(), Runtime.getRuntime().maxMemory() / HEAP_PART);
     this.events = events;
     this.conflicts = new Recent<>(clock);
+    this.oldReads = new OldReads(clock, config.holdAfter());
   }
 
   /// Opens a session.
@@ -242,6 +245,11 @@ public final class Transactions {
   /// Returns why attempts have lost of late.
   public Recent<Conflict> conflicts() {
     return conflicts;
+  }
+
+  /// Returns the old timestamps that are read, by transactions and by whoever else says so there.
+  public OldReads oldReads() {
+    return oldReads;
   }
 
   TransactionEvents events() {

@@ -17,7 +17,9 @@ import java.time.Duration;
 ///   as one range
 /// @param restartsMax how often a transaction may restart
 /// @param idleTimeout longest silence of a session whose transaction holds locks
-/// @param lifetime longest life of a transaction
+/// @param lifetime longest life of a transaction that writes or locks
+/// @param readLifetime longest life of one that does neither
+/// @param holdAfter age of a snapshot from which on nodes are told to keep what it reads
 /// @param retryWindow how long nodes remember outcomes; older requests are refused at once
 /// @param stalenessMax a read that may be staler than this is not given anything staler
 /// @param heartbeat how often the anchor is told that this router lives
@@ -41,7 +43,13 @@ public record TransactionsConfig(
         int readSpansMax,
     @Describe("How often a transaction may restart.") int restartsMax,
     @Describe("Longest silence of a session whose transaction holds locks.") Duration idleTimeout,
-    @Describe("Longest life of a transaction.") Duration lifetime,
+    @Describe("Longest life of a transaction that writes or locks.") Duration lifetime,
+    @Describe("Longest life of one that does neither; old versions are kept for it. A day at most.")
+        Duration readLifetime,
+    @Describe(
+            "Age of a snapshot from which on nodes are told to keep what it reads, also for backups,"
+                + " feeds and scans. Must be well below `node.replica.gc-window`.")
+        Duration holdAfter,
     @Describe("How long nodes remember outcomes; older requests are refused at once.")
         Duration retryWindow,
     @Describe("A read that may be staler than this is not given anything staler.")
@@ -61,6 +69,8 @@ public record TransactionsConfig(
           CoordinatorConfig.DEFAULT.restartsMax(),
           Duration.ofMillis(CoordinatorConfig.DEFAULT.idleTimeoutMillis()),
           Duration.ofMillis(CoordinatorConfig.DEFAULT.lifetimeMillis()),
+          Duration.ofMillis(CoordinatorConfig.DEFAULT.readLifetimeMillis()),
+          Duration.ofSeconds(30),
           Duration.ofMinutes(10),
           Duration.ofSeconds(10),
           Duration.ofMillis(CoordinatorConfig.DEFAULT.heartbeatMillis()),
@@ -86,6 +96,14 @@ public record TransactionsConfig(
       throw new IllegalArgumentException(
           "router.transactions.staleness-max must not be negative: " + stalenessMax);
     }
+    if (readLifetime.compareTo(lifetime) < 0 || readLifetime.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException(
+          "router.transactions.read-lifetime must be from lifetime to 24h: " + readLifetime);
+    }
+    if (holdAfter.compareTo(Duration.ofMillis(500)) < 0) {
+      throw new IllegalArgumentException(
+          "router.transactions.hold-after must be at least 500ms: " + holdAfter);
+    }
     if (retryWindow.compareTo(lifetime) <= 0) {
       throw new IllegalArgumentException(
           "router.transactions.retry-window must exceed lifetime: " + retryWindow);
@@ -103,7 +121,7 @@ public record TransactionsConfig(
   ///
   /// @param idleMillis 0, or more than allowed: as configured; likewise `lifeMillis`
   CoordinatorConfig coordinator(long lockMillis, long idleMillis, long lifeMillis) {
-    return settings(lockMillis, limited(idleMillis, idleTimeout), limited(lifeMillis, lifetime));
+    return settings(lockMillis, limited(idleMillis, idleTimeout), lifeMillis);
   }
 
   /// Returns the settings of one that keeps locks for another, and is silent for as long.
@@ -122,7 +140,8 @@ public record TransactionsConfig(
         base.patienceMillis(),
         lockMillis,
         idleMillis,
-        lifeMillis,
+        limited(lifeMillis, lifetime),
+        limited(lifeMillis, readLifetime),
         base.restMillis(),
         base.pieceKeysMax(),
         base.pieceBytesMax(),

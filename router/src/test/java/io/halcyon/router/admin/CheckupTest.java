@@ -69,6 +69,19 @@ class CheckupTest {
   }
 
   @Test
+  void aReadThatKeepsHoursOfVersionsIsNamed() {
+    state.addHoldsBuilder().setHolder("r1:7400").setTimestamp(1).setRenewedMillis(59 * 60_000);
+    assertThat(findings()).isEmpty();
+    state.getHoldsBuilder(0).setRenewedMillis(125 * 60_000);
+    assertThat(findings())
+        .singleElement()
+        .satisfies(finding -> {
+          assertThat(finding.where()).isEqualTo("router r1:7400");
+          assertThat(finding.what()).startsWith("reads what was 2 h 5 min ago");
+        });
+  }
+
+  @Test
   void aShardThatIsBusyWithOneKeyIsSaidToBe() {
     ReplicaLoad.Builder load = ReplicaLoad.newBuilder().setRate(5_000);
     cluster.getReplicasBuilder(3).setLoad(load.addHotKeys(KeyLoad.newBuilder().setRate(2_000)));

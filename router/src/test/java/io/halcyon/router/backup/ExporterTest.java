@@ -3,6 +3,8 @@ package io.halcyon.router.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.v1.ExportRequest;
 import io.halcyon.proto.v1.ExportResponse;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ExporterTest {
   private final Harness harness = new Harness(3, 2);
-  private final Exporter exporter = new Exporter(harness.dispatcher);
+  private final Exporter exporter = new Exporter(harness.dispatcher, harness.oldReads);
 
   @AfterEach
   void close() {
@@ -43,6 +45,14 @@ class ExporterTest {
     }
     harness.cluster.knows(1, epoch);
     assertThat(page.get(30, TimeUnit.SECONDS).getRingMoved()).isFalse();
+  }
+
+  @Test
+  void anIncrementalBackupHasVersionsKeptFromItsBaseOn() {
+    long base = HlcTimestamp.packMillis(SystemClock.INSTANCE.millis() - 300_000);
+    var _ =
+        exporter.page(page(harness.cluster.epoch()).toBuilder().setSinceTimestamp(base).build());
+    assertThat(harness.oldReads.oldestSeconds()).isGreaterThanOrEqualTo(300);
   }
 
   @Test

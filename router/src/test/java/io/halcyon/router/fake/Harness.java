@@ -12,6 +12,7 @@ import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.dispatch.DispatchEvents;
 import io.halcyon.router.dispatch.Dispatcher;
 import io.halcyon.router.dispatch.RetryConfig;
+import io.halcyon.router.history.OldReads;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.kv.AdmissionConfig;
 import io.halcyon.router.kv.KvConfig;
@@ -45,6 +46,7 @@ public final class Harness implements AutoCloseable {
   public final ClusterView view = new ClusterView();
   public final Dispatcher dispatcher;
   public final Admission admission;
+  public final OldReads oldReads;
   public final KvFront front;
   private final AtomicLong sequence = new AtomicLong();
 
@@ -71,11 +73,13 @@ public final class Harness implements AutoCloseable {
             admission,
             TransactionsConfig.DEFAULT,
             TransactionEvents.NONE);
+    oldReads = transactions.oldReads();
     front =
         new KvFront(
             dispatcher,
             new KvPrograms(new OneShots(transactions)),
             admission,
+            oldReads,
             SystemClock.INSTANCE,
             config,
             KvEvents.NONE);

@@ -49,6 +49,8 @@ public final class TxnHarness {
           10,
           Duration.ofSeconds(2),
           Duration.ofSeconds(30),
+          Duration.ofHours(1),
+          Duration.ofSeconds(5),
           Duration.ofMinutes(10),
           Duration.ofSeconds(10),
           Duration.ofMillis(200),
@@ -99,6 +101,7 @@ public final class TxnHarness {
               dispatcher,
               new KvPrograms(oneShots),
               admission,
+              transactions.oldReads(),
               loop,
               KvConfig.DEFAULT,
               KvEvents.NONE);

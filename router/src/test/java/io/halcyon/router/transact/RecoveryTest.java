@@ -141,6 +141,8 @@ class RecoveryTest {
                 10,
                 Duration.ofSeconds(20),
                 Duration.ofSeconds(30),
+                Duration.ofHours(1),
+                Duration.ofSeconds(5),
                 Duration.ofMinutes(10),
                 Duration.ZERO,
                 Duration.ofMillis(200),

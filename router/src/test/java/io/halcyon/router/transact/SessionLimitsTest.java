@@ -79,6 +79,51 @@ class SessionLimitsTest {
     assertThat(shown(session.say(get(a)))).containsExactly("1");
   }
 
+  private VirtualSession readerOlderThanWriters() {
+    write(a, "old");
+    VirtualSession reader = router.session();
+    reader.begin();
+    reader.say(get(b));
+    write(a, "new");
+    harness.loop.pass(2 * TxnHarness.CONFIG.lifetime().toMillis());
+    return reader;
+  }
+
+  @Test
+  void whoOnlyReadsOutlivesWritersAndHasItsSnapshotKept() {
+    VirtualSession reader = readerOlderThanWriters();
+
+    assertThat(router.transactions.oldReads().oldestSeconds()).isBetween(60L, 61L);
+    assertThat(reader.say(get(a)).getRows().getRows(0).getFound().getValue().toStringUtf8())
+        .isEqualTo("old");
+    assertThat(reader.say(commit()).hasCommitted()).isTrue();
+
+    harness.loop.pass(2 * TxnHarness.CONFIG.holdAfter().toMillis());
+    assertThat(router.transactions.oldReads().oldestSeconds()).isZero();
+  }
+
+  @Test
+  void anOldReaderCanNeitherWriteNorLock() {
+    for (var request : List.of(put(b, "1"), lock(TxnLockKeys.Wait.WAIT, b))) {
+      assertThat(failure(readerOlderThanWriters().say(request)))
+          .isInstanceOf(Failure.TxnEnded.class)
+          .extracting(Failure::message)
+          .asString()
+          .contains("too old to write or lock");
+    }
+    assertThat(harness.shards.lockHolders()).isZero();
+  }
+
+  @Test
+  void aReaderEndsWithItsOwnLifetime() {
+    VirtualSession reader = readerOlderThanWriters();
+
+    harness.loop.pass(TxnHarness.CONFIG.readLifetime().toMillis());
+
+    assertThat(failure(reader.say(get(a)))).isInstanceOf(Failure.TxnEnded.class);
+    assertThat(router.transactions.oldReads().oldestSeconds()).isZero();
+  }
+
   @Test
   void aTransactionEndsWithItsLifetime() {
     VirtualSession session = router.session();
@@ -313,6 +358,8 @@ class SessionLimitsTest {
             10,
             Duration.ofSeconds(2),
             Duration.ofSeconds(30),
+            Duration.ofHours(1),
+            Duration.ofSeconds(5),
             Duration.ofMinutes(10),
             Duration.ofSeconds(10),
             Duration.ofMillis(200),

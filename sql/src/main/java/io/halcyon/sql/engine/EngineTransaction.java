@@ -337,8 +337,7 @@ public final class EngineTransaction {
 
   /// Returns whether each statement has a snapshot of its own.
   boolean readsAnew() {
-    return mode.isolation() == TransactionMode.Isolation.READ_COMMITTED
-        && mode.asOfMicros() == null;
+    return mode.isolation() == TransactionMode.Isolation.READ_COMMITTED && mode.readAt() == null;
   }
 
   long bytesMax() {
@@ -369,7 +368,7 @@ public final class EngineTransaction {
 
   /// Goes by the newest catalog if it can; returns whether that is another one.
   boolean seeNewestCatalog() {
-    if (mode.asOfMicros() != null || engine.catalog().version() == committed.snapshot().version()) {
+    if (mode.readAt() != null || engine.catalog().version() == committed.snapshot().version()) {
       return false;
     }
     advance();
@@ -409,6 +408,13 @@ public final class EngineTransaction {
       }
     }
     return result;
+  }
+
+  /// Returns the timestamp of the snapshot, which it takes if it has none yet.
+  long readTimestamp() {
+    confirmUnlessRead();
+    storage.catchUp();
+    return storage.readTimestamp();
   }
 
   /// Returns the catalog for those who look at nothing else.

@@ -30,8 +30,9 @@ final class Failed {
                     SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
                     "terminating transaction due to idle-in-transaction timeout");
             case TIMEOUT ->
-                new SqlError(
-                    SqlState.TRANSACTION_TIMEOUT, "terminating transaction due to timeout");
+                new SqlError(SqlState.TRANSACTION_TIMEOUT, "terminating transaction due to timeout")
+                    .withHint(
+                        "One that writes or locks must end within router.transactions.lifetime, one that only reads within read-lifetime.");
             case OPERATOR ->
                 new SqlError(
                     SqlState.QUERY_CANCELED, "canceling transaction due to operator request");

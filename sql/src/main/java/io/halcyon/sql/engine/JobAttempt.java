@@ -15,6 +15,7 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.RowWork;
@@ -292,7 +293,8 @@ final class JobAttempt implements AutoCloseable {
         asker.services(),
         () -> new CatalogView(catalog.get(), asker.searchPath(), SystemTables.byName()),
         Authority.of(catalog.get(), asker),
-        () -> {});
+        () -> {},
+        SessionServices.NONE::snapshot);
     served.add(services);
     return asker.with(services);
   }

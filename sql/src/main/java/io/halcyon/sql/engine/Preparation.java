@@ -141,7 +141,8 @@ final class Preparation {
           .withHint(
               "SERIALIZABLE transactions need none; to take turns use pg_advisory_xact_lock().");
     }
-    if (lock.nowait()) {
+    // Who may only read never waits for a table.
+    if (lock.nowait() && !within.mode().readOnly()) {
       throw SqlError.unsupported("LOCK TABLE with NOWAIT", lock.at()).withHint("Set lock_timeout.");
     }
     for (TableRef.Relation table : lock.tables()) {

@@ -190,8 +190,7 @@ public final class StoredEngine implements SqlEngine {
       TransactionMode mode, TemporaryTables temporary, Supplier<Patience> patience) {
     upkeep.used();
     // A lease is of the present.
-    return begin(
-        storage.beginForClient(mode), mode, temporary, patience, mode.asOfMicros() == null);
+    return begin(storage.beginForClient(mode), mode, temporary, patience, mode.readAt() == null);
   }
 
   /// As {@link #begin(TransactionMode)}; it reads the catalog's version.

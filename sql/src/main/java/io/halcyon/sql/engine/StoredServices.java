@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
-import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -36,12 +35,11 @@ import io.halcyon.sql.table.IndexEntries;
 import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,20 +49,25 @@ final class StoredServices implements SessionServices {
   private static final long PAUSE_MILLIS_MAX = 50;
 
   private final StoredEngine engine;
-  private final Map<Integer, Long> taken = new HashMap<>();
+  private final SessionSequences sequences;
   private final BooleanSupplier cancelled;
   private final AdvisoryLocks locks;
   private final SessionNotifications notifications;
-  private @Nullable Long last;
   private SessionServices above = SessionServices.NONE;
   private Supplier<@Nullable CatalogView> catalog = () -> null;
   private Runnable confirm = () -> {};
+  private LongSupplier snapshot = SessionServices.NONE::snapshot;
   private @Nullable Authority authority;
 
   /// @param cancelled asked while something is waited for
   StoredServices(StoredEngine engine, BooleanSupplier cancelled) {
     this.engine = engine;
     this.cancelled = cancelled;
+    this.sequences =
+        new SessionSequences(
+            engine,
+            () -> "on".equals(above.setting("transaction_read_only")),
+            this::requireNotCancelled);
     this.locks = new AdvisoryLocks(engine.storage(), engine.clock()::monotonicNanos);
     this.notifications =
         new SessionNotifications(
@@ -203,11 +206,14 @@ final class StoredServices implements SessionServices {
   /// @param names the catalog as the statement has made it by then
   /// @param rights of the session's user
   /// @param confirmation makes sure that the catalog is up to date
+  /// @param timestamp see {@link #snapshot}
   void within(
       SessionServices session,
       Supplier<@Nullable CatalogView> names,
       Authority rights,
-      Runnable confirmation) {
+      Runnable confirmation,
+      LongSupplier timestamp) {
+    snapshot = timestamp;
     above = session;
     authority = rights;
     catalog = names;
@@ -240,94 +246,39 @@ final class StoredServices implements SessionServices {
     return now;
   }
 
-  private SequenceDescriptor sequence(long oid) {
-    Descriptor found = view().snapshot().find((int) oid);
-    if (found instanceof SequenceDescriptor sequence) {
-      return sequence;
-    }
-    if (found == null) {
-      throw new SqlError(SqlState.UNDEFINED_TABLE, "could not open relation with OID " + oid);
-    }
-    throw new SqlError(
-        SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence".formatted(found.name()));
-  }
-
   @Override
   public long[] nextValues(long oid, int count) {
-    SequenceDescriptor sequence = sequence(oid);
-    requireWritable("nextval()");
-    requireUse(sequence);
-    long[] values = engine.sequences().next(sequence, count, this::requireNotCancelled);
-    last = values[count - 1];
-    taken.put(sequence.id(), last);
-    return values;
-  }
-
-  private void requireWritable(String function) {
-    if ("on".equals(above.setting("transaction_read_only"))) {
-      throw WriteAccess.refused(function);
-    }
-  }
-
-  private void requireUse(SequenceDescriptor sequence) {
-    Authority rights = authority;
-    // Who may insert rows takes the numbers that they need.
-    boolean ofTable =
-        rights != null
-            && sequence.ownerTable() != 0
-            && rights.may(Privilege.INSERT, sequence.ownerTable());
-    if (rights != null && !ofTable && !rights.may(Privilege.UPDATE, sequence.id())) {
-      rights.require(Privilege.USAGE, sequence.id());
-    }
+    return sequences.next(view().snapshot(), oid, count, authority);
   }
 
   @Override
   public long currentValue(long oid) {
-    SequenceDescriptor sequence = sequence(oid);
-    Long value = taken.get(sequence.id());
-    if (value == null) {
-      throw new SqlError(
-          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          "currval of sequence \"%s\" is not yet defined in this session"
-              .formatted(sequence.name()));
-    }
-    return value;
+    return sequences.current(view().snapshot(), oid);
   }
 
   @Override
   public SequencePosition sequencePosition(long oid) {
-    return engine.sequences().position(sequence(oid));
+    return sequences.position(view().snapshot(), oid);
   }
 
   @Override
   public void forgetSequenceValues() {
-    taken.clear();
-    last = null;
+    sequences.forget();
   }
 
   @Override
   public long lastValue() {
-    Long value = last;
-    if (value == null) {
-      throw new SqlError(
-          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");
-    }
-    return value;
+    return sequences.last();
   }
 
   @Override
   public void setValue(long oid, long value, boolean called) {
-    SequenceDescriptor sequence = sequence(oid);
-    requireWritable("setval()");
-    Authority rights = authority;
-    if (rights != null) {
-      rights.require(Privilege.UPDATE, sequence.id());
-    }
-    engine.sequences().set(sequence, value, called);
-    if (called) {
-      taken.put(sequence.id(), value);
-      last = value;
-    }
+    sequences.set(view().snapshot(), oid, new SequencePosition(value, called), authority);
+  }
+
+  @Override
+  public long snapshot() {
+    return snapshot.getAsLong();
   }
 
   @Override

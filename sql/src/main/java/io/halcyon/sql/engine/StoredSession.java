@@ -98,7 +98,11 @@ final class StoredSession implements EngineSession {
           above.services(),
           () -> within.view(above),
           Authority.of(within.snapshot(), above),
-          within::confirmUnlessRead);
+          within::confirmUnlessRead,
+          () -> {
+            blank = false;
+            return within.readTimestamp();
+          });
       return above.with(services);
     }
     return above;

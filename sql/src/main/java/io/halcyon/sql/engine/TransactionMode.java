@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /// How a transaction is to be run.
 ///
-/// @param asOfMicros read as of this time, in microseconds since 2000-01-01 UTC; null for now
+/// @param readAt packed timestamp of the snapshot; null for one of now
 /// @param lockTimeoutMillis how long to wait for a lock at most; 0 for ever
 public record TransactionMode(
     Isolation isolation,
     boolean readOnly,
     boolean deferrable,
-    @Nullable Long asOfMicros,
+    @Nullable Long readAt,
     long lockTimeoutMillis) {
   public static final TransactionMode DEFAULT =
       new TransactionMode(Isolation.SERIALIZABLE, false, false, null, 0);
@@ -23,19 +23,19 @@ public record TransactionMode(
 
   /// Returns whether another one sees the same.
   boolean readsAs(TransactionMode other) {
-    return isolation == other.isolation && Objects.equals(asOfMicros, other.asOfMicros);
+    return isolation == other.isolation && Objects.equals(readAt, other.readAt);
   }
 
-  /// Returns the same as of another time, which may only be read.
-  public TransactionMode asOf(long micros) {
-    return new TransactionMode(isolation, true, deferrable, micros, lockTimeoutMillis);
+  /// Returns the same as of a packed timestamp, at which it may only read.
+  public TransactionMode asOf(long timestamp) {
+    return new TransactionMode(isolation, true, deferrable, timestamp, lockTimeoutMillis);
   }
 
   /// Returns the same with what a session's settings say of locks.
   TransactionMode heeding(SessionServices session) {
     String timeout = session.setting("lock_timeout");
     return new TransactionMode(
-        isolation, readOnly, deferrable, asOfMicros, timeout == null ? 0 : Long.parseLong(timeout));
+        isolation, readOnly, deferrable, readAt, timeout == null ? 0 : Long.parseLong(timeout));
   }
 
   /// How much of other transactions may be seen. What PostgreSQL calls repeatable read is
@@ -48,10 +48,10 @@ public record TransactionMode(
 
   TransactionMode serializable() {
     return new TransactionMode(
-        Isolation.SERIALIZABLE, readOnly, deferrable, asOfMicros, lockTimeoutMillis);
+        Isolation.SERIALIZABLE, readOnly, deferrable, readAt, lockTimeoutMillis);
   }
 
   TransactionMode withReadOnly(boolean only) {
-    return new TransactionMode(isolation, only, deferrable, asOfMicros, lockTimeoutMillis);
+    return new TransactionMode(isolation, only, deferrable, readAt, lockTimeoutMillis);
   }
 }

@@ -18,7 +18,7 @@ final class WriteAccess {
 
   /// The same for what is called `what` in the error.
   static void require(TransactionMode mode, String what) {
-    if (mode.readOnly() || mode.asOfMicros() != null) {
+    if (mode.readOnly() || mode.readAt() != null) {
       throw refused(what);
     }
   }

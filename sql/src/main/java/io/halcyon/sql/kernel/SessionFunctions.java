@@ -3,6 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.SnapshotName;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
@@ -43,6 +44,7 @@ final class SessionFunctions {
     table.any("lastval", (_, session) -> session.services().lastValue());
     table.any("setval_oid", (a, session) -> set(session, a[0], a[1], true));
     table.any("setval3_oid", (a, session) -> set(session, a[0], a[1], (Boolean) of(a[2])));
+    table.any("pg_export_snapshot", (_, session) -> SnapshotName.of(session.services().snapshot()));
     table.any("pg_backend_pid", (_, session) -> session.services().processId());
     table.any("pg_table_is_visible", (a, session) -> session.services().visible((Long) of(a[0])));
     table.any("pg_get_expr", (a, _) -> a[0]);

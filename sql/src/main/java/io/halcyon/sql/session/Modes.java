@@ -30,7 +30,7 @@ final class Modes {
       }
     }
     return new TransactionMode(
-        isolation, readOnly, deferrable, base.asOfMicros(), base.lockTimeoutMillis());
+        isolation, readOnly, deferrable, base.readAt(), base.lockTimeoutMillis());
   }
 
   static TransactionMode ofSettings(Settings settings) {
@@ -76,7 +76,7 @@ final class Modes {
         name.equalsIgnoreCase(ISOLATION) ? isolation(value) : base.isolation(),
         name.equalsIgnoreCase(READ_ONLY) ? value.equals("on") : base.readOnly(),
         name.equalsIgnoreCase(DEFERRABLE) ? value.equals("on") : base.deferrable(),
-        base.asOfMicros(),
+        base.readAt(),
         base.lockTimeoutMillis());
   }
 

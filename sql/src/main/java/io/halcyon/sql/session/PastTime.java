@@ -1,9 +1,11 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -14,8 +16,20 @@ import org.jspecify.annotations.Nullable;
 final class PastTime {
   private PastTime() {}
 
+  /// Returns it as a packed timestamp.
+  static long timestamp(SqlSession session, Expression time) {
+    long micros = micros(session, time);
+    long millis = Math.floorDiv(micros, 1_000L) + Calendar.EPOCH_SECONDS * 1_000;
+    if (millis <= 0 || millis >= HlcTimestamp.millisOf(HlcTimestamp.MAX_PACKED)) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "a time to read at must lie in the past", time.at());
+    }
+    long within = Math.floorMod(micros, 1_000L);
+    return within == 0 ? HlcTimestamp.packMillis(millis) : HlcTimestamp.packMillis(millis + 1) - 1;
+  }
+
   /// Returns it in microseconds since 2000-01-01 UTC.
-  static long micros(SqlSession session, Expression time) {
+  private static long micros(SqlSession session, Expression time) {
     OwnQuery.Answer given = OwnQuery.run(session, "SELECT (" + Printer.print(time) + ")");
     SqlType type = given.type();
     @Nullable Object value = given.value();

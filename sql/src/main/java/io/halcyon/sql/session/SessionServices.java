@@ -180,6 +180,11 @@ public interface SessionServices {
     throw SqlError.unsupported("the time of day outside of a session");
   }
 
+  /// Returns the packed timestamp at which the transaction reads, and keeps it for that.
+  default long snapshot() {
+    throw SqlError.unsupported("a snapshot outside of a session");
+  }
+
   /// Returns how many rows a table had when it was last analyzed; -1 if that is not known.
   default long analyzedRows(long table) {
     return -1;

@@ -321,7 +321,7 @@ public final class SqlSession implements AutoCloseable {
   private void goBack(Prepared prepared) {
     Expression time = prepared.asOf();
     if (time != null && state == State.IMPLICIT) {
-      change(defaultMode().asOf(PastTime.micros(this, time)));
+      change(defaultMode().asOf(PastTime.timestamp(this, time)));
     } else if (time != null) {
       throw SqlError.unsupported("AS OF SYSTEM TIME within a transaction", time.at())
           .withHint("BEGIN AS OF SYSTEM TIME is for all that the transaction reads.");

@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.TransactionStatement;
 import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.error.SqlError;
@@ -43,8 +44,7 @@ final class TransactionStatements {
       }
       case TransactionStatement.SetModes set -> setModes(set);
       case TransactionStatement.TwoPhase two -> throw SqlError.unsupported(two.step(), two.at());
-      case TransactionStatement.SetSnapshot set ->
-          throw SqlError.unsupported("SET TRANSACTION SNAPSHOT", set.at());
+      case TransactionStatement.SetSnapshot set -> setSnapshot(set);
     }
   }
 
@@ -81,7 +81,7 @@ final class TransactionStatements {
 
   private void goBack(@Nullable Expression time) {
     if (time != null) {
-      session.change(session.mode().asOf(PastTime.micros(session, time)));
+      session.change(session.mode().asOf(PastTime.timestamp(session, time)));
     }
   }
 
@@ -121,18 +121,37 @@ final class TransactionStatements {
     if (set.session()) {
       Modes.remember(session.settings(), set.modes());
     } else {
-      if (session.state() != State.BLOCK) {
-        session
-            .settings()
-            .warn(
-                client,
-                SqlState.NO_ACTIVE_SQL_TRANSACTION,
-                "SET TRANSACTION can only be used in transaction blocks");
-      }
-      // Outside a block it holds for the rest of the message.
-      session.beginImplicit();
+      beginToSet();
       session.change(Modes.with(session.mode(), set.modes()));
     }
+    client.done("SET");
+  }
+
+  private void beginToSet() {
+    if (session.state() != State.BLOCK) {
+      session
+          .settings()
+          .warn(
+              client,
+              SqlState.NO_ACTIVE_SQL_TRANSACTION,
+              "SET TRANSACTION can only be used in transaction blocks");
+    }
+    // Outside a block it holds for the rest of the message.
+    session.beginImplicit();
+  }
+
+  private void setSnapshot(TransactionStatement.SetSnapshot set) {
+    session.requireSound();
+    if (set.scope() == SessionStatement.Scope.LOCAL) {
+      throw SqlError.unsupported("SET LOCAL TRANSACTION SNAPSHOT", set.at());
+    }
+    beginToSet();
+    if (session.mode().isolation() == TransactionMode.Isolation.READ_COMMITTED) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ");
+    }
+    session.change(session.mode().asOf(SnapshotName.parse(set.id())));
     client.done("SET");
   }
 }

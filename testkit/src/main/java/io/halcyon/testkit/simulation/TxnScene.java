@@ -77,6 +77,7 @@ final class TxnScene {
         0,
         800,
         lifetime,
+        lifetime,
         8,
         impatient ? 1 : 3,
         1_000,

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// | lost | `Restart` | open, a new attempt with the same age and locks |
 /// | open, lost | `Rollback` | over: `RolledBack` |
 /// | open, lost | idle or alive for too long | over |
+/// | open, has only read for longer than writers live | a lock, a put, a commit to remember | over |
 /// | over | anything | over; intents are resolved in the background until {@link #finished} |
 ///
 /// Exactly once: the request id is the client's. Whatever attempts are made with it, by this
@@ -48,6 +49,9 @@ public final class Coordinator {
   private long saidMillis;
   private long beatMillis;
   private boolean idled;
+  private boolean onlyReads = true;
+  // Whether it has outlived those who write.
+  private boolean aged;
   private @Nullable CommitTask committing;
 
   /// @param nowMillis the router's monotonic clock
@@ -116,6 +120,11 @@ public final class Coordinator {
   /// Returns the transaction with its anchor; null as long as it has none.
   public @Nullable TxnRef ref() {
     return desk.attempt().ref();
+  }
+
+  /// Returns the timestamp that it reads at; 0 as long as it has none.
+  public long snapshot() {
+    return desk.attempt().readAt();
   }
 
   /// Returns how often it has restarted.
@@ -219,7 +228,19 @@ public final class Coordinator {
       desk.tell(turn, new Answer.MustRestart(doom));
       return;
     }
-    perform(turn, statement);
+    onlyReads &= !leavesTraces(statement);
+    if (aged && !onlyReads) {
+      expire(turn, "the transaction is too old to write or lock, and was ended");
+    } else {
+      perform(turn, statement);
+    }
+  }
+
+  /// Returns whether shards will have to know the request, which they do for the retry window.
+  private boolean leavesTraces(Statement statement) {
+    return statement instanceof Statement.Put
+        || statement instanceof Statement.Lock
+        || (statement instanceof Statement.Commit commit && commit.remember() && ref() != null);
   }
 
   /// A session that is ending may roll back while a statement is under way, which is then answered
@@ -404,9 +425,10 @@ public final class Coordinator {
     boolean silent = turn.millis() - saidMillis > config.idleTimeoutMillis();
     // Who holds nothing is in nobody's way, however long it says nothing.
     boolean idle = silent && holds && !desk.busy();
-    if (idle || age > config.lifetimeMillis()) {
+    aged = age > config.lifetimeMillis();
+    if (idle || (onlyReads ? age > config.readLifetimeMillis() : aged)) {
       idled = idle;
-      expire(turn);
+      expire(turn, "the transaction outlived its limit and was undone");
       return;
     }
     TxnRef txn = desk.attempt().ref();
@@ -416,12 +438,11 @@ public final class Coordinator {
     }
   }
 
-  private void expire(Turn turn) {
+  private void expire(Turn turn, String why) {
     TxnRef txn = ref();
     if (committing != null && txn != null && decisionOpen()) {
       committing.leaveOpen(turn, txn);
     } else {
-      String why = "the transaction outlived its limit and was undone";
       desk.calls().cancelStatement();
       desk.undo(turn, new Answer.Failed(Answer.Reason.TIMEOUT, why, null));
     }

@@ -11,7 +11,9 @@ package io.halcyon.txn.coordinator;
 /// @param patienceMillis how long a reader waits at the anchor for a decision before it pushes
 /// @param lockTimeoutMillis longest wait for a lock; 0 for no limit but the transaction's
 /// @param idleTimeoutMillis longest silence of the session while locks are held
-/// @param lifetimeMillis longest life; below the retry window
+/// @param lifetimeMillis longest life of one that writes or locks; below the retry window
+/// @param readLifetimeMillis longest life of one that does neither, and of which shards remember
+///   nothing
 /// @param restMillis rest before something undelivered is sent again
 /// @param pieceKeysMax keys of one prepare or resolve message
 /// @param pieceBytesMax bytes of one prepare message, unless one write is larger
@@ -30,6 +32,7 @@ public record CoordinatorConfig(
     long lockTimeoutMillis,
     long idleTimeoutMillis,
     long lifetimeMillis,
+    long readLifetimeMillis,
     long restMillis,
     int pieceKeysMax,
     long pieceBytesMax,
@@ -47,6 +50,7 @@ public record CoordinatorConfig(
           0,
           60_000,
           300_000,
+          86_400_000,
           10,
           1_000,
           1 << 20,
@@ -63,6 +67,9 @@ public record CoordinatorConfig(
     }
     if (heartbeatMillis <= 0 || restMillis <= 0 || lifetimeMillis <= 0) {
       throw new IllegalArgumentException("heartbeat, rest and lifetime must be positive");
+    }
+    if (readLifetimeMillis < lifetimeMillis) {
+      throw new IllegalArgumentException("readers must live as long as writers");
     }
   }
 }

@@ -33,6 +33,7 @@ class CoordinatorBoundsTest {
               0,
               60_000,
               300_000,
+              300_000,
               10,
               100,
               PIECE_BYTES,

@@ -359,7 +359,22 @@ class CoordinatorTest {
     CoordinatorConfig d = CoordinatorConfig.DEFAULT;
     CoordinatorConfig small =
         new CoordinatorConfig(
-            3, 1_000, 10, 1, 1_000, 10, 0, 60_000, 300_000, 10, 2, d.pieceBytesMax(), 4, 4, 2);
+            3,
+            1_000,
+            10,
+            1,
+            1_000,
+            10,
+            0,
+            60_000,
+            300_000,
+            300_000,
+            10,
+            2,
+            d.pieceBytesMax(),
+            4,
+            4,
+            2);
     FakeCluster narrow = new FakeCluster(small);
     Session txn = narrow.begin(Isolation.SERIALIZABLE);
     for (int i = 0; i < 3; i++) {
@@ -379,7 +394,8 @@ class CoordinatorTest {
   void aLargeTransactionGoesInPieces() {
     CoordinatorConfig pieces =
         new CoordinatorConfig(
-            100_000, 256 << 20, 10, 1, 1_000, 10, 0, 60_000, 300_000, 10, 100, 10_000, 4, 4, 2);
+            100_000, 256 << 20, 10, 1, 1_000, 10, 0, 60_000, 300_000, 300_000, 10, 100, 10_000, 4,
+            4, 2);
     FakeCluster wide = new FakeCluster(pieces);
     Session txn = wide.begin(Isolation.SERIALIZABLE);
     for (int i = 0; i < 2_500; i++) {
@@ -408,7 +424,7 @@ class CoordinatorTest {
   void aLockIsWaitedForNoLongerThanAllowed() {
     CoordinatorConfig hasty =
         new CoordinatorConfig(
-            100, 1_000, 10, 1, 1_000, 10, 100, 60_000, 300_000, 10, 100, 10_000, 4, 4, 2);
+            100, 1_000, 10, 1, 1_000, 10, 100, 60_000, 300_000, 300_000, 10, 100, 10_000, 4, 4, 2);
     FakeCluster quick = new FakeCluster(hasty);
     quick.begin(Isolation.SERIALIZABLE).say(lock("a1"));
     Session waiter = quick.begin(Isolation.SERIALIZABLE);
@@ -425,7 +441,8 @@ class CoordinatorTest {
   @Test
   void aCommitWithoutAnAnswerIsAmbiguousInTheEnd() {
     CoordinatorConfig short_ =
-        new CoordinatorConfig(100, 1_000, 10, 1, 100, 10, 0, 60_000, 500, 10, 100, 10_000, 4, 4, 2);
+        new CoordinatorConfig(
+            100, 1_000, 10, 1, 100, 10, 0, 60_000, 500, 500, 10, 100, 10_000, 4, 4, 2);
     FakeCluster cut = new FakeCluster(short_);
     Session txn = cut.begin(Isolation.SERIALIZABLE);
     txn.say(put("a1", "x"));

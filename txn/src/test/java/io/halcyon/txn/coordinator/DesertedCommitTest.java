@@ -45,7 +45,22 @@ class DesertedCommitTest {
   private Session shortLived() {
     return cluster.begin(
         new CoordinatorConfig(
-            100, 1_000, 10, 1, 100, 10, 0, 60_000, LIFETIME_MILLIS, 10, 100, 10_000, 4, 4, 2));
+            100,
+            1_000,
+            10,
+            1,
+            100,
+            10,
+            0,
+            60_000,
+            LIFETIME_MILLIS,
+            LIFETIME_MILLIS,
+            10,
+            100,
+            10_000,
+            4,
+            4,
+            2));
   }
 
   private void assertFreeWith(String value, String other) {

@@ -1,0 +1,164 @@
+package io.halcyon.backup.create;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.backup.BackupException;
+import io.halcyon.backup.KeyRange;
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.format.DataFile;
+import io.halcyon.backup.format.Manifest;
+import io.halcyon.backup.format.RecordFileReader;
+import io.halcyon.backup.rpc.Exports;
+import io.halcyon.backup.store.Stores;
+import io.halcyon.core.backup.RecordReader;
+import io.halcyon.core.backup.RecordWriter;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.testing.SeededTest;
+import io.halcyon.proto.v1.BeginExportRequest;
+import io.halcyon.proto.v1.BeginExportResponse;
+import io.halcyon.proto.v1.ExportRequest;
+import io.halcyon.proto.v1.ExportResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Backups of a cluster whose tokens keep moving.
+class MovingRingTest {
+  private static final List<String> KEYS =
+      IntStream.range(0, 1_000).mapToObj("%04d"::formatted).toList();
+  private static final int PAGE_RECORDS = 5;
+  private static final int FILE_BYTES = 600;
+  private static final long AT = 77;
+
+  /// Deals all keys out anew, to other shards, after every so many pages.
+  private static final class Cluster implements Exports {
+    private final RandomGenerator random;
+    private final int pagesOfRing;
+    private final Map<Integer, TreeSet<String>> shards = new HashMap<>();
+    private long epoch;
+    private int pages;
+
+    Cluster(RandomGenerator random, int pagesOfRing) {
+      this.random = random;
+      this.pagesOfRing = pagesOfRing;
+      move();
+    }
+
+    private void move() {
+      epoch++;
+      pages = 0;
+      shards.clear();
+      int first = random.nextInt(1, 4);
+      int end = first + random.nextInt(1, 8);
+      // One more, which has nothing.
+      IntStream.rangeClosed(first, end).forEach(shard -> shards.put(shard, new TreeSet<>()));
+      KEYS.forEach(key -> own(random.nextInt(first, end)).add(key));
+    }
+
+    private NavigableSet<String> own(int shard) {
+      return shards.getOrDefault(shard, new TreeSet<>());
+    }
+
+    @Override
+    public synchronized BeginExportResponse begin(BeginExportRequest request) {
+      assertThat(request.getAtTimestamp()).isEqualTo(epoch == 1 ? 0 : AT);
+      return BeginExportResponse.newBuilder()
+          .setAtTimestamp(AT)
+          .setEpoch(epoch)
+          .addAllShards(shards.keySet())
+          .build();
+    }
+
+    @Override
+    public synchronized ExportResponse export(ExportRequest request) {
+      if (request.getEpoch() == epoch && pages++ == pagesOfRing) {
+        move();
+      }
+      if (request.getEpoch() != epoch) {
+        return ExportResponse.newBuilder().setRingMoved(true).build();
+      }
+      String from = request.getStart().substring(1).toStringUtf8();
+      ExportResponse.Builder page = ExportResponse.newBuilder();
+      RecordWriter records = new RecordWriter(64);
+      for (String key : own(request.getShard()).tailSet(from)) {
+        byte[] stored = StoredKey.kv(key.getBytes(UTF_8));
+        if (records.count() == PAGE_RECORDS) {
+          page.setResume(ByteString.copyFrom(stored));
+          break;
+        }
+        records.version(stored, 1, 0, key.getBytes(UTF_8));
+      }
+      return page.setRecords(ByteString.copyFrom(records.buffer(), 0, records.size()))
+          .setCount(records.count())
+          .build();
+    }
+  }
+
+  private static BackupDirectory directory(Path place) throws IOException {
+    try (Stores stores = new Stores()) {
+      return new BackupDirectory(stores.at(place.toString()), null);
+    }
+  }
+
+  private static Manifest backUp(Cluster cluster, BackupDirectory to) throws Exception {
+    BackupRun.Request all = new BackupRun.Request(to, 0, null, KeyRange.ALL);
+    return new BackupRun(cluster, all, (_, _) -> {}, FILE_BYTES).run();
+  }
+
+  @SeededTest(runs = 8)
+  void everyKeyIsThereOnceThoughNoRingLastsForHalfOfThem(
+      RandomGenerator random, @TempDir Path place) throws Exception {
+    BackupDirectory directory = directory(place);
+    Cluster cluster = new Cluster(random, random.nextInt(50, 100));
+
+    Manifest manifest = backUp(cluster, directory);
+
+    Map<Integer, List<String>> byShard = new HashMap<>();
+    for (DataFile file : manifest.files()) {
+      byShard.computeIfAbsent(file.shard(), _ -> new ArrayList<>()).addAll(values(directory, file));
+    }
+    assertThat(byShard.values()).allSatisfy(own -> assertThat(own).isSorted());
+    assertThat(byShard.values().stream().flatMap(List::stream).sorted()).isEqualTo(KEYS);
+    try (Stream<Path> there = Files.list(place.resolve("data"))) {
+      assertThat(there.map(file -> String.valueOf(file.getFileName())))
+          .containsExactlyInAnyOrderElementsOf(
+              manifest.files().stream().map(DataFile::name).toList());
+    }
+  }
+
+  @SeededTest(runs = 1)
+  void aRingThatNeverRestsEndsIt(RandomGenerator random, @TempDir Path place) throws Exception {
+    BackupDirectory directory = directory(place);
+
+    assertThatThrownBy(() -> backUp(new Cluster(random, 0), directory))
+        .isInstanceOf(BackupException.class)
+        .hasMessageContaining("rebalance pause");
+    assertThat(directory.isBackup()).isFalse();
+  }
+
+  private static List<String> values(BackupDirectory directory, DataFile file) throws IOException {
+    List<String> values = new ArrayList<>();
+    try (RecordFileReader reader = RecordFileReader.open(directory, file)) {
+      for (byte[] block = reader.block(); block.length > 0; block = reader.block()) {
+        RecordReader record = new RecordReader(block);
+        while (record.next()) {
+          values.add(new String(record.value(), UTF_8));
+        }
+      }
+    }
+    return values;
+  }
+}

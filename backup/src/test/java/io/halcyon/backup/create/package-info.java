@@ -1,0 +1,4 @@
+@NullMarked
+package io.halcyon.backup.create;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,112 @@
+package io.halcyon.router.history;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.HistoryHold;
+import io.halcyon.proto.v1.HoldHistoryRequest;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps this router's hold in the cluster's state at or below its oldest read.
+///
+/// Every change of that state is sent to all processes. So a hold is lowered at once, but raised
+/// and ended only when it is renewed. It is left behind when the router ends: backups and feeds go
+/// on at another one.
+///
+/// Thread-safe; it has a thread of its own.
+public final class HistoryKeeper implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(HistoryKeeper.class);
+  private static final long LOOK_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+  /// A fifth of the time that a hold lasts.
+  private static final long RENEW_NANOS_MAX = Duration.ofMinutes(2).toNanos();
+
+  private static final int AGES_PER_RENEWAL = 4;
+
+  private final OldReads reads;
+  private final HoldHistoryRequest own;
+  private final Supplier<ClusterState> state;
+  private final Consumer<HoldHistoryRequest> cluster;
+  private final PhysicalClock clock;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  // Owned by the thread that looks.
+  private long toldNanos;
+  private boolean failing;
+
+  /// @param own names the router
+  /// @param state as the router knows it
+  /// @param cluster changes the hold; blocks, and may throw {@link HalcyonException}
+  public HistoryKeeper(
+      OldReads reads,
+      HoldHistoryRequest own,
+      Supplier<ClusterState> state,
+      Consumer<HoldHistoryRequest> cluster,
+      PhysicalClock clock) {
+    this.reads = reads;
+    this.own = own;
+    this.state = state;
+    this.cluster = cluster;
+    this.clock = clock;
+    this.toldNanos = clock.monotonicNanos();
+  }
+
+  public void start() {
+    Thread.ofVirtual().name("halcyon-history").start(this::run);
+  }
+
+  private void run() {
+    long pause = Math.min(LOOK_NANOS_MAX, reads.age().toNanos());
+    try {
+      while (!closed.await(pause, TimeUnit.NANOSECONDS)) {
+        look();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Goes by what the cluster has, not by what it was told: an order that seemed lost may take
+  /// effect after a later one.
+  void look() {
+    long wanted = reads.oldest().orElse(0);
+    long held =
+        state.get().getHoldsList().stream()
+            .filter(hold -> hold.getId() == own.getId())
+            .mapToLong(HistoryHold::getTimestamp)
+            .findAny()
+            .orElse(0);
+    long now = clock.monotonicNanos();
+    long renewal = Math.min(RENEW_NANOS_MAX, AGES_PER_RENEWAL * reads.age().toNanos());
+    boolean lacking = wanted != 0 && (held == 0 || wanted < held);
+    if (lacking || (held != 0 && now - toldNanos >= renewal)) {
+      tell(wanted, now);
+    }
+  }
+
+  private void tell(long timestamp, long now) {
+    try {
+      cluster.accept(own.toBuilder().setTimestamp(timestamp).build());
+      toldNanos = now;
+      failing = false;
+    } catch (HalcyonException e) {
+      if (!failing && closed.getCount() > 0) {
+        log.atWarn()
+            .addKeyValue("problem", e.failure().message())
+            .log("old versions could not be held for long reads; trying on");
+      }
+      failing = true;
+    }
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}

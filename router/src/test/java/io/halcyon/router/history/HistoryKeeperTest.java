@@ -1,0 +1,120 @@
+package io.halcyon.router.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.testing.FakeClock;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.HistoryHold;
+import io.halcyon.proto.v1.HoldHistoryRequest;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/// What a router tells the cluster of its old reads, and when.
+class HistoryKeeperTest {
+  private static final long ID = 7;
+
+  private final FakeClock clock = new FakeClock();
+  private final OldReads reads = new OldReads(clock, Duration.ofSeconds(30));
+  private final HistoryKeeper keeper =
+      new HistoryKeeper(
+          reads, HoldHistoryRequest.newBuilder().setId(ID).build(), this::state, this::told, clock);
+  private long held;
+  private int changes;
+  private boolean cutOff;
+
+  private ClusterState state() {
+    ClusterState.Builder state = ClusterState.newBuilder();
+    state.addHoldsBuilder().setId(ID + 1).setTimestamp(1);
+    if (held != 0) {
+      state.addHolds(HistoryHold.newBuilder().setId(ID).setTimestamp(held));
+    }
+    return state.build();
+  }
+
+  private void told(HoldHistoryRequest request) {
+    if (cutOff) {
+      throw new HalcyonException(new Failure.Unavailable("cut off"));
+    }
+    held = request.getTimestamp();
+    changes++;
+  }
+
+  private long ago(int seconds) {
+    return HlcTimestamp.packMillis(clock.millis() - seconds * 1_000L);
+  }
+
+  private void pass(int seconds, Runnable eachSecond) {
+    for (int i = 0; i < seconds; i++) {
+      clock.advance(Duration.ofSeconds(1));
+      eachSecond.run();
+      keeper.look();
+    }
+  }
+
+  @Test
+  void shortReadsChangeNothing() {
+    pass(600, () -> reads.open(ago(29)));
+    pass(600, () -> reads.paged(ago(29)));
+    pass(600, () -> reads.open(0));
+    assertThat(changes).isZero();
+  }
+
+  @Test
+  void aTransactionIsHeldRenewedAndLetGo() {
+    long snapshot = ago(0);
+    pass(31, () -> reads.open(snapshot));
+    assertThat(held).isEqualTo(snapshot);
+    pass(3_600, () -> reads.open(snapshot));
+    assertThat(held).isEqualTo(snapshot);
+    assertThat(changes).isEqualTo(31);
+    assertThat(reads.oldestSeconds()).isEqualTo(3_631);
+    pass(180, () -> {});
+    assertThat(held).isZero();
+  }
+
+  @Test
+  void aClientHasTenMinutesForItsNextPage() {
+    long at = ago(100);
+    reads.paged(at);
+    pass(600, () -> {});
+    assertThat(held).isEqualTo(at);
+    pass(150, () -> {});
+    assertThat(held).isZero();
+  }
+
+  @Test
+  void aReaderThatStaysBehindIsNeverPassed() {
+    pass(1, () -> reads.paged(ago(5_000)));
+    pass(
+        3_600,
+        () -> {
+          assertThat(held).isBetween(ago(6_000), ago(5_000));
+          reads.paged(ago(5_000));
+        });
+    assertThat(changes).isEqualTo(31);
+  }
+
+  @Test
+  void anOlderReadIsHeldAtOnce() {
+    pass(1, () -> reads.paged(ago(100)));
+    pass(1, () -> reads.open(ago(500)));
+    assertThat(held).isEqualTo(ago(500));
+  }
+
+  @Test
+  void aHoldThatFailedOrWasLostIsSetAgain() {
+    long at = ago(100);
+    reads.paged(at);
+    cutOff = true;
+    pass(5, () -> {});
+    cutOff = false;
+    pass(1, () -> {});
+    assertThat(held).isEqualTo(at);
+    held = 0;
+    pass(1, () -> {});
+    assertThat(held).isEqualTo(at);
+  }
+}
