@@ -82,7 +82,8 @@ public final class BackupConnection implements Exports, AutoCloseable {
   }
 
   private <T> T call(Function<BackupGrpc.BackupBlockingStub, T> call) {
-    long end = clock.monotonicNanos() + patience.toNanos();
+    // From the first failure on: a router that hangs must not use it up.
+    Long end = null;
     Duration pause = PAUSE_MIN;
     while (true) {
       ManagedChannel channel = channels.get(Math.floorMod(next.getAndIncrement(), channels.size()));
@@ -92,6 +93,9 @@ public final class BackupConnection implements Exports, AutoCloseable {
                 .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
       } catch (StatusRuntimeException e) {
         Failure failure = Failures.fromException(e);
+        if (end == null) {
+          end = clock.monotonicNanos() + patience.toNanos();
+        }
         if (!repeatable(failure) || clock.monotonicNanos() - end > 0) {
           throw new HalcyonException(failure, e);
         }

@@ -275,6 +275,11 @@ public final class Ring {
     return TokenSet.ofEntries(this, entry -> entries.contains(tokens[entry]));
   }
 
+  /// Returns the tokens that a shard owns.
+  public TokenSet tokensOf(ShardId shard) {
+    return TokenSet.ofEntries(this, entry -> shards[entry] == shard.value());
+  }
+
   /// Returns whether a shard owns any of some tokens.
   public boolean ownsAny(ShardId shard, TokenSet wanted) {
     for (int range = 0; range < wanted.size(); range++) {

@@ -45,9 +45,28 @@ public final class TokenSet {
         ranges.add(new long[] {ring.token(i), i == last ? -1L : ring.token(i + 1) - 1});
       }
     }
+    return of(ranges);
+  }
+
+  private static TokenSet of(List<long[]> ranges) {
     return new TokenSet(
         ranges.stream().mapToLong(range -> range[0]).toArray(),
         ranges.stream().mapToLong(range -> range[1]).toArray());
+  }
+
+  /// Returns the tokens that are in both.
+  public TokenSet intersection(TokenSet other) {
+    List<long[]> ranges = new ArrayList<>();
+    for (int i = 0, j = 0; i < size() && j < other.size(); ) {
+      boolean endsFirst = Long.compareUnsigned(lasts[i], other.lasts[j]) < 0;
+      long first =
+          Long.compareUnsigned(firsts[i], other.firsts[j]) < 0 ? other.firsts[j] : firsts[i];
+      long last = endsFirst ? lasts[i++] : other.lasts[j++];
+      if (Long.compareUnsigned(first, last) <= 0) {
+        ranges.add(new long[] {first, last});
+      }
+    }
+    return of(ranges);
   }
 
   public boolean contains(long token) {

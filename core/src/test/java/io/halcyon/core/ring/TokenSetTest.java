@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.SeededTest;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +42,27 @@ class TokenSetTest {
     assertThat(after.ownsAny(ONE, tokens)).isFalse();
     assertThat(before.ownsAny(ONE, tokens)).isEqualTo(!moved.isEmpty());
     assertThat(before.ownsAny(TWO, tokens)).isFalse();
+  }
+
+  @SeededTest(runs = 50)
+  void anIntersectionHasWhatBothHave(RandomGenerator random) {
+    // Of few tokens, at both ends and around the sign, so that ranges touch and coincide.
+    long[] few = {0, 1, 2, Long.MAX_VALUE - 1, Long.MAX_VALUE, Long.MIN_VALUE, -3, -2, -1};
+    Supplier<TokenSet> some =
+        () -> {
+          long[] firsts = Arrays.stream(few).filter(t -> t == 2 || random.nextBoolean()).toArray();
+          int[] owners = random.ints(firsts.length, 1, 3).toArray();
+          return Ring.of(new Epoch(1), firsts, owners).tokensOf(ONE);
+        };
+    TokenSet one = some.get();
+    TokenSet other = some.get();
+
+    TokenSet both = one.intersection(other);
+
+    for (long token : few) {
+      assertThat(both.contains(token)).isEqualTo(one.contains(token) && other.contains(token));
+    }
+    assertThat(one.intersection(one)).isEqualTo(one);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.TokenSet;
 import io.halcyon.node.membership.Peers;
 import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.Rings;
 import io.halcyon.node.replica.Tenancy;
 import io.halcyon.proto.internal.v1.MoveTerms;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
@@ -44,7 +45,7 @@ public final class TokenSteps {
   /// @throws HalcyonException if it cannot be done here, or now, or has been overtaken
   public MoveTokensResponse step(Replica replica, MoveTokensRequest request) {
     Session session = new Session(request.getMove(), request.getAttempt());
-    TokenSet tokens = tokens(request);
+    TokenSet tokens = Rings.tokens(request.getFirstsList(), request.getLastsList());
     return switch (request.getStep()) {
       case FOLLOW -> follow(replica, session, tokens, request.getResumes());
       case READ -> {
@@ -124,16 +125,6 @@ public final class TokenSteps {
 
   private static MoveTokensResponse done(boolean owned) {
     return MoveTokensResponse.newBuilder().setOwned(owned).build();
-  }
-
-  private static TokenSet tokens(MoveTokensRequest request) {
-    try {
-      return TokenSet.of(
-          request.getFirstsList().stream().mapToLong(Long::longValue).toArray(),
-          request.getLastsList().stream().mapToLong(Long::longValue).toArray());
-    } catch (IllegalArgumentException e) {
-      throw new HalcyonException(new Failure.Invalid("malformed tokens: " + e.getMessage()));
-    }
   }
 
   private static Replica leading(Replica replica) {

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import io.halcyon.proto.internal.v1.ShardFragmentResponse;
@@ -18,6 +19,7 @@ import io.halcyon.sql.table.FragmentRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Evaluates parts of SQL statements at a shard's leader, over the rows that it holds.
 ///
@@ -89,8 +91,14 @@ final class Fragments {
       reply.ok(bytes(ShardFragmentResponse.newBuilder().addAllBlocking(blocking)));
       return;
     }
+    Wanted wanted =
+        new Wanted(
+            ownership,
+            request.getFirstsCount() == 0
+                ? null
+                : Rings.tokens(request.getFirstsList(), request.getLastsList()));
     Evaluated evaluated =
-        evaluate(request.getFragment().toByteArray(), start, end, readAt, ownership, deadlineNanos);
+        evaluate(request.getFragment().toByteArray(), start, end, readAt, wanted, deadlineNanos);
     if (replica.ownership() != ownership) {
       throw failed(new Failure.NotOwner(replica.shard(), replica.ownership().epoch()));
     }
@@ -115,19 +123,15 @@ final class Fragments {
   private record Evaluated(byte[] answer, long shown) {}
 
   private Evaluated evaluate(
-      byte[] fragment,
-      byte[] start,
-      byte[] end,
-      long readAt,
-      Ownership ownership,
-      long deadlineNanos) {
+      byte[] fragment, byte[] start, byte[] end, long readAt, Wanted wanted, long deadlineNanos) {
     try {
       FragmentRun run = FragmentRun.of(fragment, () -> requireBefore(deadlineNanos));
       long begun = serving.nowNanos();
-      Rows rows = new Rows(run, ownership, () -> serving.nowNanos() - begun < SLICE.toNanos());
+      Rows rows = new Rows(run, wanted, () -> serving.nowNanos() - begun < SLICE.toNanos());
       WalkEnd walked = replica.store().walk(start, end, readAt, EXAMINED_MAX, rows);
       ShardFragmentResponse.Builder response =
           ShardFragmentResponse.newBuilder()
+              .setOfTokens(wanted.tokens != null)
               .setOutput(UnsafeByteOperations.unsafeWrap(run.finish()));
       byte[] resume = walked.resumeKey();
       if (resume != null) {
@@ -154,11 +158,19 @@ final class Fragments {
     }
   }
 
-  private record Rows(FragmentRun run, Ownership ownership, BooleanSupplier timeLeft)
+  /// Which rows count: those that the shard owns, perhaps only of some tokens.
+  private record Wanted(Ownership ownership, @Nullable TokenSet tokens) {
+    boolean has(byte[] key, int keyLength) {
+      return ownership.owns(key, keyLength)
+          && (tokens == null || tokens.contains(StoredKey.token(key, 0, keyLength)));
+    }
+  }
+
+  private record Rows(FragmentRun run, Wanted wanted, BooleanSupplier timeLeft)
       implements RowVisitor {
     @Override
     public boolean wants(byte[] key, int keyLength) {
-      return ownership.owns(key, keyLength);
+      return wanted.has(key, keyLength);
     }
 
     @Override
@@ -168,13 +180,13 @@ final class Fragments {
 
     @Override
     public Extract extract() {
-      return new Owned(ownership, run.batch());
+      return new Owned(wanted, run.batch());
     }
 
     @Override
     public boolean accepts(Extract extract) {
       return extract instanceof Owned owned
-          && owned.ownership == ownership
+          && owned.wanted.equals(wanted)
           && run.accepts(owned.columns);
     }
 
@@ -184,8 +196,8 @@ final class Fragments {
     }
   }
 
-  /// Columns of those rows that the shard owned.
-  private record Owned(Ownership ownership, EntryColumns columns) implements Extract {
+  /// Columns of those rows that were wanted.
+  private record Owned(Wanted wanted, EntryColumns columns) implements Extract {
     @Override
     public long bytes() {
       return columns.bytes();
@@ -193,8 +205,8 @@ final class Fragments {
 
     @Override
     public Extract with(Extract earlier) {
-      return earlier instanceof Owned owned && owned.ownership == ownership
-          ? new Owned(ownership, columns.with(owned.columns))
+      return earlier instanceof Owned owned && owned.wanted.equals(wanted)
+          ? new Owned(wanted, columns.with(owned.columns))
           : this;
     }
   }

@@ -1,8 +1,12 @@
 package io.halcyon.node.replica;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.Epoch;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.RingRecord;
+import java.util.List;
 
 /// Converts rings to and from their stored record.
 public final class Rings {
@@ -21,5 +25,18 @@ public final class Rings {
       record.addTokens(ring.token(i)).addShards(ring.shard(i).value());
     }
     return record.build();
+  }
+
+  /// Returns the tokens of a request, by the first and last of each range.
+  ///
+  /// @throws HalcyonException if they are malformed
+  public static TokenSet tokens(List<Long> firsts, List<Long> lasts) {
+    try {
+      return TokenSet.of(
+          firsts.stream().mapToLong(Long::longValue).toArray(),
+          lasts.stream().mapToLong(Long::longValue).toArray());
+    } catch (IllegalArgumentException e) {
+      throw new HalcyonException(new Failure.Invalid("malformed tokens: " + e.getMessage()));
+    }
   }
 }

@@ -109,7 +109,7 @@ public final class BulkAccess {
     byte[] part = range.part();
     List<Integer> shards =
         part == null ? map.ringShards() : List.of(map.ownerOf(Tokens.of(part, 0, part.length)));
-    return new RunningScan(calls, map.epoch(), shards, range, fragment, meter, pagesAhead, shares);
+    return new RunningScan(calls, map, shards, range, fragment, meter, pagesAhead, shares);
   }
 
   /// Removes all keys of a range on all shards.

@@ -3,6 +3,7 @@ package io.halcyon.router.bulk;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -13,6 +14,7 @@ import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.ShardCalls;
+import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.error.SqlError;
@@ -32,16 +34,21 @@ import org.jspecify.annotations.Nullable;
 
 /// One scan: asks all its shards at once, and each for its next page while the last one is looked
 /// at, as far as the router has room for pages ahead. Without room it asks for one page at a time,
-/// when that is needed. Owned by one thread, except {@link #cancel}.
+/// when that is needed.
+///
+/// When tokens move, what was left of a shard is read from the same key on at those that own its
+/// tokens then, and only for these (docs/adr/0065).
+///
+/// Owned by one thread, except {@link #cancel}.
 public final class RunningScan implements ShardScan {
   private static final Duration PAUSE_MIN = Duration.ofMillis(1);
   private static final Duration PAUSE_MAX = Duration.ofMillis(50);
   private static final Duration RESOLVED_WITHIN = Duration.ofSeconds(30);
 
-  private static final Part CANCELLED = new Part(0, ByteString.EMPTY);
+  /// So often a shard may refuse a part before a newer ring says who has it.
+  private static final int REFUSALS_MAX = 50;
 
   private final ShardCalls calls;
-  private final long epoch;
   private final ByteString end;
   private final long readAt;
   private final ByteString fragment;
@@ -55,27 +62,36 @@ public final class RunningScan implements ShardScan {
   private int permits;
 
   /// A page that has come, or the failure that came instead.
-  private record Answered(Part part, @Nullable CallResult result, @Nullable Throwable failure) {}
+  private record Answered(
+      @Nullable Part part, @Nullable CallResult result, @Nullable Throwable failure) {}
 
   private record Page(Part part, ShardFragmentResponse told) {}
 
   /// What is left of the range on a shard.
   private static final class Part {
     final int shard;
+    final ShardMap map;
+
+    /// Null for all that the shard owns by the map.
+    final @Nullable TokenSet tokens;
+
     ByteString start;
+    int refusals;
     Duration waited = Duration.ZERO;
     Duration pause = PAUSE_MIN;
     @Nullable CompletableFuture<CallResult> asked;
 
-    Part(int shard, ByteString start) {
+    Part(int shard, ShardMap map, @Nullable TokenSet tokens, ByteString start) {
       this.shard = shard;
+      this.map = map;
+      this.tokens = tokens;
       this.start = start;
     }
   }
 
   RunningScan(
       ShardCalls calls,
-      long epoch,
+      ShardMap map,
       List<Integer> shards,
       BulkAccess.Range range,
       byte[] fragment,
@@ -86,13 +102,16 @@ public final class RunningScan implements ShardScan {
     this.pagesAhead = pagesAhead;
     this.meter = meter;
     this.calls = calls;
-    this.epoch = epoch;
     this.end = ByteString.copyFrom(range.end());
     this.readAt = range.readAt();
     this.fragment = ByteString.copyFrom(fragment);
-    shards.forEach(shard -> parts.add(new Part(shard, ByteString.copyFrom(range.start()))));
-    unasked.addAll(parts);
+    shards.forEach(shard -> add(new Part(shard, map, null, ByteString.copyFrom(range.start()))));
     askAhead();
+  }
+
+  private void add(Part part) {
+    parts.add(part);
+    unasked.add(part);
   }
 
   private void askAhead() {
@@ -105,19 +124,21 @@ public final class RunningScan implements ShardScan {
   }
 
   private void ask(Part part, @Nullable Share share) {
-    Call call =
-        Call.newBuilder()
-            .setShardFragment(
-                ShardFragmentRequest.newBuilder()
-                    .setStart(part.start)
-                    .setEnd(end)
-                    .setReadTimestamp(readAt)
-                    .setFragment(fragment))
-            .build();
+    ShardFragmentRequest.Builder request =
+        ShardFragmentRequest.newBuilder()
+            .setStart(part.start)
+            .setEnd(end)
+            .setReadTimestamp(readAt)
+            .setFragment(fragment);
+    TokenSet tokens = part.tokens;
+    for (int range = 0; tokens != null && range < tokens.size(); range++) {
+      request.addFirsts(tokens.first(range)).addLasts(tokens.last(range));
+    }
+    Call call = Call.newBuilder().setShardFragment(request).build();
     open++;
     meter.asked(part.shard);
     CompletableFuture<CallResult> answer =
-        calls.ask(OpKind.READ_CALL, call, part.shard, epoch, share);
+        calls.ask(OpKind.READ_CALL, call, part.shard, part.map.epoch(), share);
     part.asked = answer;
     var _ =
         answer.whenComplete((result, failure) -> answers.add(new Answered(part, result, failure)));
@@ -169,31 +190,72 @@ public final class RunningScan implements ShardScan {
         permits--;
         pagesAhead.release();
       }
-      if (answered.failure instanceof HalcyonException e) {
-        // What has been returned cannot be told from what another shard will: all is read anew.
-        throw e.failure() instanceof Failure.NotOwner ? moved() : e;
-      }
-      if (answered.result == null) {
-        throw new IllegalStateException(answered.failure);
-      }
-      answered.part.asked = null;
-      ShardFragmentResponse page = answered.result.getShardFragment();
-      if (page.hasFailure()) {
-        throw error(page.getFailure());
-      }
-      if (page.getBlockingCount() == 0) {
-        int bytes = page.getOutput().size();
-        meter.received(bytes);
-        if (share != null && bytes > Room.SMALL_BYTES) {
-          share.reuse();
-          share.add(bytes);
+      try {
+        Page page = evaluated(answered, share);
+        if (page != null) {
+          return page;
         }
-        return new Page(answered.part, page);
+      } catch (HalcyonException e) {
+        if (answered.part == null || !(e.failure() instanceof Failure.NotOwner)) {
+          throw e;
+        }
+        follow(answered.part);
       }
-      meter.inVain();
-      unblock(answered.part, page);
-      unasked.add(answered.part);
       askAhead();
+    }
+  }
+
+  /// Returns null if the part is to be asked again.
+  private @Nullable Page evaluated(Answered answered, @Nullable Share share) {
+    Part part = answered.part;
+    if (answered.failure instanceof HalcyonException e) {
+      throw e;
+    }
+    if (part == null || answered.result == null) {
+      throw new IllegalStateException(answered.failure);
+    }
+    part.asked = null;
+    ShardFragmentResponse page = answered.result.getShardFragment();
+    if (page.hasFailure()) {
+      throw error(page.getFailure());
+    }
+    if (page.getBlockingCount() > 0) {
+      meter.inVain();
+      unblock(part, page);
+      unasked.add(part);
+      return null;
+    }
+    if (part.tokens != null && !page.getOfTokens()) {
+      throw moved();
+    }
+    int bytes = page.getOutput().size();
+    meter.received(bytes);
+    if (share != null && bytes > Room.SMALL_BYTES) {
+      share.reuse();
+      share.add(bytes);
+    }
+    return new Page(part, page);
+  }
+
+  /// Hands what is left of a part to those who own it now.
+  private void follow(Part part) {
+    meter.inVain();
+    ShardMap map = calls.mapAfter(part.refusals++);
+    if (map.epoch() == part.map.epoch()) {
+      if (part.refusals > REFUSALS_MAX) {
+        throw new HalcyonException(new Failure.Unavailable("the ring does not come to rest"));
+      }
+      unasked.add(part);
+      return;
+    }
+    parts.remove(part);
+    TokenSet left = part.tokens == null ? part.map.tokensOf(part.shard) : part.tokens;
+    for (int shard : map.ringShards()) {
+      TokenSet owned = map.tokensOf(shard);
+      TokenSet own = left.intersection(owned);
+      if (!own.isEmpty()) {
+        add(new Part(shard, map, own.equals(owned) ? null : own, part.start));
+      }
     }
   }
 
@@ -206,6 +268,7 @@ public final class RunningScan implements ShardScan {
     }
   }
 
+  /// Of a node of an earlier release, which would tell rows twice.
   private static SqlError moved() {
     return new SqlError(
             SqlState.SERIALIZATION_FAILURE, "rows moved to another shard while they were read")
@@ -229,7 +292,7 @@ public final class RunningScan implements ShardScan {
               "s%d has had transactions under way in the range for more than %d s"
                   .formatted(part.shard, RESOLVED_WITHIN.toSeconds())));
     }
-    calls.decide(page.getBlockingList(), readAt, part.shard, epoch);
+    calls.decide(page.getBlockingList(), readAt, part.shard, part.map.epoch());
     ShardCalls.pause(part.pause);
     part.waited = part.waited.plus(part.pause);
     Duration longer = part.pause.multipliedBy(2);
@@ -240,7 +303,7 @@ public final class RunningScan implements ShardScan {
   public void cancel() {
     Failure failure =
         new Failure.TxnEnded(Failure.EndCause.UNKNOWN, "the transaction is rolled back");
-    answers.add(new Answered(CANCELLED, null, new HalcyonException(failure)));
+    answers.add(new Answered(null, null, new HalcyonException(failure)));
   }
 
   @Override

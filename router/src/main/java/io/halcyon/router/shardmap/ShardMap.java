@@ -1,8 +1,10 @@
 package io.halcyon.router.shardmap;
 
 import io.halcyon.core.id.Epoch;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.core.ring.TokenSet;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -145,6 +147,16 @@ public final class ShardMap {
       throw new IllegalStateException("no ring yet");
     }
     return ring.ownerIdOf(token);
+  }
+
+  /// Returns the tokens that a shard owns.
+  ///
+  /// @throws IllegalStateException without a ring
+  public TokenSet tokensOf(int shard) {
+    if (ring == null) {
+      throw new IllegalStateException("no ring yet");
+    }
+    return ring.tokensOf(new ShardId(shard));
   }
 
   /// Returns the id of the shard that owns a stored KV key.

@@ -67,6 +67,7 @@ final class TransactionDriver {
   // Why nobody waits for the commit under way.
   private @Nullable Failure deserted;
   private boolean gone;
+  private volatile boolean nameless;
   private @Nullable TrafficMeter meter;
   private @Nullable Share share;
 
@@ -129,6 +130,9 @@ final class TransactionDriver {
       contender.queue(() -> perform(statement));
       return;
     }
+    if (nameless && coordinator.engagedBy(statement) && !coordinator.over()) {
+      transactions.renameIfOld(this);
+    }
     Input.Outrun rival = statement instanceof Statement.Commit ? contender.rival() : null;
     if (rival != null) {
       input(rival);
@@ -140,6 +144,12 @@ final class TransactionDriver {
     routing.statement();
     watch.said(statement);
     input(new Input.Said(statement));
+  }
+
+  /// Says that no client knows the request's name, so that its lifetime may begin late. Any thread,
+  /// before the first statement.
+  void nameless() {
+    nameless = true;
   }
 
   /// Has reads and locks counted from now on.
@@ -202,7 +212,7 @@ final class TransactionDriver {
       input(new Input.Tick());
       contender.tick();
       if (!coordinator.over()) {
-        transactions.oldReads().open(coordinator.snapshot());
+        transactions.oldReads().open(coordinator.oldestSnapshot());
       }
     }
   }

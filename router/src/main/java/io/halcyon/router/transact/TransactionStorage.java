@@ -120,6 +120,7 @@ public final class TransactionStorage implements Storage {
     boolean readOnly = mode.readOnly() || readAt != 0;
     Origin origin = new Origin("", "sql", isolation, readOnly, OpenSession.ofThread());
     TransactionDriver driver = transactions.begin(strand, settings, start, origin);
+    driver.nameless();
     return new StoredTransaction(transactions, driver, bulk, shares);
   }
 

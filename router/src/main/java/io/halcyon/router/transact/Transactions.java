@@ -40,6 +40,10 @@ public final class Transactions {
   /// Writes may take one part of so many of the heap.
   private static final int HEAP_PART = 4;
 
+  /// A transaction keeps its name, and so its place among others, for one part of so many of a
+  /// lifetime.
+  private static final int RENAMED_PART = 10;
+
   /// How often time passes for each transaction: for heartbeats and limits of a second and more.
   private static final Duration TICK = Duration.ofMillis(100);
 
@@ -167,6 +171,18 @@ public final class Transactions {
     open.put(coordinator.id().owner(), driver);
     keepTicking();
     return driver;
+  }
+
+  /// Gives a transaction that is about to be engaged a new name, and with it a whole lifetime, if
+  /// it has used up some of that (docs/adr/0066). On its strand.
+  void renameIfOld(TransactionDriver driver) {
+    if (driver.ageMillis() > config.lifetime().toMillis() / RENAMED_PART) {
+      Coordinator coordinator = driver.coordinator();
+      Owner before = coordinator.id().owner();
+      coordinator.rename(nextRequest(), millis());
+      open.put(coordinator.id().owner(), driver);
+      open.remove(before, driver);
+    }
   }
 
   /// Returns a name for a request whose client gave none.

@@ -18,7 +18,7 @@ import java.time.Duration;
 /// @param restartsMax how often a transaction may restart
 /// @param idleTimeout longest silence of a session whose transaction holds locks
 /// @param lifetime longest life of a transaction that writes or locks
-/// @param readLifetime longest life of one that does neither
+/// @param readLifetime longest life of one until then
 /// @param holdAfter age of a snapshot from which on nodes are told to keep what it reads
 /// @param retryWindow how long nodes remember outcomes; older requests are refused at once
 /// @param stalenessMax a read that may be staler than this is not given anything staler
@@ -43,8 +43,10 @@ public record TransactionsConfig(
         int readSpansMax,
     @Describe("How often a transaction may restart.") int restartsMax,
     @Describe("Longest silence of a session whose transaction holds locks.") Duration idleTimeout,
-    @Describe("Longest life of a transaction that writes or locks.") Duration lifetime,
-    @Describe("Longest life of one that does neither; old versions are kept for it. A day at most.")
+    @Describe(
+            "Longest life of a transaction that writes or locks; in SQL from its first lock, or its commit, or when it has written a 64th of what it may.")
+        Duration lifetime,
+    @Describe("Longest life of one until then; old versions are kept for it. A day at most.")
         Duration readLifetime,
     @Describe(
             "Age of a snapshot from which on nodes are told to keep what it reads, also for backups,"

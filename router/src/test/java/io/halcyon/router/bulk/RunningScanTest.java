@@ -12,9 +12,10 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
 class RunningScanTest {
-  /// A statement that is a transaction by itself is run again by its session.
+  /// The fake shards know no tokens of a fragment. A statement that is a transaction by itself is
+  /// run again by its session.
   @Test
-  void rowsThatMoveWhileTheyAreReadEndTheStatementForARetry() {
+  void rowsThatMoveToANodeOfAnEarlierReleaseEndTheStatementForARetry() {
     try (Harness harness = new Harness(3, 2)) {
       BulkAccess access = new BulkAccess(harness.dispatcher, SystemClock.INSTANCE);
       harness.cluster.addShard(3);

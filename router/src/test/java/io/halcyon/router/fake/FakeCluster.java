@@ -16,6 +16,7 @@ import io.halcyon.core.wire.PairReader;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardExportResponse;
+import io.halcyon.proto.internal.v1.ShardFragmentResponse;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.KeyValue;
@@ -303,7 +304,12 @@ public final class FakeCluster {
                           .addAllBlocking(abandoned))
                   .build());
       case SHARD_LOAD -> load(request.shard(), call.getShardLoad().getPairs().toByteArray());
-      case MULTI_GET, SCAN, SHARD_DROP, SHARD_FRAGMENT, KIND_NOT_SET ->
+      case SHARD_FRAGMENT ->
+          bytes(
+              CallResult.newBuilder()
+                  .setShardFragment(ShardFragmentResponse.getDefaultInstance())
+                  .build());
+      case MULTI_GET, SCAN, SHARD_DROP, KIND_NOT_SET ->
           throw new HalcyonException(new Failure.Invalid("not for nodes: " + call.getKindCase()));
     };
   }

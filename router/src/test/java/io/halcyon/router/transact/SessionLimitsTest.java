@@ -104,14 +104,31 @@ class SessionLimitsTest {
 
   @Test
   void anOldReaderCanNeitherWriteNorLock() {
-    for (var request : List.of(put(b, "1"), lock(TxnLockKeys.Wait.WAIT, b))) {
-      assertThat(failure(readerOlderThanWriters().say(request)))
-          .isInstanceOf(Failure.TxnEnded.class)
-          .extracting(Failure::message)
-          .asString()
-          .contains("too old to write or lock");
-    }
+    VirtualSession writer = readerOlderThanWriters();
+    writer.say(put(b, "1"));
+    assertThat(
+            List.of(
+                failure(writer.say(commit())),
+                failure(readerOlderThanWriters().say(lock(TxnLockKeys.Wait.WAIT, b)))))
+        .allSatisfy(late ->
+            assertThat(late)
+                .isInstanceOf(Failure.TxnEnded.class)
+                .extracting(Failure::message)
+                .asString()
+                .contains("too old to write or lock"));
     assertThat(harness.shards.lockHolders()).isZero();
+  }
+
+  @Test
+  void writesThatTakeRoomEndWithTheLifetime() {
+    VirtualSession session = router.session();
+    session.begin();
+    session.say(put(a, "x".repeat(100_000)));
+    session.say(put(b, "x"));
+
+    harness.loop.pass(TxnHarness.CONFIG.lifetime().toMillis() + 500);
+
+    assertThat(router.transactions.bufferedBytes()).isZero();
   }
 
   @Test

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Tells whether a change looks at its own table while it is made, not only before. Stateless.
+/// Tells whether a change looks at its own table. Stateless.
 public final class OwnRows {
   private OwnRows() {}
 
@@ -24,6 +24,11 @@ public final class OwnRows {
     }
     long table = change.target().relation().id();
     return made.stream().anyMatch(each -> each != null && reads(each, table));
+  }
+
+  /// Returns whether the rows that a change goes by come from the table that is changed.
+  public static boolean areSourceOf(BoundChange change) {
+    return reads(change.source(), change.target().relation().id());
   }
 
   private static boolean reads(BoundExpression expression, long table) {

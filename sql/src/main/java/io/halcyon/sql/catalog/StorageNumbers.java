@@ -1,6 +1,5 @@
 package io.halcyon.sql.catalog;
 
-import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
@@ -30,8 +29,11 @@ public final class StorageNumbers {
   /// Numbers of tables' objects are below.
   private static final int FIRST = 1 << 30;
 
-  /// More than any transaction lives.
+  /// For so long a draft is kept after it was made or renewed.
   public static final long LIFETIME_MILLIS = 600_000;
+
+  /// Who drops keys does not know when it will commit.
+  private static final long UNDATED = Long.MAX_VALUE;
 
   private static final byte DRAFT = 1;
   private static final byte DROPPED = 2;
@@ -42,7 +44,7 @@ public final class StorageNumbers {
   ///
   /// @param index 0 for all of the number
   /// @param draft whether a transaction may still commit a catalog that does
-  /// @param at when the draft was made; or a timestamp that nobody reads the keys above
+  /// @param at when the draft was made or renewed; or a timestamp that nobody reads the keys above
   public record Unused(int number, int index, boolean draft, long at) {
     /// Returns how the keys begin.
     public byte[] start() {
@@ -154,8 +156,23 @@ public final class StorageNumbers {
   }
 
   private static void put(StorageTransaction transaction, int number, int index) {
-    long committed = transaction.readTimestamp() + HlcTimestamp.packMillis(LIFETIME_MILLIS);
-    transaction.put(key(number, index), value(DROPPED, committed));
+    transaction.put(key(number, index), value(DROPPED, UNDATED));
+  }
+
+  /// Returns dropped keys with a timestamp that is worth waiting for, and notes that if it is new.
+  ///
+  /// @param seen a snapshot in which they were dropped already
+  public static Unused dated(Storage storage, Unused dropped, long seen) {
+    if (dropped.at() != UNDATED) {
+      return dropped;
+    }
+    byte[] key = key(dropped.number(), dropped.index());
+    storage.change(transaction -> {
+      if (Arrays.equals(transaction.getValidated(key), value(DROPPED, UNDATED))) {
+        transaction.put(key, value(DROPPED, seen));
+      }
+    });
+    return new Unused(dropped.number(), dropped.index(), false, seen);
   }
 
   /// Returns all that is unused.

@@ -1,13 +1,16 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.OwnRows;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
@@ -19,10 +22,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Makes one change of rows: a statement's own, or one within its `WITH`. What it reads is read to
-/// the end before anything is written, so that it never meets its own changes.
+/// the end before anything is written, so that it never meets its own changes; but for many rows
+/// that are loaded from elsewhere.
 final class ChangeRunner {
   private final EngineTransaction transaction;
   private final Executor executor;
@@ -83,16 +88,9 @@ final class ChangeRunner {
         insert.conflict() == null
             ? null
             : new Upsert(transaction, layout, insert.conflict(), context);
-    for (Batch source : executor.all(insert.source(), context)) {
-      List<Vector> columns = new ArrayList<>();
-      for (int i = 0; i < values.size(); i++) {
-        CompiledExpression value = values.get(i);
-        columns.add(
-            value == null
-                ? Vector.repeat(table.columns().get(i).sqlType().carrier(), null, source.size())
-                : value.evaluate(source, context));
-      }
-      Batch rows = Generated.fill(layout, new Batch(source.size(), columns), context);
+    UnaryOperator<Batch> making = source -> rows(layout, values, source);
+    for (Batch source : gatherOrLoad(insert, making)) {
+      Batch rows = making.apply(source);
       if (upsert == null) {
         transaction.changes().insert(table, rows);
         done(insert, withRaw(rows));
@@ -101,6 +99,72 @@ final class ChangeRunner {
           done(insert, withRaw(changed));
         }
       }
+    }
+  }
+
+  /// Returns new rows of a table.
+  ///
+  /// @param values of its columns, over the source's; null for what the system makes
+  private Batch rows(TableLayout layout, List<@Nullable CompiledExpression> values, Batch source) {
+    List<Vector> columns = new ArrayList<>();
+    for (int i = 0; i < values.size(); i++) {
+      CompiledExpression value = values.get(i);
+      columns.add(
+          value == null
+              ? Vector.repeat(
+                  layout.table().columns().get(i).sqlType().carrier(), null, source.size())
+              : value.evaluate(source, context));
+    }
+    return Generated.fill(layout, new Batch(source.size(), columns), context);
+  }
+
+  /// Returns all rows of an insert's source; none if they are so many that they were loaded as they
+  /// came (docs/adr/0066).
+  private List<Batch> gatherOrLoad(BoundChange.Insert insert, UnaryOperator<Batch> making) {
+    List<Batch> gathered = new ArrayList<>();
+    long rows = 0;
+    long bytes = 0;
+    try (BatchSource source = executor.open(insert.source(), context)) {
+      for (Batch batch = source.next(); batch != null; batch = source.next()) {
+        boolean wereFew = !RowLoad.areMany(rows, bytes);
+        executor.keep(batch);
+        gathered.add(batch);
+        rows += batch.size();
+        bytes += Footprint.of(batch);
+        RowLoad load = wereFew && RowLoad.areMany(rows, bytes) ? loadOf(insert) : null;
+        if (load != null) {
+          load(load, gathered, source, making);
+          return List.of();
+        }
+      }
+    }
+    return gathered;
+  }
+
+  private @Nullable RowLoad loadOf(BoundChange.Insert insert) {
+    TableDescriptor table = layout(insert).table();
+    boolean plain =
+        insert.conflict() == null
+            && !insert.returning().given()
+            && !transaction.changes().ofParts()
+            && !OwnRows.areSourceOf(insert);
+    return plain && RowLoad.mayLoad(transaction, table)
+        ? RowLoad.ifEmpty(transaction, table, context)
+        : null;
+  }
+
+  private void load(
+      RowLoad load, List<Batch> first, BatchSource rest, UnaryOperator<Batch> making) {
+    try (load) {
+      for (Batch batch : first) {
+        load.add(making.apply(batch));
+        count += batch.size();
+      }
+      for (Batch batch = rest.next(); batch != null; batch = rest.next()) {
+        load.add(making.apply(batch));
+        count += batch.size();
+      }
+      load.finish();
     }
   }
 

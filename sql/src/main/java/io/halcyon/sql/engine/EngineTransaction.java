@@ -8,9 +8,9 @@ import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Concerned;
 import io.halcyon.sql.catalog.ObjectIds;
-import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.system.SystemTables;
@@ -18,7 +18,6 @@ import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.table.TableLayout;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +36,7 @@ public final class EngineTransaction {
   private final ObjectIds ids;
   private final StoredTables tables;
   private final Changes changes;
-  private final List<Integer> drafts = new ArrayList<>();
+  private final OwnDrafts drafts;
   private TransactionMode mode;
   private LayoutCache committed;
   private LayoutCache layouts;
@@ -68,6 +67,7 @@ public final class EngineTransaction {
     this.committed = temporary.over(storage.latest());
     this.edit = new CatalogEdit(committed.snapshot());
     this.ids = new ObjectIds(engine.storage());
+    this.drafts = new OwnDrafts(engine);
     this.layouts = committed;
     this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
     this.tables.searchAside(this::aside);
@@ -101,6 +101,11 @@ public final class EngineTransaction {
 
   public StorageTransaction storage() {
     return storage;
+  }
+
+  /// Returns the storage for what is done beside the transaction.
+  Storage beside() {
+    return engine.storage();
   }
 
   /// Returns the session's temporary tables.
@@ -284,11 +289,7 @@ public final class EngineTransaction {
     }
     requireSnapshotOfNewestCatalog();
     var _ = storage.validateReads(true);
-    for (int draft : drafts) {
-      if (edit.snapshot().leadsTo(draft)) {
-        StorageNumbers.publish(storage, draft);
-      }
-    }
+    drafts.publish(edit.snapshot(), storage);
     Set<Integer> concerned = Concerned.tables(committed.snapshot(), edit.snapshot());
     room().closeGates(concerned, storage.hasLocked(), patience(), () -> {});
     Duration age = Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos);
@@ -320,6 +321,7 @@ public final class EngineTransaction {
 
   /// Ends it, without effect unless it has committed.
   void end() {
+    drafts.close();
     try {
       storage.rollback();
     } finally {
@@ -353,9 +355,9 @@ public final class EngineTransaction {
     tables.lockFound(again || (!one && readsAnew()));
   }
 
-  /// The catalog leads to a number now that was drafted for this transaction.
-  void leadsTo(int draft) {
-    drafts.add(draft);
+  /// Returns the numbers that were drafted for this transaction.
+  OwnDrafts drafts() {
+    return drafts;
   }
 
   /// Returns whether a table has had no rows before this transaction, and none so far.

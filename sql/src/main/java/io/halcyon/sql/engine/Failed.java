@@ -32,7 +32,7 @@ final class Failed {
             case TIMEOUT ->
                 new SqlError(SqlState.TRANSACTION_TIMEOUT, "terminating transaction due to timeout")
                     .withHint(
-                        "One that writes or locks must end within router.transactions.lifetime, one that only reads within read-lifetime.");
+                        "It must end within router.transactions.lifetime from when it first locks a row or has written megabytes, and within read-lifetime in any case.");
             case OPERATOR ->
                 new SqlError(
                     SqlState.QUERY_CANCELED, "canceling transaction due to operator request");

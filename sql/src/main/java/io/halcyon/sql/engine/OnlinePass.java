@@ -170,6 +170,11 @@ final class OnlinePass implements AutoCloseable {
         digest, drafts, now, next, at, rows, known == null ? 0 : known.rows());
   }
 
+  /// Has the drafts kept for as long as a transaction lasts.
+  void belongTo(EngineTransaction transaction) {
+    drafts.forEach(transaction.drafts()::add);
+  }
+
   /// Makes the last round, and has a transaction's catalog lead to the draft.
   ///
   /// @param transaction keeps others away from the work's tables, and has just run its statement
@@ -180,7 +185,7 @@ final class OnlinePass implements AutoCloseable {
     TableDescriptor table = same.storedUnder(drafts);
     transaction.edit().put(table);
     transaction.catalogChanged();
-    drafts.forEach(transaction::leadsTo);
+    belongTo(transaction);
     if (same.rewrite() != null) {
       transaction.changes().loaded(table, rows);
     }

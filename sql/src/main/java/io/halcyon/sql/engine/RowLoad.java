@@ -5,6 +5,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.storage.Storage;
@@ -31,6 +32,9 @@ public final class RowLoad implements AutoCloseable {
 
   /// So much is loaded however few rows it is.
   static final long GATHERED_BYTES_MAX = 16 << 20;
+
+  /// What it takes to remember a row's reference, and to look for its parent in the end.
+  private static final int CHECK_BYTES = 256;
 
   private enum Purpose {
     INSERT,
@@ -66,10 +70,18 @@ public final class RowLoad implements AutoCloseable {
     this.index = index;
     this.context = context;
     this.purpose = purpose;
-    // The transaction sees what it has loaded, and the draft, only if its snapshot can move up.
-    this.mayLoad =
-        !transaction.snapshot().table(table).temporary()
-            && transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE;
+    this.mayLoad = mayLoad(transaction, transaction.snapshot().table(table));
+  }
+
+  /// A transaction sees what it has loaded, and the draft, only if its snapshot can move up.
+  static boolean mayLoad(EngineTransaction transaction, TableDescriptor table) {
+    return !table.temporary()
+        && transaction.mode().isolation() == TransactionMode.Isolation.SERIALIZABLE;
+  }
+
+  /// Returns whether rows are worth loading.
+  static boolean areMany(long rows, long bytes) {
+    return rows >= ROWS_MIN || bytes >= GATHERED_BYTES_MAX;
   }
 
   /// Returns what inserts rows into a table that has none.
@@ -79,12 +91,13 @@ public final class RowLoad implements AutoCloseable {
         transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.INSERT);
   }
 
-  /// Returns what inserts rows into a table that others know of; null unless that seems empty.
+  /// Returns what inserts rows into a table; null unless that is new, or seems empty.
   static @Nullable RowLoad ifEmpty(
-      EngineTransaction transaction,
-      Storage storage,
-      TableDescriptor table,
-      EvaluationContext context) {
+      EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
+    Storage storage = transaction.beside();
+    if (transaction.isFresh(table)) {
+      return inserting(transaction, storage, table.id(), context);
+    }
     // Beside the transaction: those who copy a few rows each must not conflict over this look.
     boolean empty =
         !table.temporary()
@@ -181,7 +194,7 @@ public final class RowLoad implements AutoCloseable {
     switch (purpose) {
       case INSERT, REPLACE -> {
         to.insert(rows);
-        transaction.changes().checkForeignKeys(now, rows);
+        checkForeignKeys(now, rows);
         transaction.changes().loaded(now, rows.size());
       }
       case REWRITE -> {
@@ -192,6 +205,17 @@ public final class RowLoad implements AutoCloseable {
     }
   }
 
+  private void checkForeignKeys(TableDescriptor now, Batch rows) {
+    int left = transaction.changes().checkForeignKeys(now, rows);
+    try {
+      transaction.drafts().reserve((long) left * CHECK_BYTES);
+    } catch (SqlError e) {
+      throw e.withHint(
+          "Rows of \"%s\" refer to many that are yet to come: add the foreign key afterwards."
+              .formatted(now.name()));
+    }
+  }
+
   private void begin() {
     int number = StorageNumbers.draft(storage);
     TableDescriptor before = transaction.snapshot().table(table);
@@ -199,7 +223,7 @@ public final class RowLoad implements AutoCloseable {
         index == IndexDescriptor.PRIMARY
             ? before.stored(number)
             : before.changingIndex(index, filled -> filled.storedUnder(number));
-    transaction.leadsTo(number);
+    transaction.drafts().add(number);
     transaction.edit().put(after);
     transaction.catalogChanged();
     TableLoad loading =

@@ -7,7 +7,6 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.LeaseStore;
-import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
@@ -43,6 +42,9 @@ final class SchemaChange implements AutoCloseable {
   private static final long PAUSE_MILLIS_MAX = 50;
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final int TICKS_OF_RENEWAL = 3;
+
+  /// For so long a fence is renewed, and so far it reaches beyond the usual, at most.
+  private static final Duration KEPT = Duration.ofMinutes(10);
 
   /// For so many ticks the change may wait for locks of rows while its gates are closed.
   private static final int TICKS_OF_LOCKING = 3;
@@ -86,7 +88,8 @@ final class SchemaChange implements AutoCloseable {
   /// @param age of the transaction that makes the change: one that took long to make takes long to
   ///   commit
   void keepLeasesAway(Duration age) {
-    long ticks = HlcTimestamp.packMillis(FENCE_MILLIS + 2 * age.toMillis());
+    long ticks =
+        HlcTimestamp.packMillis(FENCE_MILLIS + Math.min(2 * age.toMillis(), KEPT.toMillis()));
     long raised = raise(ticks);
     if (!kept) {
       kept = true;
@@ -223,7 +226,7 @@ final class SchemaChange implements AutoCloseable {
     int locked = 0;
     try {
       // A session may forget its transaction.
-      long ticks = StorageNumbers.LIFETIME_MILLIS / TICK.toMillis();
+      long ticks = KEPT.dividedBy(TICK);
       for (int tick = 1;
           tick < ticks && !over.await(TICK.toMillis(), TimeUnit.MILLISECONDS);
           tick++) {

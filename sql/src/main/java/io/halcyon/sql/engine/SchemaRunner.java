@@ -141,6 +141,7 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
     Runnable working = transaction.patience()::requireUncancelled;
     try (OnlinePass pass =
         new OnlinePass(engine, work, session, null, () -> Long.MAX_VALUE, working)) {
+      pass.belongTo(transaction);
       while (pass.hasParts()) {
         pass.nextPart();
       }

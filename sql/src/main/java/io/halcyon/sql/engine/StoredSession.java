@@ -256,7 +256,7 @@ final class StoredSession implements EngineSession {
       }
       SessionContext context = served(above, now);
       last = context;
-      return new GuardedSink(this, TableSink.open(now, table, columns, context, engine.storage()));
+      return new GuardedSink(this, TableSink.open(now, table, columns, context));
     });
   }
 

@@ -15,7 +15,6 @@ import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.value.Batch;
@@ -51,8 +50,7 @@ final class TableSink implements RowSink {
       EngineTransaction transaction,
       List<String> name,
       List<String> columns,
-      SessionContext session,
-      Storage storage) {
+      SessionContext session) {
     CatalogView view = transaction.view(session);
     Relation relation = view.find(name);
     if (relation == null) {
@@ -91,10 +89,7 @@ final class TableSink implements RowSink {
         new Executor(transaction.tables(), MemoryBudget.alone(transaction.bytesMax()));
     EvaluationContext context = executor.context(session, List.of());
     transaction.changes().statement(context);
-    RowLoad load =
-        transaction.isFresh(table)
-            ? RowLoad.inserting(transaction, storage, table.id(), context)
-            : RowLoad.ifEmpty(transaction, storage, table, context);
+    RowLoad load = RowLoad.ifEmpty(transaction, table, context);
     return new TableSink(transaction, transaction.layout(table.id()), given, context, load);
   }
 

@@ -102,10 +102,13 @@ final class Upkeep {
         });
     int removed = 0;
     for (Unused unused : found) {
-      boolean alive =
+      boolean gone =
           unused.draft()
-              && now - unused.at() < HlcTimestamp.packMillis(StorageNumbers.LIFETIME_MILLIS);
-      if (!alive && (!unused.draft() || givenUp(unused)) && remove(unused)) {
+              ? now - unused.at() >= HlcTimestamp.packMillis(StorageNumbers.LIFETIME_MILLIS)
+                  && givenUp(unused)
+                  && remove(unused)
+              : remove(StorageNumbers.dated(storage, unused, now));
+      if (gone) {
         removed++;
       }
     }

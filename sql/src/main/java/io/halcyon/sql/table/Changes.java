@@ -159,9 +159,11 @@ public final class Changes {
     touched.merge(table.id(), rows, Long::sum);
   }
 
-  /// Notes that new rows must meet the table's foreign keys when the statement ends.
-  public void checkForeignKeys(TableDescriptor table, Batch rows) {
-    foreignKeys.childrenCame(table, null, rows);
+  /// Sees to it that rows which are loaded meet the table's foreign keys.
+  ///
+  /// @return how many checks must be remembered until the statement or the transaction ends
+  public int checkForeignKeys(TableDescriptor table, Batch rows) {
+    return foreignKeys.childrenLoaded(table, rows);
   }
 
   /// The transaction is about to commit.

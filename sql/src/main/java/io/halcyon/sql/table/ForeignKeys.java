@@ -42,6 +42,7 @@ final class ForeignKeys {
   private static final int TOGETHER_MAX = 1_000;
 
   private final Changes changes;
+  private final Violations violations;
   private final List<Check> ofStatement = new ArrayList<>();
   private final List<Check> ofTransaction = new ArrayList<>();
   // The parents that were only looked at so far, with the constraints.
@@ -53,11 +54,12 @@ final class ForeignKeys {
   /// @param child the table that refers
   /// @param values of the key's columns, in its order
   /// @param parentSide whether the parent went, rather than that a child came
-  private record Check(
+  record Check(
       TableDescriptor child, ForeignKeyDescriptor key, Object[] values, boolean parentSide) {}
 
   ForeignKeys(Changes changes) {
     this.changes = changes;
+    this.violations = new Violations(changes);
   }
 
   /// Rows of a table were inserted, or are now these.
@@ -69,18 +71,43 @@ final class ForeignKeys {
 
   void childrenCame(
       TableDescriptor child, List<ForeignKeyDescriptor> keys, @Nullable Batch before, Batch rows) {
-    for (ForeignKeyDescriptor key : keys) {
-      List<Integer> ordinals = ordinals(child, key.columns());
-      for (int row = 0; row < rows.size(); row++) {
-        Object[] values = values(rows, row, ordinals, child, key);
-        if (values != null && (before == null || changed(before, rows, row, ordinals))) {
-          note(new Check(child, key, values, false));
-        }
-      }
-    }
+    keys.forEach(key -> checks(child, key, before, rows).forEach(this::note));
   }
 
-  private static List<Integer> ordinals(TableDescriptor table, List<Integer> columns) {
+  /// Rows are loaded by a statement that changes nothing else. They may be more than can be
+  /// remembered, so their parents are looked for at once, unless these are being loaded too.
+  ///
+  /// @return how many checks are left for later
+  int childrenLoaded(TableDescriptor child, Batch rows) {
+    int left = 0;
+    for (ForeignKeyDescriptor key : child.foreignKeys()) {
+      List<Check> open = checks(child, key, null, rows);
+      if (key.table() != child.id()) {
+        open = withoutParent(open);
+        if (!open.isEmpty() && !modes.deferred(key)) {
+          throw violations.missing(open.getFirst());
+        }
+      }
+      open.forEach(this::note);
+      left += open.size();
+    }
+    return left;
+  }
+
+  private List<Check> checks(
+      TableDescriptor child, ForeignKeyDescriptor key, @Nullable Batch before, Batch rows) {
+    List<Integer> ordinals = ordinals(child, key.columns());
+    List<Check> checks = new ArrayList<>();
+    for (int row = 0; row < rows.size(); row++) {
+      Object[] values = values(rows, row, ordinals, child, key);
+      if (values != null && (before == null || changed(before, rows, row, ordinals))) {
+        checks.add(new Check(child, key, values, false));
+      }
+    }
+    return checks;
+  }
+
+  static List<Integer> ordinals(TableDescriptor table, List<Integer> columns) {
     return columns.stream().map(table::ordinal).toList();
   }
 
@@ -381,53 +408,14 @@ final class ForeignKeys {
     return index.key(row, new @Nullable Object[0]);
   }
 
-  private SqlError missing(Check check) {
-    TableDescriptor parent = changes.layout(check.key().table()).table();
-    return new SqlError(
-            SqlState.FOREIGN_KEY_VIOLATION,
-            "insert or update on table \"%s\" violates foreign key constraint \"%s\""
-                .formatted(check.child().name(), check.key().name()))
-        .withDetail(
-            "Key %s is not present in table \"%s\"."
-                .formatted(text(check.child(), check.key().columns(), check), parent.name()))
-        .about(subject(check));
-  }
-
-  private String text(TableDescriptor table, List<Integer> columns, Check check) {
-    @Nullable Object[] row = new @Nullable Object[table.columns().size()];
-    List<Integer> ordinals = ordinals(table, columns);
-    for (int i = 0; i < ordinals.size(); i++) {
-      row[ordinals.get(i)] = check.values()[i];
-    }
-    return KeyText.of(table, ordinals, row, changes.context());
-  }
-
-  private SqlError.Subject subject(Check check) {
-    return new SqlError.Subject(
-        changes.schemaOf(check.child()), check.child().name(), null, null, check.key().name());
-  }
-
   private void requireNoChildren(List<Check> absent) {
     for (List<Check> checks : together(absent)) {
       if (haveChildren(checks)) {
         Check first =
             checks.stream().filter(each -> haveChildren(List.of(each))).findFirst().orElseThrow();
-        throw first.parentSide() ? referenced(first) : missing(first);
+        throw first.parentSide() ? violations.referenced(first) : violations.missing(first);
       }
     }
-  }
-
-  private SqlError referenced(Check check) {
-    TableDescriptor parent = changes.layout(check.key().table()).table();
-    return new SqlError(
-            SqlState.FOREIGN_KEY_VIOLATION,
-            ("update or delete on table \"%s\" violates foreign key constraint \"%s\""
-                    + " on table \"%s\"")
-                .formatted(parent.name(), check.key().name(), check.child().name()))
-        .withDetail(
-            "Key %s is still referenced from table \"%s\"."
-                .formatted(text(parent, check.key().referenced(), check), check.child().name()))
-        .about(subject(check));
   }
 
   /// Returns the rows that refer to parents, with their stored values.

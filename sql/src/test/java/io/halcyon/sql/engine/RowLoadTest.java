@@ -3,12 +3,15 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.catalog.CatalogIndex;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.StorageNumbers.Unused;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.memory.SpillSpace;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +38,69 @@ class RowLoadTest {
   void aTableMadeOfAQueryHasItsRows() {
     assertThat(sql.run("select count(*), sum(i) from big")).containsExactly("12000,72006000");
     assertThat(unused()).isEmpty();
+  }
+
+  @Test
+  void anInsertOfMoreThanFitsIsLoadedIntoAnEmptyTable() {
+    sql.run("create table wide (i int unique, pad text)");
+    String fill = "insert into wide (i, pad) select i %% %d, repeat('x', 2000) || i from big";
+    assertThatThrownBy(() -> sql.run(fill.formatted(ROWS - 1))).hasMessageContaining("wide_i_key");
+    assertThat(unused()).singleElement().matches(Unused::draft);
+
+    sql.run(fill.formatted(ROWS));
+
+    assertThat(unused()).extracting(Unused::draft).containsExactlyInAnyOrder(true, false);
+    assertThat(sql.run("select count(*), count(distinct i) from wide"))
+        .containsExactly("12000,12000");
+    assertThat(sql.run("select right(pad, 3) from wide where i = 77")).containsExactly("x77");
+  }
+
+  @Test
+  void anInsertThatReadsItsOwnTableSeesNoneOfItsRows() {
+    assertThat(
+            sql.block(
+                "create table own (i int primary key)",
+                "insert into own select i from big where not exists (select from own where own.i = big.i - 6000)",
+                "select count(*) from own"))
+        .containsExactly("12000");
+  }
+
+  @Test
+  void whatAnInsertHasLoadedMustHaveItsParents() {
+    sql.run("alter table big add primary key (i)");
+    String child = "create table child (i int references big)";
+    assertThatThrownBy(() -> sql.block(child, "insert into child select i + 1 from big"))
+        .hasMessageContaining("violates foreign key constraint");
+    assertThat(
+            sql.block(child, "insert into child select i from big", "select count(*) from child"))
+        .containsExactly("12000");
+  }
+
+  @Test
+  void parentsMayComeLaterInTheSameTableOrIfTheKeyIsDeferred() {
+    String tree = "create table tree (i int primary key, up int references tree)";
+    String fill = "insert into tree select i, %s from big";
+    assertThatThrownBy(() -> sql.block(tree, fill.formatted("i + 1")))
+        .hasMessageContaining("violates foreign key constraint");
+    sql.block(tree, fill.formatted("nullif(i + 1, 12001)"));
+
+    String leaf = "create table leaf (i int references tree initially deferred)";
+    String leaves = "insert into leaf select i - 1 from big";
+    assertThatThrownBy(() -> sql.block(leaf, leaves))
+        .hasMessageContaining("violates foreign key constraint");
+    sql.block(leaf, leaves, "insert into tree values (0)");
+  }
+
+  @Test
+  void referencesToRowsThatAreYetToComeAreBounded() {
+    ProcessMemory little =
+        new ProcessMemory(1 << 20, 1 << 20, new SpillSpace(SpillSpace.systemDirectory(), 0));
+    EngineRunner small = new EngineRunner(sql.storage, little);
+    String tree = "create table tree (i int primary key, up int references tree)";
+    assertThatThrownBy(() -> small.block(tree, "insert into tree select i, 1 from big"))
+        .isInstanceOfSatisfying(
+            SqlError.class, e -> assertThat(e.hint()).endsWith("add the foreign key afterwards."));
+    assertThat(little.bytes()).isZero();
   }
 
   @Test
@@ -109,6 +175,30 @@ class RowLoadTest {
     assertThat(sql.engine.upkeep().removeUnused()).isEqualTo(1);
     assertThat(sql.storage.committed.subMap(draft.start(), draft.end())).isEmpty();
     assertThat(unused()).isEmpty();
+  }
+
+  @Test
+  void aDraftIsKeptWhileItsTransactionRenewsIt() {
+    try (OwnDrafts drafts = new OwnDrafts(sql.engine)) {
+      drafts.add(StorageNumbers.draft(sql.storage));
+      for (int i = 0; i < 3; i++) {
+        drafts.renew();
+        sql.storage.now += HlcTimestamp.packMillis(StorageNumbers.LIFETIME_MILLIS - 1);
+        assertThat(sql.engine.upkeep().removeUnused()).isZero();
+      }
+    }
+    sql.storage.now += HlcTimestamp.packMillis(1);
+    assertThat(sql.engine.upkeep().removeUnused()).isEqualTo(1);
+  }
+
+  @Test
+  void whatIsDroppedMayBeReadUntilItWasFirstSeenSo() {
+    sql.run("drop table big");
+    Unused dropped = unused().getFirst();
+    assertThat(dropped.at()).isEqualTo(Long.MAX_VALUE);
+    assertThat(StorageNumbers.dated(sql.storage, dropped, 77).at()).isEqualTo(77);
+    var _ = StorageNumbers.dated(sql.storage, dropped, 99);
+    assertThat(unused()).extracting(Unused::at).containsExactly(77L);
   }
 
   @Test

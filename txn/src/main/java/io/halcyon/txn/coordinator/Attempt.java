@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /// What a transaction is at the moment: its attempt, snapshot, writes, reads and locks.
 final class Attempt {
-  private final RequestId request;
   private final Isolation isolation;
   private final long givenReadAt;
   private final WriteBuffer writes = new WriteBuffer();
@@ -30,11 +29,13 @@ final class Attempt {
   private final Set<Key> bare = new HashSet<>();
   // With snapshots that several reads share: of each key that was written, the one of then.
   private final Map<Key, Long> snapshots = new HashMap<>();
+  private RequestId request;
   private boolean sharesSnapshots;
   private @Nullable Key anchor;
   private final long coordinator;
   private int number;
   private long readAt;
+  private long firstReadAt;
   private boolean hasRead;
   private int restarts;
   private boolean preparing;
@@ -65,6 +66,10 @@ final class Attempt {
 
   TxnId id() {
     return new TxnId(request, coordinator, number);
+  }
+
+  void rename(RequestId name) {
+    request = name;
   }
 
   /// Fixes the anchor, if it is not fixed yet.
@@ -103,14 +108,21 @@ final class Attempt {
   }
 
   void readAt(long timestamp) {
+    firstReadAt = firstReadAt();
     readAt = timestamp;
+  }
+
+  /// Returns the first snapshot that it has had, back to which its commit may have to look; 0 as
+  /// long as it has had none.
+  long firstReadAt() {
+    return firstReadAt == 0 ? readAt : firstReadAt;
   }
 
   /// From now on reads have one snapshot, until this is called again.
   void beginsSnapshot() {
     if (isolation == Isolation.READ_COMMITTED) {
       sharesSnapshots = true;
-      readAt = givenReadAt;
+      readAt(givenReadAt);
     }
   }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// | lost | `Restart` | open, a new attempt with the same age and locks |
 /// | open, lost | `Rollback` | over: `RolledBack` |
 /// | open, lost | idle or alive for too long | over |
-/// | open, has only read for longer than writers live | a lock, a put, a commit to remember | over |
+/// | open, older than its lifetime | a statement that [engages][#engagedBy] it | over |
 /// | over | anything | over; intents are resolved in the background until {@link #finished} |
 ///
 /// Exactly once: the request id is the client's. Whatever attempts are made with it, by this
@@ -42,15 +42,18 @@ public final class Coordinator {
   /// However short its life, it tidies up for so many heartbeats: until others would do it.
   private static final int TIDYING_BEATS = 10;
 
+  /// Until it is engaged it has buffered one part of so many of what it may.
+  private static final int SMALL_PART = 64;
+
   private final Desk desk;
   private final Pusher pusher;
   private final Refresher refresher;
-  private final long bornMillis;
+  private long bornMillis;
   private long saidMillis;
   private long beatMillis;
   private boolean idled;
-  private boolean onlyReads = true;
-  // Whether it has outlived those who write.
+  private boolean engaged;
+  // Whether it has outlived those that are engaged.
   private boolean aged;
   private @Nullable CommitTask committing;
 
@@ -122,9 +125,37 @@ public final class Coordinator {
     return desk.attempt().ref();
   }
 
-  /// Returns the timestamp that it reads at; 0 as long as it has none.
-  public long snapshot() {
-    return desk.attempt().readAt();
+  /// Returns the oldest timestamp whose versions it may need; 0 as long as it has read nothing.
+  public long oldestSnapshot() {
+    return desk.attempt().firstReadAt();
+  }
+
+  /// Returns whether a statement is the first that binds it to its lifetime: since shards will have
+  /// to know the request, which they do for the retry window, or since its writes take room. Until
+  /// then it is in nobody's way.
+  public boolean engagedBy(Statement statement) {
+    WriteBuffer writes = desk.attempt().writes();
+    return !engaged
+        && (statement instanceof Statement.Lock
+            || statement instanceof Statement.Restart
+            || (statement instanceof Statement.Put
+                && writes.bytes() > desk.config().writeBytesMax() / SMALL_PART)
+            || (statement instanceof Statement.Commit commit
+                && (writes.count() > 0 || (commit.remember() && ref() != null))));
+  }
+
+  /// Lets its lifetime begin now, as that of another request. Only for one that no client can
+  /// repeat or ask about. What it has read is a stranger's to it from then on, which can only push
+  /// it.
+  ///
+  /// @throws IllegalStateException if it is engaged
+  public void rename(RequestId request, long nowMillis) {
+    if (engaged) {
+      throw new IllegalStateException("shards may know " + id());
+    }
+    desk.attempt().rename(request);
+    bornMillis = nowMillis;
+    aged = false;
   }
 
   /// Returns how often it has restarted.
@@ -228,19 +259,12 @@ public final class Coordinator {
       desk.tell(turn, new Answer.MustRestart(doom));
       return;
     }
-    onlyReads &= !leavesTraces(statement);
-    if (aged && !onlyReads) {
+    engaged |= engagedBy(statement);
+    if (aged && engaged) {
       expire(turn, "the transaction is too old to write or lock, and was ended");
     } else {
       perform(turn, statement);
     }
-  }
-
-  /// Returns whether shards will have to know the request, which they do for the retry window.
-  private boolean leavesTraces(Statement statement) {
-    return statement instanceof Statement.Put
-        || statement instanceof Statement.Lock
-        || (statement instanceof Statement.Commit commit && commit.remember() && ref() != null);
   }
 
   /// A session that is ending may roll back while a statement is under way, which is then answered
@@ -426,7 +450,7 @@ public final class Coordinator {
     // Who holds nothing is in nobody's way, however long it says nothing.
     boolean idle = silent && holds && !desk.busy();
     aged = age > config.lifetimeMillis();
-    if (idle || (onlyReads ? age > config.readLifetimeMillis() : aged)) {
+    if (idle || (engaged ? aged : age > config.readLifetimeMillis())) {
       idled = idle;
       expire(turn, "the transaction outlived its limit and was undone");
       return;

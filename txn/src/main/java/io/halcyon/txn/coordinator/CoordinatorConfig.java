@@ -11,9 +11,9 @@ package io.halcyon.txn.coordinator;
 /// @param patienceMillis how long a reader waits at the anchor for a decision before it pushes
 /// @param lockTimeoutMillis longest wait for a lock; 0 for no limit but the transaction's
 /// @param idleTimeoutMillis longest silence of the session while locks are held
-/// @param lifetimeMillis longest life of one that writes or locks; below the retry window
-/// @param readLifetimeMillis longest life of one that does neither, and of which shards remember
-///   nothing
+/// @param lifetimeMillis longest life of one that is [engaged][Coordinator#engagedBy]; below the
+///   retry window
+/// @param readLifetimeMillis longest life of one that is not
 /// @param restMillis rest before something undelivered is sent again
 /// @param pieceKeysMax keys of one prepare or resolve message
 /// @param pieceBytesMax bytes of one prepare message, unless one write is larger

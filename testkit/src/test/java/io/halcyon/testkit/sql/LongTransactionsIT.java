@@ -18,6 +18,7 @@ import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.proto.v1.AddShard;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
@@ -27,13 +28,17 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Reads that take longer than the gc window, and than a transaction that writes may.
-class LongReadsIT {
+/// Reads and loads that take longer than the gc window, and than a transaction with locks may.
+class LongTransactionsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int WINDOW_SECONDS = 8;
 
@@ -83,6 +88,8 @@ class LongReadsIT {
         Connection writer = connect(cluster);
         Connection reader = connect(cluster);
         Connection readOnly = connect(cluster);
+        Connection loader = connect(cluster);
+        Connection locker = connect(cluster);
         Statement cursor = reader.createStatement()) {
       HalcyonClient client = cluster.client().withTimeout(PATIENCE);
       run(
@@ -90,20 +97,20 @@ class LongReadsIT {
           "create table t (id int primary key, n int)",
           "create table gone (id int primary key)",
           "insert into t select i, 1 from generate_series(1, 3000) i",
-          "insert into gone values (7)");
+          "insert into gone values (7)",
+          "create table locked as select 1 as n");
       HlcTimestamp before = client.put("k", "v");
       reader.setAutoCommit(false);
       cursor.setFetchSize(10);
       ResultSet row = cursor.executeQuery("select n from t");
       run(readOnly, "begin read only", "select count(*) from t");
+      run(loader, "begin", "create table loaded as select generate_series(1, 6000) as i");
+      run(locker, "begin", "select * from locked for update");
       HlcTimestamp after = client.put("k", "w");
       await("a hold", () -> state(cluster).getHoldsCount() == 1);
 
       run(writer, "update t set n = 2", "delete from t where id > 2000", "drop table gone");
-      ChangeRingRequest more =
-          ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()).build();
-      var _ = cluster.admin().changeRing(more, PATIENCE);
-      await("a new shard", () -> !state(cluster).hasRingChange());
+      change(cluster, ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance()));
       await("collection", () -> !readable(client, before));
       // Without the hold, every node would have passed the snapshot by then.
       long passed = after.millis() + (2 * WINDOW_SECONDS + 1) * 1_000;
@@ -121,10 +128,61 @@ class LongReadsIT {
       assertThat(rows(reader, "select sum(n) from t")).containsExactly("3000");
       assertThat(rows(readOnly, "table gone")).containsExactly("7");
       run(readOnly, "commit");
-      failsWith("25P04", () -> run(reader, "insert into t values (0, 0)"));
+      // What it has read has changed long ago.
+      failsWith("40001", () -> run(reader, "insert into t values (0, 0)", "commit"));
       reader.rollback();
+      failsWith("25P04", () -> run(locker, "update locked set n = 2"));
+      run(locker, "rollback");
+      run(loader, "insert into loaded values (0)", "commit");
+      assertThat(rows(writer, "select count(*) from loaded")).containsExactly("6001");
       await("the end of the hold", () -> state(cluster).getHoldsCount() == 0);
     }
+  }
+
+  @Test
+  void aScanTellsEachRowOnceWhileShardsComeAndGo() throws Exception {
+    int count = 16_000;
+    try (EmbeddedCluster cluster = start(1, 100);
+        Connection reader = connect(cluster);
+        Statement cursor = reader.createStatement()) {
+      run(
+          reader,
+          "create table wide as select i, repeat('x', 1000) as pad from generate_series(1, %d) i"
+              .formatted(count));
+      reader.setAutoCommit(false);
+      cursor.setFetchSize(100);
+      ChangeRingRequest.Builder more =
+          ChangeRingRequest.newBuilder().setAddShard(AddShard.getDefaultInstance());
+      Map<Integer, ChangeRingRequest.Builder> changes =
+          Map.of(
+              1_000,
+              more,
+              4_000,
+              more,
+              8_000,
+              ChangeRingRequest.newBuilder().setRemoveShard(RemoveShard.newBuilder().setShard(1)));
+      List<Integer> seen = new ArrayList<>();
+      for (ResultSet row = cursor.executeQuery("table wide"); row.next(); ) {
+        seen.add(row.getInt(1));
+        ChangeRingRequest.Builder due = changes.get(seen.size());
+        if (due != null) {
+          change(cluster, due);
+        }
+      }
+      assertThat(seen.stream().sorted())
+          .isEqualTo(IntStream.rangeClosed(1, count).boxed().toList());
+    }
+  }
+
+  private static void change(EmbeddedCluster cluster, ChangeRingRequest.Builder request)
+      throws InterruptedException {
+    long version = cluster.admin().changeRing(request.build(), PATIENCE).getStateVersion();
+    await(
+        "the ring",
+        () -> {
+          ClusterState now = state(cluster);
+          return now.getVersion() >= version && !now.hasRingChange() && !now.hasTokenMove();
+        });
   }
 
   @Test
