@@ -18,6 +18,11 @@ import org.rocksdb.RocksDB;
 final class PointReader {
   private static final int SCRATCH_BYTES = 2048;
   private static final int SCRATCH_BYTES_MAX = 64 * 1024;
+
+  /// So far back a deletion is looked for in any case: an answer that depends on anything older
+  /// waits for nobody.
+  private static final int BUCKETS_BACK = 2;
+
   private static final ThreadLocal<byte[]> SCRATCH =
       ThreadLocal.withInitial(() -> new byte[SCRATCH_BYTES]);
 
@@ -92,9 +97,8 @@ final class PointReader {
 
   /// Returns what {@link #read} finds, and the timestamp that it depends on.
   ///
-  /// @param exactly whether the timestamp of a deletion must be exact as far as it is known; it
-  ///   costs an iterator, also where the read itself does without
-  KeyState state(byte[] key, long readAt, boolean exactly) {
+  /// @param exactFrom see {@link ShardStore#state}
+  KeyState state(byte[] key, long readAt, long exactFrom) {
     horizon.check(readAt);
     Version newest = newest(key, 0, key.length);
     if (newest != null && newest.timestamp() <= readAt) {
@@ -102,16 +106,27 @@ final class PointReader {
     }
     long deletion = maxDeletion.getAsLong();
     boolean absentSince = newest == null && deletion <= readAt;
-    if (absentSince && (deletion == 0 || !exactly)) {
+    if (absentSince && (deletion == 0 || exactFrom == ShardStore.NEVER_EXACT)) {
       return new KeyState(deletion, null);
     }
     Version version = absentSince ? null : superseded(key, readAt, newest == null);
     if (version != null) {
       return present(version, readAt);
     }
-    long deleted = history.lastSupersededUpTo(key, readAt, Layout.bucket(horizon.get()));
+    long deleted = deletedBy(key, readAt, exactFrom);
     horizon.check(readAt);
     return new KeyState(deleted, null);
+  }
+
+  /// History may be a day long, with a seek for each minute, and most keys that are absent have
+  /// never been there: of what was deleted long ago a bound will do.
+  private long deletedBy(byte[] key, long readAt, long exactFrom) {
+    int oldest = Layout.bucket(horizon.get());
+    int first = Math.min(Layout.bucket(readAt) - BUCKETS_BACK, Layout.bucket(exactFrom));
+    long deleted = history.lastSupersededUpTo(key, readAt, Math.max(first, oldest));
+    return deleted > 0 || first <= oldest
+        ? deleted
+        : HlcTimestamp.packMillis(Layout.lastMillisOf(first - 1) + 1) - 1;
   }
 
   private static KeyState present(Version version, long readAt) {

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// `Corrupted`, and after a failed write, the store serves nothing any more and repeats the
 /// failure.
 public final class ShardStore implements AutoCloseable {
+  /// For {@link #state}: any bound of a deletion will do.
+  public static final long NEVER_EXACT = Long.MAX_VALUE;
+
   private final ShardId shard;
   private final StorageEnvironment environment;
   private final Database database;
@@ -212,13 +215,13 @@ public final class ShardStore implements AutoCloseable {
 
   /// Returns what a key is at `readAt`, and the timestamp that this depends on.
   ///
-  /// @param exactly whether a deletion's timestamp must be exact; costs an iterator if the key is
-  ///   absent
+  /// @param exactFrom the timestamp of a deletion is exact if it is at or above this, and else
+  ///   below it; costs an iterator if the key is absent, unless it is {@link #NEVER_EXACT}
   /// @throws HalcyonException with `OutOfRange` if `readAt` lies below the garbage horizon
-  public KeyState state(byte[] key, long readAt, boolean exactly) {
+  public KeyState state(byte[] key, long readAt, long exactFrom) {
     gate.enter();
     try {
-      return points.state(key, readAt, exactly);
+      return points.state(key, readAt, exactFrom);
     } finally {
       gate.leave();
     }

@@ -61,10 +61,11 @@ public final class StoredShardState implements ShardState {
 
   @Override
   public Version at(Key key, long readAt) {
-    KeyState state = store.state(key.bytes(), readAt, false);
-    if (state.version() == null && state.timestamp() > 0 && store.intent(key.bytes()) != null) {
+    KeyState state = store.state(key.bytes(), readAt, ShardStore.NEVER_EXACT);
+    Intent intent = state.version() == null && state.timestamp() > 0 ? intent(key) : null;
+    if (intent != null) {
       // A reader compares it with the timestamp at which the intent has committed.
-      state = store.state(key.bytes(), readAt, true);
+      state = store.state(key.bytes(), readAt, intent.preparedAt());
     }
     var version = state.version();
     if (version == null) {

@@ -242,12 +242,13 @@ class StoredShardStatePropertyTest {
     Version wanted = model.at(key, ts);
     Version found = state.at(key, ts);
     assertThat(found.value()).as("%s at %d", key, ts).isEqualTo(wanted.value());
+    Intent intent = model.intent(key);
     if (wanted.exists()) {
       assertThat(found.timestamp()).isEqualTo(wanted.timestamp());
-    } else if (model.intent(key) != null && wanted.timestamp() >= horizon) {
+    } else if (intent != null && wanted.timestamp() >= horizon) {
       assertThat(found.timestamp())
           .as("deletion of %s, which has an intent, at %d", key, ts)
-          .isEqualTo(wanted.timestamp());
+          .isBetween(wanted.timestamp(), Math.max(wanted.timestamp(), intent.preparedAt() - 1));
     } else {
       long least = wanted.timestamp() < horizon ? 0 : wanted.timestamp();
       assertThat(found.timestamp()).as("absence of %s at %d", key, ts).isBetween(least, ts);

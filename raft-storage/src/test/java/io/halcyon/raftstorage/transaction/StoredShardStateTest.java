@@ -80,6 +80,22 @@ class StoredShardStateTest {
   }
 
   @Test
+  void aDeletionOfLongAgoIsNotLookedForUnlessAnIntentIsOlder() {
+    long minute = HlcTimestamp.packMillis(60_000);
+    db.apply(new Change.PutVersion(KEY, minute, VALUE), new Change.PutVersion(ABSENT, 100, VALUE));
+    db.apply(new Change.PutVersion(KEY, 10 * minute, null));
+    db.apply(new Change.PutVersion(ABSENT, 101 * minute, null));
+    assertThat(db.state().at(KEY, 100 * minute).timestamp()).isBetween(95 * minute, 99 * minute);
+
+    db.apply(new Change.PutIntent(new Intent(KEY, TXN, 50 * minute, VALUE)));
+    assertThat(db.state().at(KEY, 100 * minute).timestamp())
+        .isBetween(48 * minute, 50 * minute - 1);
+
+    db.apply(new Change.PutIntent(new Intent(KEY, TXN, 5 * minute, VALUE)));
+    assertThat(db.state().at(KEY, 100 * minute)).isEqualTo(new Version(10 * minute, null));
+  }
+
+  @Test
   void anExpiredKeyIsShownAsDeletedByTheVersionThatExpired() {
     long written = HlcTimestamp.packMillis(1_000);
     db.apply(new Change.PutVersion(KEY, written, new Value(new byte[] {1}, 1_500)));
