@@ -122,6 +122,7 @@ final class FakeStore {
           SHARD_LOAD,
           SHARD_DROP,
           SHARD_FRAGMENT,
+          SHARD_SIZE,
           KIND_NOT_SET ->
           throw new HalcyonException(new Failure.Invalid("not open to clients"));
     };

@@ -256,6 +256,7 @@ sealed interface Command {
           SHARD_MULTI_GET,
           SHARD_EXPORT,
           SHARD_FRAGMENT,
+          SHARD_SIZE,
           KIND_NOT_SET ->
           throw invalid("call " + call.getKindCase() + " is not a write of one shard");
     };

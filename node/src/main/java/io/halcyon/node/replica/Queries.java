@@ -10,6 +10,7 @@ import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.internal.v1.ShardMultiGetRequest;
 import io.halcyon.proto.internal.v1.ShardScanRequest;
 import io.halcyon.proto.internal.v1.ShardScanResponse;
+import io.halcyon.proto.internal.v1.ShardSizeRequest;
 import io.halcyon.proto.v1.GetResponse;
 import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.MultiGetResponse;
@@ -34,6 +35,7 @@ final class Queries {
   private static final int SCAN_LIMIT_MAX = 10_000;
   private static final int SCAN_BYTES_MAX = 4 << 20;
   private static final int ANSWER_BYTES_MAX = 8 << 20;
+  private static final int PREFIXES_MAX = 1_000;
   private static final byte[] NO_VALUE = {};
 
   private Queries() {}
@@ -216,6 +218,25 @@ final class Queries {
     public boolean intents(StoredShardState state, long readAt) {
       return keys.stream().anyMatch(key -> onPoint(state, key, readAt));
     }
+  }
+
+  /// Returns the answer about room, which is of no timestamp; a follower may have less.
+  static byte[] size(ShardSizeRequest request, Replica replica) {
+    if (replica.servingTerm() == 0) {
+      throw new HalcyonException(replica.notLeader());
+    }
+    long bytes = 0;
+    for (ByteString prefix : request.getPrefixesList()) {
+      byte[] start = prefix.toByteArray();
+      byte[] end = StoredKey.prefixEnd(start);
+      if (end == null || request.getPrefixesCount() > PREFIXES_MAX) {
+        throw new HalcyonException(
+            new Failure.Invalid(
+                "a size is of at most " + PREFIXES_MAX + " prefixes of stored keys"));
+      }
+      bytes += replica.store().bytesOf(start, end);
+    }
+    return CallResult.newBuilder().setShardSize(bytes).build().toByteArray();
   }
 
   private static void checkAnswer(int bytes) {

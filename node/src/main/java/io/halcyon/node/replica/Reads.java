@@ -86,6 +86,10 @@ final class Reads {
           fragments.serve(call.getShardFragment(), request.epoch(), reply, deadlineNanos);
           return;
         }
+        if (call.hasShardSize()) {
+          reply.ok(Queries.size(call.getShardSize(), replica));
+          return;
+        }
         query = query(call, request.epoch());
       } else {
         query = point(request);
@@ -125,6 +129,7 @@ final class Reads {
           SHARD_LOAD,
           SHARD_DROP,
           SHARD_FRAGMENT,
+          SHARD_SIZE,
           KIND_NOT_SET ->
           throw new HalcyonException(
               new Failure.Invalid("call " + call.getKindCase() + " is not a read of one shard"));

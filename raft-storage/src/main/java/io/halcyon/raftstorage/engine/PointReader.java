@@ -106,7 +106,7 @@ final class PointReader {
     }
     long deletion = maxDeletion.getAsLong();
     boolean absentSince = newest == null && deletion <= readAt;
-    if (absentSince && (deletion == 0 || exactFrom == ShardStore.NEVER_EXACT)) {
+    if (absentSince && (deletion == 0 || exactFrom == KeyState.NEVER_EXACT)) {
       return new KeyState(deletion, null);
     }
     Version version = absentSince ? null : superseded(key, readAt, newest == null);

@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// `Corrupted`, and after a failed write, the store serves nothing any more and repeats the
 /// failure.
 public final class ShardStore implements AutoCloseable {
-  /// For {@link #state}: any bound of a deletion will do.
-  public static final long NEVER_EXACT = Long.MAX_VALUE;
-
   private final ShardId shard;
   private final StorageEnvironment environment;
   private final Database database;
@@ -216,7 +213,7 @@ public final class ShardStore implements AutoCloseable {
   /// Returns what a key is at `readAt`, and the timestamp that this depends on.
   ///
   /// @param exactFrom the timestamp of a deletion is exact if it is at or above this, and else
-  ///   below it; costs an iterator if the key is absent, unless it is {@link #NEVER_EXACT}
+  ///   below it; costs an iterator if the key is absent, unless it is {@link KeyState#NEVER_EXACT}
   /// @throws HalcyonException with `OutOfRange` if `readAt` lies below the garbage horizon
   public KeyState state(byte[] key, long readAt, long exactFrom) {
     gate.enter();
@@ -443,6 +440,11 @@ public final class ShardStore implements AutoCloseable {
 
   public StoreStats stats() {
     return guarded(() -> StoreProperties.stats(database, writer, horizon));
+  }
+
+  /// Returns about how many bytes the newest versions of a range take, in files and in memory.
+  public long bytesOf(byte[] start, byte[] end) {
+    return guarded(() -> StoreProperties.bytesOf(database, start, end));
   }
 
   /// Returns the failure after which the store refuses service, or null.

@@ -1,5 +1,10 @@
 package io.halcyon.raftstorage.engine;
 
+import java.util.List;
+import org.rocksdb.Range;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+
 /// Names of the RocksDB properties that are reported.
 final class StoreProperties {
   static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
@@ -13,6 +18,18 @@ final class StoreProperties {
 
   static String filesAtLevel(int level) {
     return "rocksdb.num-files-at-level" + level;
+  }
+
+  static long bytesOf(Database database, byte[] start, byte[] end) {
+    try (Slice first = new Slice(start);
+        Slice behind = new Slice(end)) {
+      return database.rocks()
+          .getApproximateSizes(
+              database.handle(ColumnFamily.NEWEST),
+              List.of(new Range(first, behind)),
+              SizeApproximationFlag.INCLUDE_FILES,
+              SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+    }
   }
 
   static StoreStats stats(Database database, StoreWriter writer, GcHorizon horizon) {

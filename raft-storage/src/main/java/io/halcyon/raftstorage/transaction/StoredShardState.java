@@ -61,7 +61,7 @@ public final class StoredShardState implements ShardState {
 
   @Override
   public Version at(Key key, long readAt) {
-    KeyState state = store.state(key.bytes(), readAt, ShardStore.NEVER_EXACT);
+    KeyState state = store.state(key.bytes(), readAt, KeyState.NEVER_EXACT);
     Intent intent = state.version() == null && state.timestamp() > 0 ? intent(key) : null;
     if (intent != null) {
       // A reader compares it with the timestamp at which the intent has committed.

@@ -13,6 +13,7 @@ import io.halcyon.proto.internal.v1.ShardDropRequest;
 import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.proto.internal.v1.ShardScanRequest;
 import io.halcyon.proto.internal.v1.ShardScanResponse;
+import io.halcyon.proto.internal.v1.ShardSizeRequest;
 import io.halcyon.proto.v1.RequestId;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.Dispatcher;
@@ -22,7 +23,6 @@ import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.storage.KeyLoad;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -85,6 +85,22 @@ public final class BulkAccess {
     return found.getItemsCount() > 0 || found.getMore();
   }
 
+  /// Returns about how many bytes the keys of some prefixes take, in one replica of each shard.
+  public long bytesOf(List<byte[]> prefixes) {
+    ShardSizeRequest.Builder request = ShardSizeRequest.newBuilder();
+    prefixes.forEach(prefix -> request.addPrefixes(ByteString.copyFrom(prefix)));
+    return askAll(OpKind.READ_CALL, Call.newBuilder().setShardSize(request).build()).stream()
+        .mapToLong(CallResult::getShardSize)
+        .sum();
+  }
+
+  private List<CallResult> askAll(OpKind kind, Call call) {
+    ShardMap map = calls.map();
+    List<CompletableFuture<CallResult>> answers =
+        map.ringShards().stream().map(shard -> calls.ask(kind, call, shard, map.epoch())).toList();
+    return answers.stream().map(ShardCalls::await).toList();
+  }
+
   /// What a scan reads.
   ///
   /// @param part the distribution part of all keys in it, so that one shard is asked; null to ask
@@ -125,12 +141,7 @@ public final class BulkAccess {
                     .setEnd(ByteString.copyFrom(end))
                     .setReadUntil(readUntil))
             .build();
-    ShardMap map = calls.map();
-    List<CompletableFuture<CallResult>> answers = new ArrayList<>();
-    for (int shard : map.ringShards()) {
-      answers.add(calls.ask(OpKind.WRITE_CALL, call, shard, map.epoch()));
-    }
-    answers.forEach(ShardCalls::await);
+    var _ = askAll(OpKind.WRITE_CALL, call);
   }
 
   ShardMap mapAfter(int round) {

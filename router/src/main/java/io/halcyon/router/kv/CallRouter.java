@@ -86,6 +86,7 @@ final class CallRouter {
           SHARD_LOAD,
           SHARD_DROP,
           SHARD_FRAGMENT,
+          SHARD_SIZE,
           KIND_NOT_SET ->
           tracked.failed(new Failure.Invalid(call.getKindCase() + " is not open to clients"));
     }
@@ -102,6 +103,7 @@ final class CallRouter {
           SHARD_LOAD,
           SHARD_DROP,
           SHARD_FRAGMENT,
+          SHARD_SIZE,
           KIND_NOT_SET ->
           false;
     };

@@ -45,6 +45,7 @@ public final class KeyUses {
           SHARD_LOAD,
           SHARD_DROP,
           SHARD_FRAGMENT,
+          SHARD_SIZE,
           KIND_NOT_SET -> {
         // Refused whoever asks.
       }

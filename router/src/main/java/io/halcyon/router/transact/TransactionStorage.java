@@ -50,6 +50,11 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
+  public long bytesOf(List<byte[]> prefixes) {
+    return bulk.bytesOf(prefixes);
+  }
+
+  @Override
   public void drop(byte[] start, byte[] end, long readUntil) {
     bulk.drop(start, end, readUntil);
   }

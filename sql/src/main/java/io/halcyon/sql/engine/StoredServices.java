@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
@@ -117,6 +118,16 @@ final class StoredServices implements SessionServices {
   public long analyzedRows(long table) {
     TableStatistics known = engine.statistics().of(table);
     return known == null ? -1 : known.rows();
+  }
+
+  @Override
+  public @Nullable Long bytesOf(long relation, Measured what) {
+    return new RelationSizes(engine.storage(), view().snapshot()).of(relation, what);
+  }
+
+  @Override
+  public long databaseBytes() {
+    return engine.storage().bytesOf(List.of(new byte[] {StoredKey.SQL}));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.halcyon.sql.lexer.Keyword;
 import io.halcyon.sql.lexer.Keywords;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
+import io.halcyon.sql.session.SessionServices.Measured;
 import io.halcyon.sql.text.AclText;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -17,6 +18,7 @@ import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +38,7 @@ final class CatalogFunctions {
         List.of("function", "operator", "collation", "opclass", "opfamily", "conversion")) {
       table.any("pg_" + kind + "_is_visible", (_, _) -> true);
     }
-    // How much room a relation takes is not known.
-    for (String size :
-        List.of("pg_table_size", "pg_indexes_size", "pg_total_relation_size", "pg_relation_size")) {
-      table.any(size, (_, _) -> null);
-    }
-    table.any("pg_relation_size(regclass)", (_, _) -> null);
+    sizes(table);
     table.any(
         "bt_index_check",
         (a, session) -> {
@@ -97,6 +94,39 @@ final class CatalogFunctions {
       rows.add(Arrays.copyOf(((String) of(option)).split("=", 2), 2, Object[].class));
     }
     return rows;
+  }
+
+  private static void sizes(KernelTable table) {
+    Map.of(
+            "pg_relation_size(regclass)", Measured.ITSELF,
+            "pg_table_size", Measured.ITSELF,
+            "pg_indexes_size", Measured.INDEXES,
+            "pg_total_relation_size", Measured.BOTH)
+        .forEach((name, what) ->
+            table.any(name, (a, session) -> session.services().bytesOf((Long) of(a[0]), what)));
+    table.twoIn("pg_relation_size", CatalogFunctions::forkBytes);
+    table.oneIn("pg_database_size_name", CatalogFunctions::databaseBytes);
+    table.oneIn(
+        "pg_database_size_oid",
+        (Long oid, SessionContext session) ->
+            oid == SessionContext.DATABASE_OID ? session.services().databaseBytes() : null);
+  }
+
+  private static @Nullable Long forkBytes(Long relation, String fork, SessionContext session) {
+    if (!List.of("main", "fsm", "vm", "init").contains(fork)) {
+      throw new SqlError(SqlState.INVALID_PARAMETER_VALUE, "invalid fork name")
+          .withHint("Valid fork names are \"main\", \"fsm\", \"vm\", and \"init\".");
+    }
+    Long bytes = session.services().bytesOf(relation, Measured.ITSELF);
+    return bytes == null || fork.equals("main") ? bytes : Long.valueOf(0);
+  }
+
+  private static long databaseBytes(String name, SessionContext session) {
+    if (!name.equals(session.database())) {
+      throw new SqlError(
+          SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist".formatted(name));
+    }
+    return session.services().databaseBytes();
   }
 
   private static void comments(KernelTable table) {

@@ -185,6 +185,23 @@ public interface SessionServices {
     throw SqlError.unsupported("a snapshot outside of a session");
   }
 
+  /// What of a relation is measured.
+  enum Measured {
+    ITSELF,
+    INDEXES,
+    BOTH
+  }
+
+  /// Returns about how many bytes a relation takes; null if that is not known, or there is none.
+  default @Nullable Long bytesOf(long relation, Measured what) {
+    return null;
+  }
+
+  /// Returns about how many bytes all of SQL takes.
+  default long databaseBytes() {
+    throw SqlError.unsupported("the size of the database outside of a session");
+  }
+
   /// Returns how many rows a table had when it was last analyzed; -1 if that is not known.
   default long analyzedRows(long table) {
     return -1;

@@ -39,6 +39,10 @@ public interface Storage {
   /// way.
   boolean mayHave(byte[] prefix);
 
+  /// Returns about how many bytes the keys of some prefixes take as they are now, with their
+  /// values, without replicas and old versions.
+  long bytesOf(List<byte[]> prefixes);
+
   /// Writes keys that nobody else knows of.
   default KeyLoad load() {
     return load(() -> Long.MAX_VALUE);

@@ -20,7 +20,6 @@ final class PgServer {
   static final long PG_CATALOG = 11;
   static final long DEFAULT_COLLATION = 100;
   private static final long INFORMATION_SCHEMA = 13_000;
-  static final long DATABASE = 5;
 
   private PgServer() {}
 
@@ -73,7 +72,7 @@ final class PgServer {
   private static void databases(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     var _ =
         rows.next()
-            .set("oid", DATABASE)
+            .set("oid", SessionContext.DATABASE_OID)
             .set("datname", session.database())
             .set("datdba", OWNER)
             .set("encoding", 6)

@@ -128,6 +128,15 @@ final class InMemoryStorage implements Storage {
   }
 
   @Override
+  public synchronized long bytesOf(List<byte[]> prefixes) {
+    return prefixes.stream()
+        .map(KeyRange::of)
+        .flatMap(range -> committed.subMap(range.start(), range.toBefore()).entrySet().stream())
+        .mapToLong(pair -> pair.getKey().length + pair.getValue().length)
+        .sum();
+  }
+
+  @Override
   public synchronized void drop(byte[] start, byte[] end, long readUntil) {
     committed.subMap(start, end).clear();
   }

@@ -175,6 +175,30 @@ class ManyRowsIT {
   }
 
   @Test
+  void tablesAndIndexesTellTheirSize() throws Exception {
+    try (Connection connection = connect()) {
+      ask(connection, "create table sized (id int primary key, noise text)");
+      // Two megabytes, which compress to half.
+      ask(
+          connection,
+          "insert into sized select i, (select string_agg(md5(i || '/' || j), '')"
+              + " from generate_series(1, 10) j) from generate_series(1, 6000) i");
+      ask(connection, "create index sized_noise on sized (noise); create table tiny (id int)");
+      String sizes =
+          """
+          select pg_table_size('sized') between 500000 and 8000000,
+            pg_relation_size('sized_noise') between 500000 and 8000000,
+            pg_total_relation_size('sized') > pg_indexes_size('sized'),
+            pg_database_size(current_database()) > pg_table_size('sized'),
+            pg_table_size('tiny') < 100000, pg_relation_size('sized_pkey'),
+            pg_relation_size('sized', 'fsm'), pg_table_size('pg_class'), pg_table_size(1) is null
+          """;
+      assertThat(ask(connection, sizes)).containsExactly("t,t,t,t,t,0,0,0,t");
+      ask(connection, "drop table sized, tiny");
+    }
+  }
+
+  @Test
   void aTableIsThereWithItsRowsOrNotAtAll() throws Exception {
     try (Connection connection = connect();
         Connection other = connect()) {

@@ -1,0 +1,56 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.session.SessionServices.Measured;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.system.SystemTables;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// How much room tables and indexes take. Rows are stored in their primary key, which counts as the
+/// table and takes none of its own. Thread-safe; blocks.
+record RelationSizes(Storage storage, CatalogSnapshot catalog) {
+  /// Returns bytes, estimated; null if there is no such relation, or it is temporary.
+  @Nullable Long of(long oid, Measured what) {
+    Descriptor found = catalog.find((int) oid);
+    if (found instanceof TableDescriptor table) {
+      return of(
+          table,
+          table.indexes().stream()
+              .filter(index -> what != (index.primary() ? Measured.INDEXES : Measured.ITSELF)));
+    }
+    if (found instanceof Relation || SystemTables.find(oid) != null) {
+      return 0L;
+    }
+    for (Descriptor object : catalog.all()) {
+      if (object instanceof TableDescriptor table) {
+        for (IndexDescriptor index : table.indexes()) {
+          if (index.id() == oid) {
+            return of(
+                table, Stream.of(index).filter(_ -> !index.primary() && what != Measured.INDEXES));
+          }
+        }
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Long of(TableDescriptor table, Stream<IndexDescriptor> indexes) {
+    if (table.temporary()) {
+      return null;
+    }
+    List<byte[]> prefixes = indexes.map(index -> prefix(table, index)).toList();
+    return prefixes.isEmpty() ? 0 : storage.bytesOf(prefixes);
+  }
+
+  private static byte[] prefix(TableDescriptor table, IndexDescriptor index) {
+    int number = index.storage() == 0 ? table.storage() : index.storage();
+    return new KeyEncoder().tablePrefix(number, index.number()).toBytes();
+  }
+}
