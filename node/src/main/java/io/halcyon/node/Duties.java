@@ -231,13 +231,12 @@ final class Duties implements AutoCloseable {
     node.tokenSteps().tidy(resources.view().current());
     ReplicaConfig config = resources.config().replica();
     long now = resources.clock().physical().millis();
+    long wanted = HlcTimestamp.packMillis(now - config.gcWindow().toMillis());
     // News comes with the lease: a node that has none may not know of all holds.
     long horizon =
         node.lease().valid()
-            ? HistoryHolds.collectible(
-                resources.view().current(),
-                HlcTimestamp.packMillis(now - config.gcWindow().toMillis()))
-            : 0;
+            ? HistoryHolds.collectible(resources.view().current(), wanted)
+            : HistoryHolds.collectibleAnyway(wanted);
     for (Replica replica : node.replicas().all()) {
       replica
           .store()

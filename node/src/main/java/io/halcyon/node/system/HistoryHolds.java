@@ -76,6 +76,11 @@ public final class HistoryHolds {
         state.getHoldsList().stream()
             .mapToLong(HistoryHold::getTimestamp)
             .reduce(wanted, Math::min);
-    return Math.max(held, wanted - REACH);
+    return Math.max(held, collectibleAnyway(wanted));
+  }
+
+  /// The same whichever holds there may be.
+  public static long collectibleAnyway(long wanted) {
+    return wanted - REACH;
   }
 }

@@ -450,7 +450,9 @@ public final class Coordinator {
     // Who holds nothing is in nobody's way, however long it says nothing.
     boolean idle = silent && holds && !desk.busy();
     aged = age > config.lifetimeMillis();
-    if (idle || (engaged ? aged : age > config.readLifetimeMillis())) {
+    // However long it may read, it does not wait that long for a shard that has no majority.
+    boolean stuck = desk.busy() && turn.millis() - saidMillis > config.lifetimeMillis();
+    if (idle || stuck || (engaged ? aged : age > config.readLifetimeMillis())) {
       idled = idle;
       expire(turn, "the transaction outlived its limit and was undone");
       return;

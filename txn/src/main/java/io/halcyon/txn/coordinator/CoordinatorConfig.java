@@ -13,7 +13,7 @@ package io.halcyon.txn.coordinator;
 /// @param idleTimeoutMillis longest silence of the session while locks are held
 /// @param lifetimeMillis longest life of one that is [engaged][Coordinator#engagedBy]; below the
 ///   retry window
-/// @param readLifetimeMillis longest life of one that is not
+/// @param readLifetimeMillis longest life of one that is not; each of its statements has a lifetime
 /// @param restMillis rest before something undelivered is sent again
 /// @param pieceKeysMax keys of one prepare or resolve message
 /// @param pieceBytesMax bytes of one prepare message, unless one write is larger

@@ -439,24 +439,6 @@ class CoordinatorTest {
   }
 
   @Test
-  void aCommitWithoutAnAnswerIsAmbiguousInTheEnd() {
-    CoordinatorConfig short_ =
-        new CoordinatorConfig(
-            100, 1_000, 10, 1, 100, 10, 0, 60_000, 500, 500, 10, 100, 10_000, 4, 4, 2);
-    FakeCluster cut = new FakeCluster(short_);
-    Session txn = cut.begin(Isolation.SERIALIZABLE);
-    txn.say(put("a1", "x"));
-    cut.shardOf("a1").hold();
-    assertThat(txn.say(commit())).isNull();
-
-    cut.pass(700);
-
-    assertThat(txn.last())
-        .isInstanceOfSatisfying(
-            Answer.Ambiguous.class, a -> assertThat(a.txn().anchor()).isEqualTo(Key.of("a1")));
-  }
-
-  @Test
   void aRouterThatDiesAtAnyPointLeavesNothingLockedForLongAndNothingHalfVisible() {
     int sends = 0;
     boolean died = true;

@@ -1,0 +1,52 @@
+package io.halcyon.txn.coordinator;
+
+import static io.halcyon.txn.coordinator.Said.get;
+import static io.halcyon.txn.coordinator.Said.put;
+import static io.halcyon.txn.fake.FakeCluster.commit;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.txn.fake.FakeCluster;
+import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.record.Key;
+import org.junit.jupiter.api.Test;
+
+/// What becomes of a transaction whose shard does not answer.
+class LifetimeTest {
+  private static final long LIFETIME = 500;
+
+  private final FakeCluster cluster =
+      new FakeCluster(
+          new CoordinatorConfig(
+              100, 1_000, 10, 1, 100, 10, 0, 60_000, LIFETIME, 60_000, 10, 100, 10_000, 4, 4, 2));
+  private final Session txn = cluster.begin(Isolation.SERIALIZABLE);
+
+  @Test
+  void aCommitWithoutAnAnswerIsAmbiguousInTheEnd() {
+    txn.say(put("a1", "x"));
+    cluster.shardOf("a1").hold();
+    assertThat(txn.say(commit())).isNull();
+
+    cluster.pass(LIFETIME + 200);
+
+    assertThat(txn.last())
+        .isInstanceOfSatisfying(
+            Answer.Ambiguous.class, a -> assertThat(a.txn().anchor()).isEqualTo(Key.of("a1")));
+  }
+
+  @Test
+  void aReaderLivesLongerButDoesNotWaitLonger() {
+    cluster.pass(2 * LIFETIME);
+    // It must wait for an entry that is never committed.
+    cluster.shardOf("b1").hold();
+    Session writer = cluster.begin(Isolation.SERIALIZABLE);
+    writer.say(put("b1", "x"));
+    writer.say(commit());
+    assertThat(txn.say(get("b1"))).isNull();
+
+    cluster.pass(LIFETIME + 200);
+
+    assertThat(txn.last())
+        .isInstanceOfSatisfying(
+            Answer.Failed.class, f -> assertThat(f.reason()).isEqualTo(Answer.Reason.TIMEOUT));
+  }
+}
