@@ -58,7 +58,6 @@ public final class SqlState {
   public static final String INVALID_COLUMN_DEFINITION = "42611";
   public static final String INVALID_COLUMN_REFERENCE = "42P10";
   public static final String UNDEFINED_OBJECT = "42704";
-  public static final String INVALID_CATALOG_NAME = "3D000";
   public static final String INVALID_SCHEMA_NAME = "3F000";
   public static final String WINDOWING_ERROR = "42P20";
   public static final String PROGRAM_LIMIT_EXCEEDED = "54000";

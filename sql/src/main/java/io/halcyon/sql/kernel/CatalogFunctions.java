@@ -105,7 +105,8 @@ final class CatalogFunctions {
         .forEach((name, what) ->
             table.any(name, (a, session) -> session.services().bytesOf((Long) of(a[0]), what)));
     table.twoIn("pg_relation_size", CatalogFunctions::forkBytes);
-    table.oneIn("pg_database_size_name", CatalogFunctions::databaseBytes);
+    // Every name is that of the one database.
+    table.any("pg_database_size_name", (_, session) -> session.services().databaseBytes());
     table.oneIn(
         "pg_database_size_oid",
         (Long oid, SessionContext session) ->
@@ -119,14 +120,6 @@ final class CatalogFunctions {
     }
     Long bytes = session.services().bytesOf(relation, Measured.ITSELF);
     return bytes == null || fork.equals("main") ? bytes : Long.valueOf(0);
-  }
-
-  private static long databaseBytes(String name, SessionContext session) {
-    if (!name.equals(session.database())) {
-      throw new SqlError(
-          SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist".formatted(name));
-    }
-    return session.services().databaseBytes();
   }
 
   private static void comments(KernelTable table) {

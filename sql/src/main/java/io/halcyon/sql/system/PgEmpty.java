@@ -35,7 +35,6 @@ final class PgEmpty {
           "pg_catalog.pg_shseclabel",
           "pg_catalog.pg_statistic_ext",
           "pg_catalog.pg_subscription",
-          "pg_catalog.pg_tablespace",
           "pg_catalog.pg_transform",
           "pg_catalog.pg_trigger",
           "pg_catalog.pg_ts_config",

@@ -20,6 +20,7 @@ final class PgServer {
   static final long PG_CATALOG = 11;
   static final long DEFAULT_COLLATION = 100;
   private static final long INFORMATION_SCHEMA = 13_000;
+  private static final long TABLESPACE = 1663;
 
   private PgServer() {}
 
@@ -27,6 +28,13 @@ final class PgServer {
     return List.of(
         SystemTable.of("pg_catalog.pg_namespace", PgServer::schemas),
         SystemTable.of("pg_catalog.pg_database", PgServer::databases),
+        SystemTable.of(
+            "pg_catalog.pg_tablespace",
+            (_, _, rows) ->
+                rows.next()
+                    .set("oid", TABLESPACE)
+                    .set("spcname", "pg_default")
+                    .set("spcowner", OWNER)),
         SystemTable.of("pg_catalog.pg_roles", RoleRows::roles),
         SystemTable.of("pg_catalog.pg_user", RoleRows::users),
         SystemTable.of("pg_catalog.pg_auth_members", RoleRows::members),
@@ -80,7 +88,7 @@ final class PgServer {
             .set("datistemplate", false)
             .set("datallowconn", true)
             .set("datconnlimit", -1)
-            .set("dattablespace", 1663)
+            .set("dattablespace", TABLESPACE)
             .set("datcollate", "C")
             .set("datctype", "C.UTF-8");
   }

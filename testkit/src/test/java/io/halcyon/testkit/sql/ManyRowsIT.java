@@ -194,6 +194,13 @@ class ManyRowsIT {
             pg_relation_size('sized', 'fsm'), pg_table_size('pg_class'), pg_table_size(1) is null
           """;
       assertThat(ask(connection, sizes)).containsExactly("t,t,t,t,t,0,0,0,t");
+      // As psql's \l+ asks.
+      assertThat(
+              ask(
+                  connection,
+                  "select spcname, pg_database_size(d.oid) > 0 from pg_database d"
+                      + " join pg_tablespace t on dattablespace = t.oid"))
+          .containsExactly("pg_default,t");
       ask(connection, "drop table sized, tiny");
     }
   }
