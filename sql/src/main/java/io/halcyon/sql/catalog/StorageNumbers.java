@@ -175,6 +175,11 @@ public final class StorageNumbers {
     return new Unused(dropped.number(), dropped.index(), false, seen);
   }
 
+  /// Returns whether anything may be unused; cheaper than a transaction.
+  public static boolean mayBeUnused(Storage storage) {
+    return storage.mayHave(CatalogIndex.UNUSED.key().toBytes());
+  }
+
   /// Returns all that is unused.
   public static List<Unused> all(StorageTransaction transaction) {
     List<Unused> all = new ArrayList<>();

@@ -50,7 +50,8 @@ public final class Jobs implements AutoCloseable {
     this.engine = engine;
   }
 
-  /// Begins to carry on the jobs of processes that have ended. Never blocks.
+  /// Begins to carry on the jobs of processes that have ended, and to see to the upkeep. Never
+  /// blocks.
   public void start() {
     Thread.ofVirtual().name("halcyon-sql-jobs").start(this::search);
   }
@@ -60,8 +61,11 @@ public final class Jobs implements AutoCloseable {
       while (!closed.await(length().toMillis() / SEARCHES, TimeUnit.MILLISECONDS)) {
         try {
           adoptOrphans();
+          engine.upkeep().removeUnusedIfIdle();
         } catch (HalcyonException | SqlError e) {
-          log.atDebug().addKeyValue("problem", e.getMessage()).log("jobs could not be looked for");
+          log.atDebug()
+              .addKeyValue("problem", e.getMessage())
+              .log("jobs and unused keys could not be looked for");
         }
       }
     } catch (InterruptedException e) {

@@ -19,9 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What is done now and then while SQL is used: removes keys to which no catalog leads any more,
-/// and analyzes tables that have changed much. Every router does it; that two do it at once is
-/// harmless. Thread-safe.
+/// What is done now and then: removes keys to which no catalog leads any more, and analyzes tables
+/// that have changed much. Every router does it; that two do it at once is harmless. Thread-safe.
 final class Upkeep {
   private static final Logger log = LoggerFactory.getLogger(Upkeep.class);
   private static final Duration PAUSE = Duration.ofSeconds(60);
@@ -50,6 +49,19 @@ final class Upkeep {
   void used() {
     if (clock.monotonicNanos() - dueNanos >= 0 && underWay.compareAndSet(false, true)) {
       Thread.ofVirtual().name("halcyon-sql-upkeep").start(this::run);
+    }
+  }
+
+  /// Removes what is unused, if nobody has used SQL for a while: who drops a table to make room may
+  /// not come back. Blocks.
+  void removeUnusedIfIdle() {
+    long now = clock.monotonicNanos();
+    if (now - dueNanos >= PAUSE.toNanos()) {
+      // Still due for whoever comes.
+      dueNanos = now;
+      if (StorageNumbers.mayBeUnused(storage)) {
+        removeUnused();
+      }
     }
   }
 

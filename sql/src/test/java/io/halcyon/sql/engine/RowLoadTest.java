@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.testing.FakeClock;
 import io.halcyon.sql.catalog.CatalogIndex;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.StorageNumbers.Unused;
@@ -13,6 +14,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -199,6 +201,18 @@ class RowLoadTest {
     assertThat(StorageNumbers.dated(sql.storage, dropped, 77).at()).isEqualTo(77);
     var _ = StorageNumbers.dated(sql.storage, dropped, 99);
     assertThat(unused()).extracting(Unused::at).containsExactly(77L);
+  }
+
+  @Test
+  void whatIsDroppedIsRemovedThoughNobodyUsesSql() {
+    sql.run("drop table big");
+    FakeClock clock = new FakeClock();
+    Upkeep idle = new StoredEngine(sql.storage, EngineConfig.DEFAULT, clock).upkeep();
+    idle.removeUnusedIfIdle();
+    assertThat(unused()).hasSize(1);
+    clock.advance(Duration.ofMinutes(2));
+    idle.removeUnusedIfIdle();
+    assertThat(unused()).isEmpty();
   }
 
   @Test
