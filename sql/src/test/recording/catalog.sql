@@ -49,6 +49,7 @@ select c.oid, n.nspname, c.relname, c.relkind,
   join pg_type b on b.oid = case when t.typtype = 'd' then t.typbasetype else t.oid end
  where c.relkind in ('r', 'v')
    and (n.nspname = 'pg_catalog' and c.relname !~ '^pg_(stat_|statio_(all_[^t]|sys|user)|stats|statistic$|statistic_ext_data|largeobject$|ts_config_map|config|hba|ident|file|backend|shmem|authid|shadow|timezone|replication|parameter|shdep)'
+     or c.relname in ('pg_replication_slots', 'pg_stat_all_tables', 'pg_stat_replication', 'pg_stat_user_tables', 'pg_stats', 'pg_timezone_names')
      or n.nspname = 'information_schema' and c.relname !~ '^_pg|^sql_|_options$|usage_priv|udt_priv|foreign_|user_mapping|role_(col|rout|udt|usa)|routine_|transforms|character|collation')
  group by c.oid, n.nspname, c.relname, c.relkind
  order by n.nspname, c.relname;

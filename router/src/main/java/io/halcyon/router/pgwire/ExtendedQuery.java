@@ -8,15 +8,16 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.parser.Script;
+import io.halcyon.sql.session.ClientParameters;
 import io.halcyon.sql.session.Cursor;
 import io.halcyon.sql.session.KeptByName;
+import io.halcyon.sql.session.OwnStatements;
 import io.halcyon.sql.session.Scripts;
+import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.ClientText;
-import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,12 +51,20 @@ final class ExtendedQuery {
   ///
   /// @param statement null if the text has none
   /// @param prepared null for what the session itself runs
-  /// @param shelved the types of its parameters, if nothing else is kept but its text
+  /// @param shelved whether nothing is kept but its text and the types of its parameters
   private record Parsed(
-      String sql,
+      NamedStatement named,
       @Nullable Statement statement,
       @Nullable Prepared prepared,
-      @Nullable List<SqlType> shelved) {}
+      boolean shelved) {
+    String sql() {
+      return named.text();
+    }
+
+    List<SqlType> parameters() {
+      return named.parameters();
+    }
+  }
 
   /// A statement with its parameters.
   private static final class Portal {
@@ -77,8 +86,9 @@ final class ExtendedQuery {
     this.client = client;
     this.reader = reader;
     this.open = open;
-    this.statements = session.named().ofProtocol();
+    this.statements = session.named().ofProtocol(Parsed::named);
     this.portals = session.named().portals();
+    session.own().fetchAlsoFrom(this::rowsOf);
   }
 
   /// Returns the text of the statement that was last spoken of.
@@ -93,13 +103,7 @@ final class ExtendedQuery {
     int count = message.int16();
     List<SqlType> declared = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      int oid = message.int32();
-      SqlType type = oid == 0 ? Types.UNKNOWN : Types.find(oid);
-      if (type == null) {
-        throw new SqlError(
-            SqlState.UNDEFINED_OBJECT, "type with OID %d does not exist".formatted(oid));
-      }
-      declared.add(type);
+      declared.add(ClientParameters.type(message.int32(), session));
     }
     Parsed parsed = parse(name, sql, declared);
     untold = name.isEmpty() ? parsed : null;
@@ -121,10 +125,16 @@ final class ExtendedQuery {
     Statement statement = script.parts().isEmpty() ? null : script.statements().getFirst();
     boolean failed = session.state() == SqlSession.State.FAILED;
     Prepared prepared =
-        statement == null || (failed && SqlSession.isOwn(statement))
+        statement == null || (failed && OwnStatements.isOne(statement))
             ? null
             : session.prepare(statement, declared);
-    Parsed parsed = new Parsed(sql, statement, prepared, null);
+    List<SqlType> types = List.of();
+    if (statement != null) {
+      types =
+          prepared == null ? session.own().parameters(statement, declared) : prepared.parameters();
+    }
+    NamedStatement named = new NamedStatement(name, sql, session.statementMicros(), types, false);
+    Parsed parsed = new Parsed(named, statement, prepared, false);
     // What is made of the unnamed one has the room of its request.
     statements.put(name, parsed, name.isEmpty() ? sql.length() : PreparedMemory.estimate(sql));
     return parsed;
@@ -136,7 +146,12 @@ final class ExtendedQuery {
     Parsed parsed = statement(name);
     int[] given = formats(message);
     int count = message.int16();
-    List<SqlType> types = parsed.prepared() == null ? List.of() : parsed.prepared().parameters();
+    if (given.length > 1 && given.length != count) {
+      throw new SqlError(
+          SqlState.PROTOCOL_VIOLATION,
+          "bind message has %d parameter formats but %d parameters".formatted(given.length, count));
+    }
+    List<SqlType> types = parsed.parameters();
     if (count != types.size()) {
       throw new SqlError(
           SqlState.PROTOCOL_VIOLATION,
@@ -150,6 +165,13 @@ final class ExtendedQuery {
       parameters[i] = bytes == null ? null : parameter(types.get(i), bytes, format);
     }
     int[] results = formats(message);
+    Prepared prepared = parsed.prepared();
+    if (results.length > 1 && prepared != null && results.length != prepared.columns().size()) {
+      throw new SqlError(
+          SqlState.PROTOCOL_VIOLATION,
+          "bind message has %d result formats but query has %d columns"
+              .formatted(results.length, prepared.columns().size()));
+    }
     close(portals.remove(portal));
     long bytes = portal.isEmpty() ? 0 : PORTAL_BYTES + 2L * message.size();
     portals.put(portal, new Portal(parsed, parameters, results), bytes);
@@ -169,11 +191,9 @@ final class ExtendedQuery {
   }
 
   private Object parameter(SqlType type, byte[] bytes, int format) {
-    if (format == 1) {
-      return BinaryFormats.read(type, bytes);
-    }
-    String value = ClientText.of(bytes);
-    return TextFormats.read(type, -1, value, session.context());
+    return format == 1
+        ? BinaryFormats.read(type, bytes)
+        : ClientParameters.value(type, ClientText.of(bytes), session);
   }
 
   private Parsed statement(String name) {
@@ -186,8 +206,7 @@ final class ExtendedQuery {
               : "prepared statement \"%s\" does not exist".formatted(name));
     }
     text = parsed.sql();
-    List<SqlType> shelved = parsed.shelved();
-    return shelved == null ? parsed : parse(name, parsed.sql(), shelved);
+    return parsed.shelved() ? parse(name, parsed.sql(), parsed.parameters()) : parsed;
   }
 
   private Portal portal(String name) {
@@ -200,13 +219,29 @@ final class ExtendedQuery {
     return portal;
   }
 
+  /// Reads whether a message is about a statement, rather than a portal.
+  private static boolean ofStatement(Message message) {
+    int kind = message.int8();
+    if (kind != 'S' && kind != 'P') {
+      throw new SqlError(SqlState.PROTOCOL_VIOLATION, "invalid message subtype " + kind);
+    }
+    return kind == 'S';
+  }
+
   void describe(Message message) throws IOException {
-    boolean ofStatement = message.int8() == 'S';
+    boolean ofStatement = ofStatement(message);
     String name = message.text();
+    // To the protocol a cursor that was declared is a portal.
+    List<OutputColumn> ofCursor =
+        ofStatement || portals.get(name) != null ? null : session.own().columnsOfCursor(name);
+    if (ofCursor != null) {
+      client.describe(ofCursor, new int[0]);
+      return;
+    }
     Portal portal = ofStatement ? null : portal(name);
     Parsed parsed = portal == null ? statement(name) : portal.parsed;
     if (ofStatement) {
-      client.parameters(parsed.prepared() == null ? List.of() : parsed.prepared().parameters());
+      client.parameters(parsed.parameters());
     }
     if (portal != null && mayWait(portal)) {
       owed = portal;
@@ -245,7 +280,7 @@ final class ExtendedQuery {
       return prepared.returnsRows() ? prepared.columns() : null;
     }
     Statement statement = parsed.statement();
-    List<OutputColumn> columns = statement == null ? List.of() : session.columnsOfOwn(statement);
+    List<OutputColumn> columns = statement == null ? List.of() : session.own().columns(statement);
     return columns.isEmpty() ? null : columns;
   }
 
@@ -273,7 +308,7 @@ final class ExtendedQuery {
     client.use(portal.formats, !described);
     Prepared prepared = portal.parsed.prepared();
     if (prepared == null) {
-      session.runOwn(statement, client);
+      session.own().run(statement, portal.parsed.parameters(), portal.parameters, client);
     } else if (portal.cursor == null
         && !portal.over
         && most <= 0
@@ -290,14 +325,17 @@ final class ExtendedQuery {
 
   private void run(Portal portal, Prepared prepared, long most, boolean described) {
     session.requireSound();
-    Cursor cursor = portal.cursor;
-    if (cursor == null) {
-      if (portal.over) {
+    if (portal.over) {
+      if (!prepared.returnsRows()) {
         throw new SqlError(
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "portal cannot be run anymore");
       }
-      cursor = new Cursor(session.open(prepared, portal.parameters, described));
-      portal.cursor = cursor;
+      client.done("SELECT 0");
+      return;
+    }
+    boolean first = portal.cursor == null;
+    Cursor cursor = opened(portal, prepared, described);
+    if (first) {
       client.columns(cursor.columns());
     }
     long count = 0;
@@ -315,6 +353,22 @@ final class ExtendedQuery {
     client.plain('s');
   }
 
+  private Cursor opened(Portal portal, Prepared prepared, boolean described) {
+    if (portal.cursor == null) {
+      portal.cursor = new Cursor(session.open(prepared, portal.parameters, described));
+    }
+    return portal.cursor;
+  }
+
+  /// Returns the rows of a portal for `FETCH` and `MOVE`; null if none of that name has any left.
+  private @Nullable Cursor rowsOf(String name) {
+    Portal portal = portals.get(name);
+    Prepared prepared = portal == null || portal.over ? null : portal.parsed.prepared();
+    return portal == null || prepared == null || !prepared.returnsRows()
+        ? null
+        : opened(portal, prepared, true);
+  }
+
   private static void close(@Nullable Portal portal) {
     if (portal != null) {
       portal.over = true;
@@ -327,7 +381,7 @@ final class ExtendedQuery {
   }
 
   void close(Message message) {
-    boolean ofStatement = message.int8() == 'S';
+    boolean ofStatement = ofStatement(message);
     String name = message.text();
     if (ofStatement) {
       var _ = statements.remove(name);
@@ -345,7 +399,7 @@ final class ExtendedQuery {
     Parsed unnamed = statements.get("");
     Prepared prepared = unnamed == null ? null : unnamed.prepared();
     if (unnamed != null && prepared != null && unnamed.sql().length() > UNNAMED_CHARS_MAX) {
-      statements.replace("", new Parsed(unnamed.sql(), null, null, prepared.parameters()));
+      statements.replace("", new Parsed(unnamed.named(), null, null, true));
     }
     text = "";
   }

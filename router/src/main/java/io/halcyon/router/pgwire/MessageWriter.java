@@ -17,12 +17,18 @@ final class MessageWriter {
   private byte[] buffer = new byte[FIRST_BYTES];
   private int length;
   private int start;
+  private boolean unfinished;
 
   MessageWriter(OutputStream out) {
     this.out = out;
   }
 
+  /// Begins a message, in the place of one that has not been ended: making that has failed.
   MessageWriter begin(char type) {
+    if (unfinished) {
+      length = start - 1;
+    }
+    unfinished = true;
     room(5);
     buffer[length++] = (byte) type;
     start = length;
@@ -64,6 +70,7 @@ final class MessageWriter {
 
   /// Ends the message.
   void end() {
+    unfinished = false;
     set(start, length - start);
     if (length >= FLUSH_BYTES) {
       flush();

@@ -235,9 +235,7 @@ final class PostgresConnection implements OpenSession.Control {
 
   private void greet(WireClient client, Settings settings) {
     writer.begin('R').int32(0).end();
-    for (String name : Settings.REPORTED) {
-      client.setting(name, settings.get(name));
-    }
+    settings.tell(client);
     writer.begin('K').int32(processId).int32(secret).end();
     client.ready('I');
   }
@@ -338,6 +336,9 @@ final class PostgresConnection implements OpenSession.Control {
           case 'C' -> extended.close(message);
           case 'H' -> client.flush();
           case 'S' -> sync();
+          case 'F' ->
+              throw SqlError.unsupported("calling a function by the fast path")
+                  .withHint("There are no large objects; use bytea.");
           case 'd', 'c', 'f' -> {
             // What is left of a copy that has failed.
           }
@@ -366,6 +367,7 @@ final class PostgresConnection implements OpenSession.Control {
         failed(message, new SqlError(SqlState.INTERNAL_ERROR, "internal error: " + e), sql);
       }
       if (isLast(message)) {
+        session.settings().tell(client);
         open.idle(extended.hasCursors());
         deliveries.ready(state());
       }
@@ -374,7 +376,7 @@ final class PostgresConnection implements OpenSession.Control {
 
     /// Returns whether the client is told, after a message, that it may say something new.
     private static boolean isLast(Message message) {
-      return message.type() == 'Q' || message.type() == 'S';
+      return message.type() == 'Q' || message.type() == 'S' || message.type() == 'F';
     }
 
     private void failed(Message message, SqlError error, String sql) {
@@ -386,6 +388,8 @@ final class PostgresConnection implements OpenSession.Control {
         client.skipToSync(false);
       } else {
         client.skipToSync(true);
+        // The Flush that a client may have sent in order to hear of it is skipped, too.
+        client.flush();
       }
     }
 

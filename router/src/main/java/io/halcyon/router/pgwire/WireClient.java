@@ -1,6 +1,7 @@
 package io.halcyon.router.pgwire;
 
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Notification;
@@ -137,7 +138,17 @@ final class WireClient implements Client {
       field('d', subject.dataType());
       field('n', subject.constraint());
     }
+    field('R', routine(error));
     writer.int8(0).end();
+  }
+
+  /// Drivers know by the name of PostgreSQL's routine that they are to prepare a statement anew.
+  /// Without it, one that returns `*` would fail for good once its table has got a column.
+  private static @Nullable String routine(SqlError error) {
+    if (error.sqlState().equals(SqlState.INVALID_SQL_STATEMENT_NAME)) {
+      return "FetchPreparedStatement";
+    }
+    return error.message().equals(Prepared.RESULT_CHANGED) ? "RevalidateCachedQuery" : null;
   }
 
   private void field(char name, @Nullable String value) {

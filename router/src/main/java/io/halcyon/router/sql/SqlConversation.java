@@ -212,7 +212,7 @@ public final class SqlConversation implements OpenSession.Control {
       SqlSession session = shown.session();
       MessageClient client = new MessageClient(outlet, this::nextOfCopy, session::context);
       client.answers(first.getId(), false);
-      Settings.REPORTED.forEach(name -> client.setting(name, settings.get(name)));
+      settings.tell(client);
       send(first.getId(), SqlEnd.getDefaultInstance());
       answerAll(session, shown, client);
     }
@@ -330,6 +330,7 @@ public final class SqlConversation implements OpenSession.Control {
         session.answered();
       }
     }
+    session.settings().tell(client);
     shown.idle(false);
     send(id, end.setTransaction(transaction(session)).build());
   }
@@ -340,8 +341,8 @@ public final class SqlConversation implements OpenSession.Control {
     } else {
       Parameters parameters = new Parameters(execute.getParametersList());
       session.query(
-          statements.get(execute.getSql(), parameters.declared()),
-          types -> parameters.values(types, session.context()),
+          statements.get(execute.getSql(), parameters.declared(session)),
+          types -> parameters.values(types, session),
           client);
     }
   }
@@ -354,7 +355,7 @@ public final class SqlConversation implements OpenSession.Control {
     var statement = script.statements().getFirst();
     Prepared prepared = session.prepare(statement, List.of());
     List<OutputColumn> columns =
-        prepared == null ? session.columnsOfOwn(statement) : prepared.columns();
+        prepared == null ? session.own().columns(statement) : prepared.columns();
     SqlDescription.Builder description =
         SqlDescription.newBuilder()
             .addAllColumns(RowMessages.describe(columns).getColumnsList())

@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.SortItem;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Order;
 import java.util.ArrayList;
@@ -28,7 +29,10 @@ final class AggregateBinder {
     Function function = choice.function();
     requireForm(call, function, given);
     CallBinder.Arguments arguments = expressions.calls().arguments(choice, given, call.at());
-    List<BoundExpression> values = arguments.values();
+    List<BoundExpression> values =
+        function.kind() == Function.Kind.HYPOTHETICAL_SET_AGGREGATE
+            ? unified(arguments.values(), direct, call)
+            : arguments.values();
     boolean ordered = function.kind() != Function.Kind.AGGREGATE;
     int directCount = ordered ? Math.min(direct, values.size()) : 0;
     List<BoundExpression> aggregated = List.copyOf(values.subList(directCount, values.size()));
@@ -58,6 +62,28 @@ final class AggregateBinder {
         ? aggregate
         : new BoundExpression.OuterAggregate(
             call.at(), levels, (BoundExpression.Aggregate) BoundTrees.raise(aggregate, -levels));
+  }
+
+  /// Brings each value of a hypothetical row and the key that it is compared with to one type:
+  /// `unify_hypothetical_args` of PostgreSQL's `parse_func.c`.
+  private List<BoundExpression> unified(
+      List<BoundExpression> values, int direct, Expression.Call call) {
+    if (values.size() != 2 * direct) {
+      throw new SqlError(
+          SqlState.UNDEFINED_FUNCTION,
+          "%s needs as many hypothetical arguments as ordering columns"
+              .formatted(call.function().last()),
+          call.at());
+    }
+    List<BoundExpression> unified = new ArrayList<>(values);
+    for (int i = 0; i < direct; i++) {
+      List<BoundExpression> pair = List.of(values.get(direct + i), values.get(i));
+      SqlType common = context.coercion.commonType(pair, "WITHIN GROUP");
+      pair = context.coercion.allToCommon(pair, common, "WITHIN GROUP");
+      unified.set(direct + i, pair.getFirst());
+      unified.set(i, pair.getLast());
+    }
+    return unified;
   }
 
   /// Returns how many levels up the query is whose rows are aggregated: the nearest that a column

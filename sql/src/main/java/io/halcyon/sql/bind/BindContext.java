@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
@@ -46,5 +47,11 @@ final class BindContext {
     this.coercion = new Coercion(session, parameters);
     this.operators = new OperatorBinder(catalog, coercion);
     this.types = new TypeBinder(catalog);
+  }
+
+  /// See {@link io.halcyon.sql.session.SessionServices#variable}. Only a statement's own text knows
+  /// variables: not that of a view, a default or a check.
+  @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return targets == null || view != 0 ? null : session.services().variable(name, required, at);
   }
 }

@@ -35,6 +35,11 @@ enum Clause {
     return words;
   }
 
+  /// Returns whether a function may return rows anywhere in it.
+  boolean allowsSets() {
+    return this == SELECT || this == ORDER_BY || this == GROUP_BY || this == DISTINCT_ON;
+  }
+
   boolean allowsAggregates() {
     return switch (this) {
       case SELECT, HAVING, ORDER_BY, DISTINCT_ON, WINDOW -> true;

@@ -96,7 +96,7 @@ final class ExpressionBinder {
   /// Requires that a function may return rows here.
   void requireSetAllowed(Position at) {
     boolean outermost = clause == Clause.FROM_FUNCTION && callDepth == 0;
-    if (outermost || clause == Clause.SELECT || clause == Clause.ORDER_BY) {
+    if (outermost || clause.allowsSets()) {
       return;
     }
     if (clause == Clause.FROM_FUNCTION) {
@@ -318,8 +318,20 @@ final class ExpressionBinder {
           SqlState.SYNTAX_ERROR, "row expansion via \"*\" is not supported here", at);
     }
     @Nullable BoundExpression column = reference.star() ? null : scope.find(parts, at);
+    BoundExpression variable =
+        reference.star() ? null : context.variable(parts, column == null, at);
+    if (column != null && variable != null) {
+      throw new SqlError(
+              SqlState.AMBIGUOUS_COLUMN,
+              "column reference \"%s\" is ambiguous".formatted(String.join(".", parts)),
+              at)
+          .withDetail("It could refer to either a PL/pgSQL variable or a table column.");
+    }
     if (column != null) {
       return column;
+    }
+    if (variable != null) {
+      return variable;
     }
     if (parts.size() == 1) {
       @Nullable BoundExpression whole = scope.wholeRow(parts.getFirst(), at);

@@ -5,6 +5,7 @@ import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.TypeDetails.Field;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Row;
@@ -55,6 +56,28 @@ final class RowFields {
           made;
       default -> null;
     };
+  }
+
+  /// Returns all fields of a row, as for `(row).*`.
+  ///
+  /// @throws SqlError 42809 if it is no row, 0A000 if it has come through a subquery or a function
+  ///   that does not tell what its fields are
+  static List<Scope.Named> all(BoundExpression row) {
+    List<Scope.Named> all = new ArrayList<>();
+    BoundExpression.RowConstructor made = constructor(row);
+    if (made != null) {
+      made.fields()
+          .forEach(field -> all.add(new Scope.Named(made.names().get(all.size()), field, "")));
+    } else if (row.type().details() instanceof TypeDetails.Fields(var fields)) {
+      fields.forEach(
+          field -> all.add(new Scope.Named(field.name(), select(row, field, all.size()), "")));
+    } else if (row.type().equals(Types.RECORD)) {
+      throw SqlError.unsupported("expansion of a row whose fields are not known", row.at());
+    } else {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE, "type %s is not composite".formatted(row.type()));
+    }
+    return all;
   }
 
   /// Returns the columns of a subquery's only row, as of `(a, b) = (SELECT …)`: NULL if it has

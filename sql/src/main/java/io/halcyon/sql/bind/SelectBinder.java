@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.ast.Accessor;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
@@ -207,6 +208,14 @@ final class SelectBinder {
       star(reference, outputs);
       return;
     }
+    if (item.expression() instanceof Expression.Indirection(var at, var base, var path)
+        && path.getLast() instanceof Accessor.AllFields) {
+      List<Accessor> before = path.subList(0, path.size() - 1);
+      Expression row = before.isEmpty() ? base : new Expression.Indirection(at, base, before);
+      RowFields.all(expressions(Clause.SELECT).bind(row))
+          .forEach(field -> outputs.add(field.name(), field.expression(), null));
+      return;
+    }
     BoundExpression bound = expressions(Clause.SELECT).bind(item.expression());
     outputs.add(ColumnNames.of(item), bound, item.expression());
   }
@@ -349,8 +358,11 @@ final class SelectBinder {
     if (!groups) {
       return windowed(input, outputs, outputs.expressions);
     }
-    Grouping grouping = new Grouping(input, keys.keys(), keys.sets());
-    List<BoundExpression> rewritten = grouping.rewrite(all);
+    // Functions that return sets are called before rows are grouped by what they give.
+    SetCalls ofKeys = new SetCalls(input);
+    List<BoundExpression> plainKeys = ofKeys.call(keys.keys());
+    Grouping grouping = new Grouping(ofKeys.rows(), plainKeys, keys.sets());
+    List<BoundExpression> rewritten = grouping.rewrite(ofKeys.over(all));
     BoundQuery group = grouping.over();
     if (having != null) {
       group = new BoundQuery.Filter(group, rewritten.getLast());

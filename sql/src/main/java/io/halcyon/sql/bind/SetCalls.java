@@ -5,50 +5,70 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.TypeDetails;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Set-returning functions in a select list: each row of the input with the rows that these give
-/// for it, side by side, the shorter ones filled up with NULLs; with none if all are empty.
+/// for it, side by side, the shorter ones filled up with NULLs; with none if all are empty. Calls
+/// whose arguments have such calls come in a later round, over the rows of these
+/// (`split_pathtarget_at_srfs` of PostgreSQL's `tlist.c`).
 final class SetCalls {
-  private final BoundQuery input;
-  private final int width;
-  private final List<BoundExpression.Call> calls = new ArrayList<>();
-  private int setWidth;
+  // What stands for each call that has been made.
+  private final Map<BoundExpression, BoundExpression> results = new HashMap<>();
+  private BoundQuery rows;
 
   SetCalls(BoundQuery input) {
-    this.input = input;
-    this.width = input.columns().size();
+    this.rows = input;
+  }
+
+  /// Returns the input with what the calls so far give, behind its own columns.
+  BoundQuery rows() {
+    return rows;
   }
 
   /// Returns expressions over the input and what the set-returning functions in them give.
   BoundQuery project(List<OutputColumn> columns, List<BoundExpression> expressions) {
-    List<BoundExpression> rewritten = expressions.stream().map(this::rewrite).toList();
-    if (calls.isEmpty()) {
-      return new BoundQuery.Project(input, columns, List.copyOf(expressions));
-    }
-    List<OutputColumn> sets = new ArrayList<>();
-    List<BoundExpression> raised = new ArrayList<>();
-    for (BoundExpression.Call call : calls) {
-      sets.addAll(columnsOf(call));
-      raised.add(BoundTrees.raise(call, 1));
-    }
-    BoundQuery functions =
-        new BoundQuery.FunctionScan(List.copyOf(sets), List.copyOf(raised), false);
-    return new BoundQuery.Project(
-        BoundQuery.Join.of(BoundQuery.Join.Kind.INNER, input, functions, null, true),
-        columns,
-        rewritten);
+    List<BoundExpression> rewritten = call(expressions);
+    return new BoundQuery.Project(rows, columns, rewritten);
   }
 
-  private BoundExpression rewrite(BoundExpression expression) {
-    if (expression instanceof BoundExpression.Call call && call.function().returnsSet()) {
-      requireSimple(call);
-      int first = width + setWidth;
-      calls.add(call);
-      setWidth += columnsOf(call).size();
-      return result(call, first);
+  /// Makes the calls in expressions, and returns these over {@link #rows}.
+  List<BoundExpression> call(List<BoundExpression> expressions) {
+    List<BoundExpression> left = List.copyOf(expressions);
+    while (true) {
+      Set<BoundExpression.Call> calls = new LinkedHashSet<>();
+      left.forEach(expression -> innermost(expression, calls));
+      if (calls.isEmpty()) {
+        return left;
+      }
+      join(calls);
+      left = over(left);
     }
+  }
+
+  /// Returns expressions with the calls replaced that have been made; others stay.
+  List<BoundExpression> over(List<BoundExpression> expressions) {
+    return results.isEmpty() ? expressions : expressions.stream().map(this::over).toList();
+  }
+
+  private BoundExpression over(BoundExpression expression) {
+    if (expression instanceof BoundExpression.Aggregate) {
+      return expression;
+    }
+    BoundExpression rewritten = BoundTrees.replaceChildren(expression, this::over);
+    return isSet(rewritten) ? results.getOrDefault(rewritten, rewritten) : rewritten;
+  }
+
+  private static boolean isSet(BoundExpression expression) {
+    return expression instanceof BoundExpression.Call call && call.function().returnsSet();
+  }
+
+  /// Adds the calls that have no others in their arguments; returns whether there are any.
+  private static boolean innermost(BoundExpression expression, Set<BoundExpression.Call> calls) {
     switch (expression) {
       case BoundExpression.Case _ ->
           refuse(expression, "set-returning functions are not allowed in CASE");
@@ -56,7 +76,28 @@ final class SetCalls {
           refuse(expression, "set-returning functions are not allowed in COALESCE");
       default -> {}
     }
-    return BoundTrees.replaceChildren(expression, this::rewrite);
+    boolean within = false;
+    for (BoundExpression child : BoundTrees.children(expression)) {
+      within |= innermost(child, calls);
+    }
+    if (!within && isSet(expression)) {
+      calls.add((BoundExpression.Call) expression);
+      return true;
+    }
+    return within;
+  }
+
+  private void join(Set<BoundExpression.Call> calls) {
+    List<OutputColumn> sets = new ArrayList<>();
+    List<BoundExpression> raised = new ArrayList<>();
+    for (BoundExpression.Call call : calls) {
+      results.put(call, result(call, rows.columns().size() + sets.size()));
+      sets.addAll(columnsOf(call));
+      raised.add(BoundTrees.raise(call, 1));
+    }
+    BoundQuery functions =
+        new BoundQuery.FunctionScan(List.copyOf(sets), List.copyOf(raised), false);
+    rows = BoundQuery.Join.of(BoundQuery.Join.Kind.INNER, rows, functions, null, true);
   }
 
   private static List<OutputColumn> columnsOf(BoundExpression.Call call) {
@@ -79,17 +120,6 @@ final class SetCalls {
     return new BoundExpression.RowConstructor(call.at(), call.type(), -1, values, names);
   }
 
-  private static void requireSimple(BoundExpression.Call call) {
-    for (BoundExpression argument : call.arguments()) {
-      boolean subquery =
-          BoundTrees.find(argument, BoundExpression.Subquery.class, _ -> true) != null;
-      if (setIn(argument) != null || subquery) {
-        throw SqlError.unsupported(
-            "a set-returning function or a subquery within a set-returning function", call.at());
-      }
-    }
-  }
-
   /// @throws SqlError with a message, if a set-returning function is called in an expression
   static void refuse(BoundExpression expression, String message) {
     BoundExpression.Call set = setIn(expression);
@@ -101,7 +131,6 @@ final class SetCalls {
   }
 
   private static BoundExpression.@Nullable Call setIn(BoundExpression expression) {
-    return BoundTrees.find(
-        expression, BoundExpression.Call.class, call -> call.function().returnsSet());
+    return BoundTrees.find(expression, BoundExpression.Call.class, SetCalls::isSet);
   }
 }

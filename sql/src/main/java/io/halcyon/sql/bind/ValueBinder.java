@@ -183,8 +183,7 @@ final class ValueBinder {
         && Integer.valueOf(0).equals(first.value())) {
       return coercion.assignable(coercion.implicit(base, Types.TEXT), Types.CHAR, "a subscript");
     }
-    boolean vector = container.equals(Types.INT2VECTOR) || container.equals(Types.OIDVECTOR);
-    if (!container.isArray() && !vector) {
+    if (!container.isArray() && !Types.isVector(container)) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,
           "cannot subscript type " + container + " because it does not support subscripting",

@@ -12,6 +12,8 @@ import java.util.List;
 /// @param index number of its unique index on them
 /// @param matchFull whether `MATCH FULL`
 /// @param setColumns ids of the columns of `ON DELETE SET NULL (…)`; empty for all
+/// @param childDisabled whether rows that refer are written unchecked, after `DISABLE TRIGGER ALL`
+/// @param parentDisabled whether rows that are referred to change and go without consequences
 public record ForeignKeyDescriptor(
     int id,
     String name,
@@ -25,7 +27,9 @@ public record ForeignKeyDescriptor(
     List<Integer> setColumns,
     boolean deferrable,
     boolean initiallyDeferred,
-    boolean validated) {
+    boolean validated,
+    boolean childDisabled,
+    boolean parentDisabled) {
   public ForeignKeyDescriptor {
     columns = List.copyOf(columns);
     referenced = List.copyOf(referenced);
@@ -45,7 +49,17 @@ public record ForeignKeyDescriptor(
     return with(name, number, validated);
   }
 
+  /// Returns it as it is not enforced on one side, on both, or on neither.
+  public ForeignKeyDescriptor disabled(boolean ofChild, boolean ofParent) {
+    return with(name, index, validated, ofChild, ofParent);
+  }
+
   private ForeignKeyDescriptor with(String newName, int newIndex, boolean isValidated) {
+    return with(newName, newIndex, isValidated, childDisabled, parentDisabled);
+  }
+
+  private ForeignKeyDescriptor with(
+      String newName, int newIndex, boolean isValidated, boolean ofChild, boolean ofParent) {
     return new ForeignKeyDescriptor(
         id,
         newName,
@@ -59,6 +73,8 @@ public record ForeignKeyDescriptor(
         setColumns,
         deferrable,
         initiallyDeferred,
-        isValidated);
+        isValidated,
+        ofChild,
+        ofParent);
   }
 }

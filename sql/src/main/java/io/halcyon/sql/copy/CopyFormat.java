@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// How rows are written by `COPY`.
 ///
@@ -55,8 +56,8 @@ public record CopyFormat(
             "cannot specify %s in BINARY mode".formatted(option.name().toUpperCase(Locale.ROOT)));
       }
       switch (option.name()) {
-        case "format" -> {
-          // Has been looked at.
+        case "format", "force_quote", "force_not_null", "force_null" -> {
+          // The first has been looked at; the others need the columns, see Forced.
         }
         case "delimiter" -> delimiter = single(option);
         case "null" -> nullText = text(option);
@@ -84,7 +85,11 @@ public record CopyFormat(
   }
 
   private static String text(Option option) {
-    return switch (option.value()) {
+    return text(option, option.value());
+  }
+
+  static String text(Option option, Option.@Nullable Value value) {
+    return switch (value) {
       case Option.Word(String word) -> word;
       case Option.Reserved(String word) -> word;
       case Option.Text(String text) -> text;

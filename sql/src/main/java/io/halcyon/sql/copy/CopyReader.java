@@ -17,6 +17,7 @@ public final class CopyReader {
   private static final long ROW_BYTES_MAX = Math.min(64 << 20, ValueLimit.BYTES_MAX / 4);
 
   private final CopyFormat format;
+  private final Forced forced;
   private final Consumer<List<@Nullable String>> rows;
   private byte[] buffer = new byte[8 * 1024];
   private int length;
@@ -27,7 +28,8 @@ public final class CopyReader {
   private long line;
 
   /// @param rows is given each row; NULL is null
-  public CopyReader(CopyFormat format, Consumer<List<@Nullable String>> rows) {
+  public CopyReader(CopyFormat format, Forced forced, Consumer<List<@Nullable String>> rows) {
+    this.forced = forced;
     this.format = format;
     this.rows = rows;
     this.skipsHeader = format.header();
@@ -197,20 +199,25 @@ public final class CopyReader {
         inside = true;
         wasQuoted = true;
       } else if (c == format.delimiter()) {
-        fields.add(field(field, wasQuoted));
+        fields.add(field(field, fields.size(), wasQuoted));
         field.setLength(0);
         wasQuoted = false;
       } else {
         field.append(c);
       }
     }
-    fields.add(field(field, wasQuoted));
+    fields.add(field(field, fields.size(), wasQuoted));
     return fields;
   }
 
-  private @Nullable String field(StringBuilder field, boolean wasQuoted) {
+  private @Nullable String field(StringBuilder field, int place, boolean wasQuoted) {
     String text = field.toString();
-    return !wasQuoted && text.equals(format.nullText()) ? null : text;
+    if (!text.equals(format.nullText())) {
+      return text;
+    }
+    boolean isNull =
+        wasQuoted ? forced.nullable().contains(place) : !forced.notNull().contains(place);
+    return isNull ? null : text;
   }
 
   static SqlError malformed(String message) {

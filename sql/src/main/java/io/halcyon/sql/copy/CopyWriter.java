@@ -11,9 +11,11 @@ import java.util.List;
 /// Writes rows as `COPY TO` does. Stateless but for its settings.
 public final class CopyWriter {
   private final CopyFormat format;
+  private final Forced forced;
   private final List<OutputColumn> columns;
 
-  public CopyWriter(CopyFormat format, List<OutputColumn> columns) {
+  public CopyWriter(CopyFormat format, Forced forced, List<OutputColumn> columns) {
+    this.forced = forced;
     this.format = format;
     this.columns = columns;
   }
@@ -23,7 +25,7 @@ public final class CopyWriter {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < columns.size(); i++) {
       text.append(i == 0 ? "" : String.valueOf(format.delimiter()));
-      field(columns.get(i).name(), text);
+      field(columns.get(i).name(), false, text);
     }
     return text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
   }
@@ -39,7 +41,8 @@ public final class CopyWriter {
         if (value == null) {
           text.append(format.nullText());
         } else {
-          field(TextFormats.write(columns.get(i).type(), value, session), text);
+          String written = TextFormats.write(columns.get(i).type(), value, session);
+          field(written, forced.quote().contains(i), text);
         }
       }
       lines.add(text.append('\n').toString().getBytes(StandardCharsets.UTF_8));
@@ -47,9 +50,9 @@ public final class CopyWriter {
     return lines;
   }
 
-  private void field(String value, StringBuilder text) {
+  private void field(String value, boolean quoted, StringBuilder text) {
     if (format.csv()) {
-      csv(value, text);
+      csv(value, quoted, text);
     } else {
       plain(value, text);
     }
@@ -76,9 +79,10 @@ public final class CopyWriter {
     }
   }
 
-  private void csv(String value, StringBuilder text) {
+  private void csv(String value, boolean quoted, StringBuilder text) {
     boolean quotes =
-        value.equals(format.nullText())
+        quoted
+            || value.equals(format.nullText())
             || value.equals("\\.")
             || value.indexOf(format.delimiter()) >= 0
             || value.indexOf(format.quote()) >= 0

@@ -2,11 +2,13 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the statements of one connection: what they mean is decided here, when they are said by the
@@ -21,6 +23,9 @@ public interface EngineSession extends AutoCloseable {
   ///
   /// @param declared types of the first parameters; `unknown` where they are to be found
   Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context);
+
+  /// Answers a question about names or rights, by the catalog that {@link #prepare} would go by.
+  <T> T consult(SessionContext context, Function<SessionContext, T> question);
 
   /// Runs a prepared statement; a transaction is under way. What was prepared for an older version
   /// of the catalog is prepared anew.
@@ -57,6 +62,10 @@ public interface EngineSession extends AutoCloseable {
 
   /// Ends the transaction without effect.
   void rollback();
+
+  /// Returns memory for what a statement keeps that the session runs itself, until it is closed; it
+  /// also tells whether that is cancelled.
+  MemoryBudget memory();
 
   /// Drops all temporary tables; no transaction is under way.
   void dropTemporary();

@@ -9,6 +9,9 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Concerned;
 import io.halcyon.sql.catalog.ObjectIds;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -470,6 +473,11 @@ public final class EngineTransaction {
 
   public TableLayout layout(long id) {
     return layouts.layout(id);
+  }
+
+  /// Returns what runs a statement's queries, over stored tables and system tables.
+  Executor executor(MemoryBudget budget, @Nullable PlanRecorder recorder) {
+    return new Executor(new SystemTables(tables, this::confirmedSnapshot), budget, recorder);
   }
 
   public StoredTables tables() {

@@ -71,7 +71,9 @@ final class ExplainRunner {
     return Outcome.of(
         "EXPLAIN",
         options.columns(),
-        List.of(Explainer.rows(recorder.root(), options, measured, traffic.get())));
+        List.of(
+            Explainer.rows(
+                recorder.root(), explained.columns(), options, measured, traffic.get())));
   }
 
   private Explainer.Measured query(

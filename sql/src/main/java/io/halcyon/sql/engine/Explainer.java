@@ -23,15 +23,28 @@ import org.jspecify.annotations.Nullable;
 /// Writes plans down, as text and as JSON: PostgreSQL's `explain.c`. Stateless.
 final class Explainer {
   private static final JsonMapper JSON = new JsonMapper();
+  private static final String OUTPUT = "Output";
   private static final double NANOS = 1e6;
 
   private Explainer() {}
 
   /// What is to be shown.
-  record Options(boolean analyze, boolean costs, boolean timing, boolean summary, boolean json) {
+  ///
+  /// @param verbose whether the columns that the plan gives
+  /// @param traffic whether what was asked of shards, which here stands for PostgreSQL's buffers
+  record Options(
+      boolean analyze,
+      boolean verbose,
+      boolean costs,
+      boolean timing,
+      boolean summary,
+      boolean traffic,
+      boolean json) {
     /// @throws SqlError for what there is not
     static Options of(MaintenanceStatement.Explain explain) {
       boolean analyze = false;
+      boolean verbose = false;
+      boolean buffers = false;
       boolean costs = true;
       @Nullable Boolean timing = null;
       @Nullable Boolean summary = null;
@@ -42,7 +55,9 @@ final class Explainer {
           case "costs" -> costs = flag(option);
           case "timing" -> timing = flag(option);
           case "summary" -> summary = flag(option);
-          case "verbose", "buffers", "settings", "wal" -> {
+          case "verbose" -> verbose = flag(option);
+          case "buffers" -> buffers = flag(option);
+          case "settings", "wal" -> {
             if (flag(option)) {
               throw SqlError.unsupported(
                   "EXPLAIN option " + option.name().toUpperCase(Locale.ROOT), option.at());
@@ -60,11 +75,14 @@ final class Explainer {
         throw new SqlError(
             SqlState.INVALID_PARAMETER_VALUE, "EXPLAIN option TIMING requires ANALYZE");
       }
+      boolean summed = summary == null ? analyze : summary;
       return new Options(
           analyze,
+          verbose,
           costs,
           timing == null ? analyze : timing,
-          summary == null ? analyze : summary,
+          summed,
+          analyze && (summed || buffers),
           json);
     }
 
@@ -120,7 +138,20 @@ final class Explainer {
   record Measured(long planningNanos, long executionNanos) {}
 
   /// Returns a plan as rows.
-  static Batch rows(PlanNode root, Options options, Measured measured, Traffic traffic) {
+  ///
+  /// @param output the columns that the statement returns
+  static Batch rows(
+      PlanNode root,
+      List<OutputColumn> output,
+      Options options,
+      Measured measured,
+      Traffic traffic) {
+    if (options.verbose() && !output.isEmpty() && !root.inputs().isEmpty()) {
+      root.inputs()
+          .getFirst()
+          .details()
+          .put(OUTPUT, output.stream().map(OutputColumn::name).toList());
+    }
     List<@Nullable Object[]> rows = new ArrayList<>();
     if (options.json()) {
       rows.add(new @Nullable Object[] {json(root, options, measured, traffic)});
@@ -133,11 +164,13 @@ final class Explainer {
         lines.add(time("Planning Time: %.3f ms", measured.planningNanos()));
         if (options.analyze()) {
           lines.add(time("Execution Time: %.3f ms", measured.executionNanos()));
-          lines.add("Distribution: " + distribution(traffic));
-          lines.add(
-              "Shard Requests: %d  Retries: %d  Bytes: %d"
-                  .formatted(traffic.requests(), traffic.retries(), traffic.bytes()));
         }
+      }
+      if (options.traffic()) {
+        lines.add("Distribution: " + distribution(traffic));
+        lines.add(
+            "Shard Requests: %d  Retries: %d  Bytes: %d"
+                .formatted(traffic.requests(), traffic.retries(), traffic.bytes()));
       }
       lines.forEach(line -> rows.add(new @Nullable Object[] {line}));
     }
@@ -210,12 +243,14 @@ final class Explainer {
       whole.put("Planning Time", measured.planningNanos() / NANOS);
       if (options.analyze()) {
         whole.put("Execution Time", measured.executionNanos() / NANOS);
-        whole.put("Distribution", distribution(traffic));
-        whole.put("Shards", traffic.shards());
-        whole.put("Shard Requests", traffic.requests());
-        whole.put("Retries", traffic.retries());
-        whole.put("Bytes", traffic.bytes());
       }
+    }
+    if (options.traffic()) {
+      whole.put("Distribution", distribution(traffic));
+      whole.put("Shards", traffic.shards());
+      whole.put("Shard Requests", traffic.requests());
+      whole.put("Retries", traffic.retries());
+      whole.put("Bytes", traffic.bytes());
     }
     ArrayNode all = JSON.createArrayNode().add(whole);
     try {
@@ -239,7 +274,14 @@ final class Explainer {
       written.put("Actual Rows", perLoop(node.rows(), node));
       written.put("Actual Loops", node.loops());
     }
-    node.details().forEach((label, texts) -> written.put(label, String.join(", ", texts)));
+    node.details()
+        .forEach((label, texts) -> {
+          if (label.equals(OUTPUT)) {
+            texts.forEach(written.putArray(label)::add);
+          } else {
+            written.put(label, String.join(", ", texts));
+          }
+        });
     if (!node.inputs().isEmpty()) {
       ArrayNode inputs = written.putArray("Plans");
       node.inputs().forEach(input -> inputs.add(json(input, options)));

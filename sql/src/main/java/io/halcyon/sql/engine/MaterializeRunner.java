@@ -70,7 +70,7 @@ record MaterializeRunner(
       if (beside.snapshot().version() != now.snapshot().version()) {
         throw CatalogStore.changedMeanwhile();
       }
-      Executor executor = StoredSession.executor(beside, budget, null);
+      Executor executor = beside.executor(budget, null);
       EvaluationContext ofQuery = executor.context(evaluation.session(), parameters);
       return storing.apply(() -> executor.open(query, ofQuery));
     } finally {

@@ -45,7 +45,7 @@ final class OpenRows implements Rows {
       return;
     }
     settled = true;
-    OperatorMemory memory = budget.operator(_ -> {});
+    OperatorMemory memory = room();
     List<SqlType> types = columns().stream().map(OutputColumn::type).toList();
     SpillFile file = null;
     try {
@@ -108,6 +108,11 @@ final class OpenRows implements Rows {
   @Override
   public void hold() {
     held = true;
+  }
+
+  @Override
+  public OperatorMemory room() {
+    return budget.operator(_ -> {});
   }
 
   boolean isHeld() {

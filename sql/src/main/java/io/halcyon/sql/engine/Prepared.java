@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A statement whose meaning is decided, for any number of runs.
 public interface Prepared {
+  /// The message of {@link #asDescribed}.
+  String RESULT_CHANGED = "cached plan must not change result type";
+
   /// Returns the types of its parameters, `$1` first.
   List<SqlType> parameters();
 
@@ -31,7 +34,7 @@ public interface Prepared {
       return rows;
     }
     rows.close();
-    throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
+    throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, RESULT_CHANGED);
   }
 
   private static List<SqlType> types(List<OutputColumn> columns) {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,11 @@ public interface Rows extends AutoCloseable {
 
   /// Lets the rows outlast the commit of their transaction; they must be closed then.
   default void hold() {
+    throw new IllegalStateException("these are not the rows of a whole statement");
+  }
+
+  /// Returns room for rows that are kept to be read again, until these are closed.
+  default OperatorMemory room() {
     throw new IllegalStateException("these are not the rows of a whole statement");
   }
 

@@ -1,7 +1,8 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
@@ -9,17 +10,16 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
-import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.PrivilegeQuestion;
+import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.role.SessionRights;
 import io.halcyon.sql.session.AdvisoryLock;
 import io.halcyon.sql.session.Oversight;
@@ -28,14 +28,8 @@ import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SessionServices.SequencePosition;
 import io.halcyon.sql.session.Sessions;
 import io.halcyon.sql.statistics.TableStatistics;
-import io.halcyon.sql.system.Rights;
-import io.halcyon.sql.system.SystemTables;
-import io.halcyon.sql.system.SystemTexts;
-import io.halcyon.sql.system.ViewText;
 import io.halcyon.sql.table.IndexEntries;
 import io.halcyon.sql.text.Calendar;
-import io.halcyon.sql.type.Domain;
-import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -44,9 +38,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What functions ask of a session that has a catalog: sequences, and names of relations. The rest
-/// is asked of the session above. Owned by the session's thread.
-final class StoredServices implements SessionServices {
+/// What functions ask of a session that has a catalog: sequences, locks, rights. The rest is asked
+/// of the session above. Owned by the session's thread.
+final class StoredServices extends CatalogServices {
   private static final long PAUSE_MILLIS_MAX = 50;
 
   private final StoredEngine engine;
@@ -115,9 +109,8 @@ final class StoredServices implements SessionServices {
   }
 
   @Override
-  public long analyzedRows(long table) {
-    TableStatistics known = engine.statistics().of(table);
-    return known == null ? -1 : known.rows();
+  public @Nullable TableStatistics statistics(long table) {
+    return engine.statistics().of(table);
   }
 
   @Override
@@ -248,7 +241,13 @@ final class StoredServices implements SessionServices {
         : error.withDetail(null);
   }
 
-  private CatalogView view() {
+  @Override
+  @Nullable CatalogView seen() {
+    return catalog.get();
+  }
+
+  @Override
+  CatalogView view() {
     CatalogView now = catalog.get();
     if (now == null) {
       throw new IllegalStateException("no statement is under way");
@@ -293,138 +292,36 @@ final class StoredServices implements SessionServices {
   }
 
   @Override
-  public @Nullable Long relation(String name) {
-    List<String> parts = QuotedName.parts(name);
-    Relation found = view().find(parts);
-    if (found != null) {
-      return (long) found.id();
-    }
-    RelationDescriptor computed = view().relation(parts);
-    if (computed != null) {
-      return computed.id();
-    }
-    TableDescriptor table = view().tableOfIndex(parts);
-    if (table != null && table.index(parts.getLast()) != null) {
-      return (long) java.util.Objects.requireNonNull(table.index(parts.getLast())).id();
-    }
-    return null;
-  }
-
-  @Override
-  public boolean schemaExists(String name) {
-    return SystemTables.byName().containsKey(name) || view().snapshot().schema(name) != null;
-  }
-
-  @Override
-  public @Nullable String relationName(long oid) {
-    CatalogView seen = catalog.get();
-    if (seen == null) {
-      return null;
-    }
-    Descriptor found = seen.snapshot().find((int) oid);
-    if (!(found instanceof Relation relation)) {
-      RelationDescriptor system = SystemTables.find(oid);
-      if (system != null) {
-        boolean searched = system.schema().equals("pg_catalog");
-        return searched ? system.name() : system.schema() + "." + system.name();
-      }
-      return SystemTexts.nameOfIndex(oid, seen.searchPath(), seen.snapshot());
-    }
-    boolean visible = relation.equals(seen.find(List.of(relation.name())));
-    SchemaDescriptor schema = (SchemaDescriptor) seen.snapshot().find(relation.schema());
-    String name = QuotedName.of(relation.name());
-    return visible || schema == null ? name : QuotedName.of(schema.name()) + "." + name;
-  }
-
-  @Override
-  public @Nullable String typeName(long oid, int modifier) {
-    CatalogView seen = catalog.get();
-    SqlType type = seen == null ? null : seen.snapshot().findType((int) oid);
-    if (seen == null || type == null || oid < CatalogSnapshot.FIRST_USER_ID) {
-      return SessionServices.super.typeName(oid, modifier);
-    }
-    return SystemTexts.typeName(type, seen.searchPath(), seen.snapshot());
-  }
-
-  @Override
-  public @Nullable Long type(String name) {
-    boolean array = name.endsWith("[]");
-    String single = array ? name.substring(0, name.length() - 2) : name;
-    SqlType type = view().type(QuotedName.parts(single));
-    if (type == null || (array && type.domain() != null)) {
-      return null;
-    }
-    return (long) (array ? type.arrayOid() : type.declaredOid());
-  }
-
-  @Override
-  public @Nullable String comment(long oid, String catalog, int part) {
-    return SystemTexts.comment((int) oid, catalog, part, view().snapshot());
-  }
-
-  @Override
-  public @Nullable Boolean typeVisible(long oid) {
-    SqlType type = view().snapshot().findType((int) oid);
-    if (type == null || oid < CatalogSnapshot.FIRST_USER_ID) {
-      return SessionServices.super.typeVisible(oid);
-    }
-    Domain domain = type.domain();
-    SqlType found = view().type(List.of(domain == null ? type.name() : domain.name()));
-    return found != null && found.declaredOid() == oid;
-  }
-
-  @Override
-  public @Nullable Long schema(String name) {
-    return SystemTexts.schemaId(QuotedName.parts(name).getFirst(), view().snapshot());
-  }
-
-  @Override
-  public @Nullable String schemaName(long oid) {
-    CatalogView seen = catalog.get();
-    return seen == null ? null : SystemTexts.schemaName(oid, seen.snapshot());
-  }
-
-  @Override
-  public @Nullable String sequenceOf(long relation, String column) {
-    return SystemTexts.sequenceOf(relation, column, view().snapshot());
-  }
-
-  @Override
   public String set(String name, @Nullable String value, boolean local) {
+    if (ReplicationRole.isReplica(name, value)) {
+      ReplicationRole.require(superuser());
+    }
     return above.set(name, value, local);
+  }
+
+  @Override
+  public boolean superuser() {
+    return Objects.requireNonNull(authority).isSuperuser();
+  }
+
+  @Override
+  public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return above.variable(name, required, at);
+  }
+
+  @Override
+  public List<NamedCursor> cursors() {
+    return above.cursors();
+  }
+
+  @Override
+  public List<NamedStatement> preparedStatements() {
+    return above.preparedStatements();
   }
 
   @Override
   public List<Setting> settings() {
     return above.settings();
-  }
-
-  @Override
-  public @Nullable Boolean visible(long oid) {
-    return SystemTexts.isVisible(oid, view().searchPath(), view().snapshot());
-  }
-
-  @Override
-  public @Nullable String indexDefinition(long oid, int part) {
-    return SystemTexts.index(oid, part, view().searchPath(), view().snapshot());
-  }
-
-  @Override
-  public @Nullable String constraintDefinition(long oid) {
-    return SystemTexts.constraint(oid, view().searchPath(), view().snapshot());
-  }
-
-  @Override
-  public @Nullable String viewDefinition(long oid, SessionContext session) {
-    CatalogSnapshot now = view().snapshot();
-    return now.find((int) oid) instanceof Relation found && found.query() != null
-        ? ViewText.of(found, now, session)
-        : null;
-  }
-
-  @Override
-  public @Nullable String roleName(long oid, SessionContext session) {
-    return Rights.roleName(oid, view().snapshot(), session);
   }
 
   @Override

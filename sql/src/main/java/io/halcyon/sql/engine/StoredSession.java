@@ -9,22 +9,18 @@ import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
-import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
-import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.RowWork;
 import io.halcyon.sql.type.SqlType;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,32 +45,40 @@ final class StoredSession implements EngineSession {
     this.engine = engine;
     this.losses = new Losses(engine.clock());
     this.temporary = new TemporaryTables(engine.config().statementBytesMax());
-    this.services = new StoredServices(engine, () -> cancelled);
+    this.services = new StoredServices(engine, this::isCancelled);
   }
 
   @Override
   public Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context) {
+    PreparedStatement prepared = looking(within -> prepare(statement, declared, context, within));
+    // What the client is told of it must still hold when it is run.
+    return begun && !blank ? guarded(() -> claimed(prepared, transaction(), context)) : prepared;
+  }
+
+  @Override
+  public <T> T consult(SessionContext context, Function<SessionContext, T> question) {
+    return looking(within -> question.apply(served(context, within)));
+  }
+
+  /// Looks at the catalog of the transaction under way, or else of one that does nothing else.
+  private <T> T looking(Function<EngineTransaction, T> look) {
     return guarded(() -> {
       if (begun) {
-        EngineTransaction now = transaction();
-        PreparedStatement prepared = prepareUpToDate(statement, declared, context, now);
-        // What the client is told of it must still hold when it is run.
-        return blank ? prepared : claimed(prepared, now, context);
+        return upToDate(transaction(), look);
       }
-      EngineTransaction look = engine.begin(TransactionMode.LOOK, temporary, this::patience);
+      EngineTransaction own = engine.begin(TransactionMode.LOOK, temporary, this::patience);
       try {
-        return prepareUpToDate(statement, declared, context, look);
+        return upToDate(own, look);
       } finally {
-        look.end();
+        own.end();
       }
     });
   }
 
   /// What fails may fail for want of what has come meanwhile.
-  private PreparedStatement prepareUpToDate(
-      Statement statement, List<SqlType> declared, SessionContext above, EngineTransaction within) {
+  private <T> T upToDate(EngineTransaction within, Function<EngineTransaction, T> look) {
     try {
-      return prepare(statement, declared, above, within);
+      return look.apply(within);
     } catch (SqlError e) {
       if (within.readsAnew()) {
         open.settle();
@@ -82,7 +86,7 @@ final class StoredSession implements EngineSession {
       if (!within.seeNewestCatalog()) {
         throw e;
       }
-      return prepare(statement, declared, above, within);
+      return look.apply(within);
     }
   }
 
@@ -142,8 +146,9 @@ final class StoredSession implements EngineSession {
       statement.uses().forEach(use -> log.used(use.privilege().name(), use.relation(), true));
       boolean tableless = statement.isAlone();
       blank &= tableless;
-      MemoryBudget budget = engine.memory().statement(() -> cancelled);
-      return open.open(budget, !tableless, () -> run(statement, parameters, now, context, budget));
+      MemoryBudget budget = memory();
+      StatementRun run = new StatementRun(engine, this, now, context, implicit, alone);
+      return open.open(budget, !tableless, () -> run.run(statement, parameters, budget));
     });
   }
 
@@ -176,71 +181,6 @@ final class StoredSession implements EngineSession {
   public boolean isCurrent(Prepared prepared, SessionContext context) {
     return guarded(
         () -> ((PreparedStatement) prepared).fits(transaction().snapshot(), context.searchPath()));
-  }
-
-  private Rows run(
-      PreparedStatement statement,
-      @Nullable Object[] parameters,
-      EngineTransaction now,
-      SessionContext context,
-      MemoryBudget budget) {
-    PlanRecorder recorder =
-        statement.meaning() instanceof PreparedStatement.OfExplain
-            ? new PlanRecorder(engine.clock()::monotonicNanos)
-            : null;
-    Executor executor = executor(now, budget, recorder);
-    List<@Nullable Object> values = new ArrayList<>();
-    for (Object parameter : parameters) {
-      values.add(parameter);
-    }
-    EvaluationContext evaluation = executor.context(context, values);
-    return switch (statement.meaning()) {
-      case PreparedStatement.OfQuery(var query, var changes) when !changes.isEmpty() -> {
-        WriteAccess.require(now, statement.statement());
-        yield new ChangingStatement(now, executor, evaluation, changes).run(query);
-      }
-      case PreparedStatement.OfQuery(var query, _) ->
-          new GuardedRows(
-              this, new QueryRows(statement.columns(), executor.open(query, evaluation)));
-      case PreparedStatement.OfChange(var change, var beside) -> {
-        WriteAccess.require(now, statement.statement());
-        yield new ChangingStatement(now, executor, evaluation, beside).run(change);
-      }
-      case PreparedStatement.OfExplain(var explained, var options) ->
-          new ExplainRunner(
-                  now, executor, evaluation, Objects.requireNonNull(recorder), engine.clock())
-              .run(explained, options);
-      case PreparedStatement.OfTableAs as -> {
-        WriteAccess.require(now, statement.statement());
-        yield new MaterializeRunner(engine, now, budget, alone, values)
-            .create(as, executor, evaluation);
-      }
-      case PreparedStatement.OfRefresh view -> {
-        WriteAccess.require(now, statement.statement());
-        yield new MaterializeRunner(engine, now, budget, alone, values)
-            .refresh(view, executor, evaluation);
-      }
-      case PreparedStatement.OfLock _ when implicit ->
-          throw new SqlError(
-              SqlState.NO_ACTIVE_SQL_TRANSACTION,
-              "LOCK TABLE can only be used in transaction blocks");
-      case PreparedStatement.OfLock _ -> Outcome.of("LOCK TABLE");
-      case PreparedStatement.OfAnalyze(var analyze) ->
-          new AnalyzeRunner(engine, context, () -> cancelled).run(analyze, now);
-      case PreparedStatement.OfSchema(var change) -> Outcome.of(changeSchema(change, now, context));
-      case PreparedStatement.OfJob(var order) -> {
-        engine
-            .jobs()
-            .control(order, Authority.of(now.confirmedSnapshot(), context), context.user());
-        yield Outcome.of(order.command() + " JOB");
-      }
-    };
-  }
-
-  static Executor executor(
-      EngineTransaction reading, MemoryBudget budget, @Nullable PlanRecorder recorder) {
-    return new Executor(
-        new SystemTables(reading.tables(), reading::confirmedSnapshot), budget, recorder);
   }
 
   @Override
@@ -292,8 +232,12 @@ final class StoredSession implements EngineSession {
     losses.runsAgain();
   }
 
+  boolean isCancelled() {
+    return cancelled;
+  }
+
   private Patience patience() {
-    return new Patience(engine.clock(), () -> cancelled, mode.lockTimeoutMillis());
+    return new Patience(engine.clock(), this::isCancelled, mode.lockTimeoutMillis());
   }
 
   private EngineTransaction transaction() {
@@ -363,7 +307,7 @@ final class StoredSession implements EngineSession {
     }
   }
 
-  private String changeSchema(Statement statement, EngineTransaction now, SessionContext context) {
+  String changeSchema(Statement statement, EngineTransaction now, SessionContext context) {
     SchemaRunner runner = new SchemaRunner(engine, now, statement);
     CatalogSnapshot before = now.snapshot();
     Schema.Changed changed =
@@ -373,7 +317,7 @@ final class StoredSession implements EngineSession {
       // The job has transactions of its own.
       transaction = null;
       now.end();
-      engine.jobs().run(statement, work, Job.Asker.of(context), () -> cancelled);
+      engine.jobs().run(statement, work, Job.Asker.of(context), this::isCancelled);
     } else {
       runner.complete(before, changed, null, context);
     }
@@ -386,6 +330,11 @@ final class StoredSession implements EngineSession {
       over();
       return true;
     });
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return engine.memory().statement(this::isCancelled);
   }
 
   @Override

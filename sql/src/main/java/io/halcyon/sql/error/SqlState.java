@@ -104,6 +104,7 @@ public final class SqlState {
   public static final String INVALID_SQL_STATEMENT_NAME = "26000";
   public static final String DUPLICATE_PREPARED_STATEMENT = "42P05";
   public static final String INVALID_CURSOR_NAME = "34000";
+  public static final String INVALID_CURSOR_DEFINITION = "42P11";
   public static final String DUPLICATE_CURSOR = "42P03";
   public static final String BAD_COPY_FILE_FORMAT = "22P04";
   public static final String INVALID_BINARY_REPRESENTATION = "22P03";
@@ -111,6 +112,14 @@ public final class SqlState {
   public static final String INVALID_AUTHORIZATION = "28000";
   public static final String ADMIN_SHUTDOWN = "57P01";
   public static final String IO_ERROR = "58030";
+  public static final String DATA_EXCEPTION = "22000";
+  public static final String CASE_NOT_FOUND = "20000";
+  public static final String STACKED_DIAGNOSTICS_WITHOUT_HANDLER = "0Z002";
+  public static final String RAISE_EXCEPTION = "P0001";
+  public static final String NO_DATA_FOUND = "P0002";
+  public static final String TOO_MANY_ROWS = "P0003";
+  public static final String ASSERT_FAILURE = "P0004";
+  public static final String ERROR_IN_ASSIGNMENT = "22005";
   public static final String INTERNAL_ERROR = "XX000";
   public static final String DATA_CORRUPTED = "XX001";
   public static final String INDEX_CORRUPTED = "XX002";

@@ -4,6 +4,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
@@ -13,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `ARRAY[…]`.
-record ArrayNode(List<Node> elements, SqlType elementType, boolean nested) implements Node {
+record ArrayNode(List<Node> elements, SqlType type, boolean nested) implements Node {
   @Override
   public Vector evaluate(Batch batch, EvaluationContext context) {
     List<Vector> values =
@@ -24,13 +25,21 @@ record ArrayNode(List<Node> elements, SqlType elementType, boolean nested) imple
       for (int i = 0; i < here.length; i++) {
         here[i] = values.get(i).get(row);
       }
-      result.add(nested ? joined(here) : SqlArray.of(elementType, here));
+      result.add(nested ? joined(here) : listed(here));
     }
     return result.build();
   }
 
+  /// The vectors of the catalog begin at 0, and are joined by these.
+  private SqlArray listed(@Nullable Object[] values) {
+    int first = Types.isVector(type) ? 0 : 1;
+    return new SqlArray(
+        Types.elementOf(type), new int[] {values.length}, new int[] {first}, values);
+  }
+
   /// Makes an array of arrays; those that are NULL or empty are left out if all are.
   private SqlArray joined(@Nullable Object[] parts) {
+    SqlType elementType = Types.elementOf(type);
     List<SqlArray> arrays = new ArrayList<>();
     for (@Nullable Object part : parts) {
       if (part instanceof SqlArray array && array.dimensions() > 0) {

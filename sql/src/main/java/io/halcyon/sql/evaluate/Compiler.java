@@ -175,8 +175,7 @@ final class Compiler {
       case BoundExpression.Extreme extreme ->
           new ExtremeNode(compileAll(extreme.operands()), extreme.type(), extreme.greatest());
       case BoundExpression.ArrayConstructor array ->
-          new ArrayNode(
-              compileAll(array.elements()), Types.elementOf(array.type()), array.nested());
+          new ArrayNode(compileAll(array.elements()), array.type(), array.nested());
       case BoundExpression.Subscript subscript -> SubscriptNode.of(subscript, this);
       case BoundExpression.RowConstructor row ->
           ConversionNodes.row(

@@ -81,7 +81,7 @@ final class ArrayFunctions {
     table.typed("array_fill", types -> (a, _) -> filled(a[0], a[1], null, element(types)));
     table.typed(
         "array_fill_with_lower_bounds",
-        types -> (a, _) -> filled(a[0], a[1], Objects.requireNonNull(a[2]), element(types)));
+        types -> (a, _) -> filled(a[0], a[2] == null ? null : a[1], a[2], element(types)));
     table.two("trim_array", ArrayFunctions::trimmed);
     table.any("array_remove", (a, _) -> a[0] == null ? null : without(array(a, 0), a[1]));
     table.any("array_replace", (a, _) -> a[0] == null ? null : replaced(array(a, 0), a[1], a[2]));
@@ -157,16 +157,23 @@ final class ArrayFunctions {
           SqlState.NULL_VALUE_NOT_ALLOWED, "dimension array or low bound array cannot be null");
     }
     SqlArray given = (SqlArray) sizes;
+    SqlArray lower = (SqlArray) bounds;
+    if (given.dimensions() > 1 || (lower != null && lower.size() != given.size())) {
+      throw new SqlError(SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts");
+    }
     int[] lengths = new int[given.size()];
     int[] lowerBounds = new int[lengths.length];
     long count = 1;
     for (int i = 0; i < lengths.length; i++) {
-      if (given.elements()[i] == null) {
+      if (given.elements()[i] == null || (lower != null && lower.elements()[i] == null)) {
         throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "dimension values cannot be null");
       }
       lengths[i] = (Integer) Objects.requireNonNull(given.elements()[i]);
-      lowerBounds[i] =
-          bounds == null ? 1 : (Integer) Objects.requireNonNull(((SqlArray) bounds).elements()[i]);
+      lowerBounds[i] = lower == null ? 1 : (Integer) Objects.requireNonNull(lower.elements()[i]);
+      if (i == SqlArray.DIMENSIONS_MAX || (long) lowerBounds[i] + lengths[i] > Integer.MAX_VALUE) {
+        throw new SqlError(
+            SqlState.PROGRAM_LIMIT_EXCEEDED, "array has too many dimensions, or too large a bound");
+      }
       count *= Math.max(0, lengths[i]);
       if (count > SqlArray.ELEMENTS_MAX) {
         throw new SqlError(

@@ -113,6 +113,7 @@ final class BitFunctions {
           SqlState.STRING_DATA_LENGTH_MISMATCH,
           "bit string length %d does not match type bit(%d)".formatted(digits.length(), length));
     }
+    ValueLimit.require(length);
     return digits.length() > length
         ? bits(digits.substring(0, length))
         : bits(digits + "0".repeat(length - digits.length()));

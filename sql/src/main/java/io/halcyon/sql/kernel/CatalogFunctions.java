@@ -54,6 +54,15 @@ final class CatalogFunctions {
       table.any(arguments, (a, _) -> arguments((Long) of(a[0])));
     }
     table.any("oidvectortypes", (a, session) -> typeNames((SqlArray) of(a[0]), session));
+    table.any(
+        "pg_index_column_has_property",
+        (a, session) ->
+            session
+                .services()
+                .indexProperty((Long) of(a[0]), (Integer) of(a[1]), (String) of(a[2])));
+    for (String name : List.of("pg_get_triggerdef", "pg_get_triggerdef_ext")) {
+      table.any(name, (a, session) -> session.services().triggerDefinition((Long) of(a[0])));
+    }
     table.any("pg_my_temp_schema", (_, _) -> 0L);
     table.rows("pg_get_keywords", (_, _) -> keywords());
     table.rows("_pg_expandarray(anyarray)", (a, _) -> numbered((SqlArray) of(a[0])));
@@ -91,7 +100,11 @@ final class CatalogFunctions {
   private static List<Object> options(SqlArray options) {
     List<Object> rows = new ArrayList<>();
     for (Object option : options.elements()) {
-      rows.add(Arrays.copyOf(((String) of(option)).split("=", 2), 2, Object[].class));
+      if (!(option instanceof String text)) {
+        throw new SqlError(
+            SqlState.NULL_VALUE_NOT_ALLOWED, "null array element not allowed in this context");
+      }
+      rows.add(Arrays.copyOf(text.split("=", 2), 2, Object[].class));
     }
     return rows;
   }
@@ -137,7 +150,8 @@ final class CatalogFunctions {
   }
 
   private static void names(KernelTable table) {
-    for (String type : List.of("regclass", "regtype", "regnamespace")) {
+    for (String type :
+        List.of("regclass", "regtype", "regnamespace", "regrole", "regproc", "regprocedure")) {
       SqlType target = Objects.requireNonNull(Types.find(type));
       table.any("to_" + type, (a, session) -> orNull(target, (String) of(a[0]), session));
     }

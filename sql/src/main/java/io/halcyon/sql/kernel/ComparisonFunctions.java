@@ -64,6 +64,8 @@ final class ComparisonFunctions {
     table.two("array_le", (SqlArray a, SqlArray b) -> arrays(a, b) <= 0);
     table.two("array_gt", (SqlArray a, SqlArray b) -> arrays(a, b) > 0);
     table.two("array_ge", (SqlArray a, SqlArray b) -> arrays(a, b) >= 0);
+    table.two("oidvectoreq", (SqlArray a, SqlArray b) -> arrays(a, b) == 0);
+    table.two("oidvectorne", (SqlArray a, SqlArray b) -> arrays(a, b) != 0);
     table.two("record_eq", (Row a, Row b) -> rows(a, b) == 0);
     table.two("record_ne", (Row a, Row b) -> rows(a, b) != 0);
     table.two("record_lt", (Row a, Row b) -> rows(a, b) < 0);

@@ -3,6 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.SettingValues;
 import io.halcyon.sql.session.SnapshotName;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Carrier;
@@ -81,12 +82,10 @@ final class SessionFunctions {
     table.any("pg_client_encoding", (_, _) -> "UTF8");
     table.any("getdatabaseencoding", (_, _) -> "UTF8");
     table.any("pg_is_in_recovery", (_, _) -> false);
-    // There are no triggers, rules, partitions, tablespaces and extended statistics, and nobody
+    // There are no rules, partitions, tablespaces and extended statistics, and nobody
     // can define functions.
     for (String definition :
         List.of(
-            "pg_get_triggerdef",
-            "pg_get_triggerdef_ext",
             "pg_get_ruledef",
             "pg_get_ruledef_ext",
             "pg_get_partkeydef",
@@ -117,15 +116,23 @@ final class SessionFunctions {
             throw new SqlError(
                 SqlState.UNDEFINED_OBJECT, "unrecognized configuration parameter \"" + name + "\"");
           }
-          return value;
+          return SettingValues.shown(name, value);
         });
     table.any(
         "set_config_by_name",
-        (a, session) ->
-            session.services().set((String) of(a[0]), (String) a[1], Boolean.TRUE.equals(a[2])));
+        (a, session) -> {
+          if (!(a[0] instanceof String name)) {
+            throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "SET requires parameter name");
+          }
+          return session.services().set(name, (String) a[1], Boolean.TRUE.equals(a[2]));
+        });
     table.any(
         "show_config_by_name_missing_ok",
-        (a, session) -> session.services().setting((String) of(a[0])));
+        (a, session) -> {
+          String name = (String) of(a[0]);
+          String value = session.services().setting(name);
+          return value == null ? null : SettingValues.shown(name, value);
+        });
     table.any(
         "format_type",
         (a, session) -> {

@@ -131,6 +131,7 @@ final class StringFunctions {
     }
     int actual = Strings.length(text);
     if (actual <= length) {
+      ValueLimit.require(length);
       return text + " ".repeat(length - actual);
     }
     String kept = Strings.part(text, 0, length);

@@ -2,46 +2,32 @@ package io.halcyon.sql.procedural;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.lexer.Lexer;
-import io.halcyon.sql.lexer.TokenKind;
-import io.halcyon.sql.lexer.TokenList;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the text of a `DO`: blocks with handlers of errors, `IF`, `RAISE`, `EXECUTE`, `PERFORM`,
-/// and SQL. Anything with variables or loops is 0A000. Reads one text.
+/// Reads the text of a `DO`: blocks, choices and loops here, all else by a {@link StepReader}.
+/// Reads one text.
 public final class BlockReader {
   private static final int NESTING_MAX = 100;
-  private static final Set<String> REFUSED =
-      Set.of(
-          "declare",
-          "for",
-          "while",
-          "loop",
-          "foreach",
-          "case",
-          "return",
-          "exit",
-          "continue",
-          "open",
-          "fetch",
-          "close",
-          "get",
-          "assert",
-          "call",
-          "commit",
-          "rollback");
 
-  private final TokenList tokens;
-  private final String text;
-  private int at;
+  private final Words words;
+  private final StepReader simple;
+  private final Deque<Around> around = new ArrayDeque<>();
   private int depth;
 
+  /// A block or loop that is being read.
+  private record Around(@Nullable String label, boolean loop) {}
+
   private BlockReader(String text) {
-    this.text = text;
-    this.tokens = Lexer.scan(text);
+    this.words = new Words(text);
+    this.simple = new StepReader(words);
   }
 
   /// Reads a block.
@@ -49,84 +35,75 @@ public final class BlockReader {
   /// @throws SqlError 42601, or 0A000 for what is not run here
   public static Step.Block read(String text) {
     BlockReader reader = new BlockReader(text);
-    reader.refuse();
-    reader.expect("begin");
-    Step.Block block = reader.block();
-    var _ = reader.accept(";");
-    if (reader.tokens.kind(reader.at) != TokenKind.END) {
-      throw reader.unexpected();
+    Step.Block block = reader.block(reader.label());
+    var _ = reader.words.accept(";");
+    if (!reader.words.atEnd()) {
+      throw reader.words.unexpected();
     }
     return block;
   }
 
-  private boolean is(String word) {
-    boolean quoted = text.startsWith("\"", tokens.start(at));
-    return switch (tokens.kind(at)) {
-      case KEYWORD, SYMBOL, OPERATOR -> tokens.text(at).equals(word);
-      case IDENTIFIER -> !quoted && tokens.text(at).equals(word);
-      default -> false;
-    };
-  }
-
-  private boolean accept(String word) {
-    if (is(word)) {
-      at++;
-      return true;
+  private @Nullable String label() {
+    if (!words.accept("<<")) {
+      return null;
     }
-    return false;
+    String label = words.name();
+    words.expect(">>");
+    return label;
   }
 
-  private void expect(String word) {
-    if (!accept(word)) {
-      throw unexpected();
+  private Step.Block block(@Nullable String label) {
+    List<Step.Declaration> declarations = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    while (words.accept("declare")) {
+      while (!words.is("declare", "begin")) {
+        declarations.add(simple.declaration());
+        words.expect(";");
+        String name = declarations.getLast().name();
+        if (!names.add(name)) {
+          throw malformed("duplicate declaration at or near \"%s\"".formatted(name));
+        }
+      }
     }
-  }
-
-  private SqlError unexpected() {
-    String near =
-        tokens.kind(at) == TokenKind.END
-            ? "at end of input"
-            : "at or near \"%s\"".formatted(text.substring(tokens.start(at), tokens.end(at)));
-    return new SqlError(SqlState.SYNTAX_ERROR, "syntax error " + near);
-  }
-
-  private void refuse() {
-    if (tokens.kind(at) != TokenKind.END && REFUSED.contains(tokens.text(at))) {
-      throw SqlError.unsupported(tokens.text(at).toUpperCase(java.util.Locale.ROOT) + " in DO");
-    }
-  }
-
-  /// Reads on behind `BEGIN`, up to and with `END`.
-  private Step.Block block() {
+    words.expect("begin");
+    around.push(new Around(label, false));
     List<Step> steps = steps();
     List<Step.Handler> handlers = new ArrayList<>();
-    if (accept("exception")) {
-      while (accept("when")) {
+    if (words.accept("exception")) {
+      while (words.accept("when")) {
         handlers.add(handler());
       }
     }
-    expect("end");
-    return new Step.Block(steps, List.copyOf(handlers));
+    end("end");
+    return new Step.Block(label, List.copyOf(declarations), steps, List.copyOf(handlers));
+  }
+
+  private void end(String... closing) {
+    words.expect(closing);
+    String label = around.pop().label();
+    if (label != null && !words.is(";") && !words.atEnd()) {
+      String named = words.name();
+      if (!named.equals(label)) {
+        throw malformed(
+            "end label \"%s\" differs from block's label \"%s\"".formatted(named, label));
+      }
+    }
+  }
+
+  private static SqlError malformed(String message) {
+    return new SqlError(SqlState.SYNTAX_ERROR, message);
   }
 
   private Step.Handler handler() {
     List<@Nullable String> states = new ArrayList<>();
     do {
-      if (accept("sqlstate")) {
-        states.add(string());
-      } else {
-        states.add(Conditions.sqlState(tokens.text(at++)));
-      }
-    } while (accept("or"));
-    expect("then");
+      states.add(
+          words.accept("others")
+              ? null
+              : Conditions.sqlState(words.accept("sqlstate") ? words.string() : words.name()));
+    } while (words.accept("or"));
+    words.expect("then");
     return new Step.Handler(states, steps());
-  }
-
-  private String string() {
-    if (tokens.kind(at) != TokenKind.STRING) {
-      throw unexpected();
-    }
-    return tokens.text(at++);
   }
 
   private List<Step> steps() {
@@ -134,112 +111,136 @@ public final class BlockReader {
       throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "blocks are nested too deeply");
     }
     List<Step> steps = new ArrayList<>();
-    while (!is("end")
-        && !is("exception")
-        && !is("when")
-        && !is("else")
-        && !is("elsif")
-        && !is("elseif")) {
-      Step step = step();
-      if (step != null) {
-        steps.add(step);
+    while (!words.is("end", "exception", "when", "else", "elsif", "elseif")) {
+      if (!words.accept("null")) {
+        steps.add(step());
       }
+      words.expect(";");
     }
     depth--;
     return List.copyOf(steps);
   }
 
-  /// Returns null for `NULL`, which does nothing.
-  private @Nullable Step step() {
-    refuse();
-    if (accept("null")) {
-      expect(";");
-      return null;
+  private Step step() {
+    String label = label();
+    if (words.is("loop", "while", "for", "foreach")) {
+      return loop(label);
     }
-    if (accept("begin")) {
-      Step.Block block = block();
-      expect(";");
-      return block;
+    if (label != null || words.is("declare", "begin")) {
+      return block(label);
     }
-    if (accept("if")) {
+    if (words.accept("if")) {
       return condition();
     }
-    if (accept("raise")) {
-      return raise();
+    if (words.accept("case")) {
+      return cases();
     }
-    if (accept("execute")) {
-      return new Step.Execute(upTo(";"));
-    }
-    if (accept("perform")) {
-      return new Step.Sql("SELECT " + upTo(";"));
-    }
-    return new Step.Sql(upTo(";"));
+    return words.is("exit", "continue", "return") ? jump() : simple.step();
   }
 
-  private Step.If condition() {
+  private Step.Branch branch() {
+    String condition = words.upTo("then");
+    words.expect("then");
+    return new Step.Branch(condition, steps());
+  }
+
+  private Step condition() {
     List<Step.Branch> branches = new ArrayList<>();
     do {
-      String condition = upTo("then");
-      branches.add(new Step.Branch(condition, steps()));
-    } while (accept("elsif") || accept("elseif"));
-    List<Step> otherwise = accept("else") ? steps() : List.of();
-    expect("end");
-    expect("if");
-    expect(";");
-    return new Step.If(List.copyOf(branches), otherwise);
+      branches.add(branch());
+    } while (words.accept("elsif", "elseif"));
+    List<Step> otherwise = words.accept("else") ? steps() : List.of();
+    words.expect("end", "if");
+    return new Step.Choice(null, List.copyOf(branches), otherwise);
   }
 
-  private Step.Raise raise() {
-    String level = "EXCEPTION";
-    for (String known : List.of("debug", "log", "info", "notice", "warning", "exception")) {
-      if (accept(known)) {
-        level = known.toUpperCase(java.util.Locale.ROOT);
-      }
+  private Step cases() {
+    String operand = words.is("when") ? null : words.upTo("when");
+    List<Step.Branch> branches = new ArrayList<>();
+    while (words.accept("when")) {
+      branches.add(branch());
     }
-    String message = string();
-    List<String> arguments = new ArrayList<>();
-    while (accept(",")) {
-      int start = at;
-      int open = 0;
-      while (open > 0 || !(is(",") || is(";"))) {
-        open += is("(") ? 1 : is(")") ? -1 : 0;
-        step(";");
-      }
-      arguments.add(text.substring(tokens.start(start), tokens.end(at - 1)));
-    }
-    if (is("using")) {
-      throw SqlError.unsupported("RAISE … USING");
-    }
-    expect(";");
-    return new Step.Raise(level, message, List.copyOf(arguments));
+    List<Step> otherwise = words.accept("else") ? steps() : null;
+    words.expect("end", "case");
+    return new Step.Choice(operand, List.copyOf(branches), otherwise);
   }
 
-  private void step(String wanted) {
-    if (tokens.kind(at) == TokenKind.ERROR) {
-      throw new SqlError(SqlState.SYNTAX_ERROR, String.valueOf(tokens.error()));
+  private Step loop(@Nullable String label) {
+    Step.Rounds rounds;
+    if (words.accept("for")) {
+      rounds = over();
+    } else if (words.accept("foreach")) {
+      List<String> target = words.path();
+      if (words.is("slice", ",")) {
+        throw SqlError.unsupported("FOREACH over slices or rows");
+      }
+      words.expect("in", "array");
+      rounds = new Step.OverElements(target, words.upTo("loop"));
+    } else {
+      rounds = new Step.While(words.accept("while") ? words.upTo("loop") : null);
     }
-    if (tokens.kind(at) == TokenKind.END) {
-      throw new SqlError(SqlState.SYNTAX_ERROR, "missing \"%s\" at end of DO".formatted(wanted));
-    }
-    at++;
+    words.expect("loop");
+    around.push(new Around(label, true));
+    List<Step> steps = steps();
+    end("end", "loop");
+    return new Step.Loop(label, rounds, steps);
   }
 
-  /// Returns what stands before a word, and goes on behind it.
-  private String upTo(String word) {
-    int start = at;
-    int cases = 0;
-    while (cases > 0 || !is(word)) {
-      if (is(":") || is(":=")) {
-        throw SqlError.unsupported("a variable in DO");
+  private Step.Rounds over() {
+    List<List<String>> targets = words.paths();
+    words.expect("in");
+    if (words.accept("execute")) {
+      String text = words.upTo("using", "loop");
+      List<String> using = words.accept("using") ? words.listUpTo("loop") : List.of();
+      return new Step.OverRows(targets, new Step.Source(text, true, using));
+    }
+    boolean reverse = words.accept("reverse");
+    String first = words.upTo("..", "loop");
+    if (!reverse && words.is("loop")) {
+      return new Step.OverRows(targets, new Step.Source(first, false, List.of()));
+    }
+    words.expect("..");
+    if (targets.size() > 1 || targets.getFirst().size() > 1) {
+      throw malformed("integer FOR loop must have only one target variable");
+    }
+    String last = words.upTo("by", "loop");
+    String by = words.accept("by") ? words.upTo("loop") : "1";
+    return new Step.Range(targets.getFirst().getFirst(), reverse, first, last, by);
+  }
+
+  private Step jump() {
+    Step.Jump.Kind kind = Step.Jump.Kind.valueOf(words.name().toUpperCase(Locale.ROOT));
+    if (kind == Step.Jump.Kind.RETURN) {
+      if (!words.is(";")) {
+        throw new SqlError(
+            SqlState.DATATYPE_MISMATCH,
+            "RETURN cannot have a parameter in function returning void");
       }
-      cases += is("case") ? 1 : cases > 0 && is("end") ? -1 : 0;
-      step(word);
+      return new Step.Jump(kind, null, null);
     }
-    if (start == at) {
-      throw unexpected();
+    String label = words.is("when", ";") ? null : words.name();
+    requireAround(kind == Step.Jump.Kind.CONTINUE, label);
+    return new Step.Jump(kind, label, words.accept("when") ? words.upTo(";") : null);
+  }
+
+  private void requireAround(boolean continues, @Nullable String label) {
+    Optional<Around> meant =
+        around.stream()
+            .filter(each -> label == null ? each.loop() : label.equals(each.label()))
+            .findFirst();
+    if (meant.isEmpty() && label == null) {
+      throw malformed(
+          continues
+              ? "CONTINUE cannot be used outside a loop"
+              : "EXIT cannot be used outside a loop, unless it has a label");
     }
-    String found = text.substring(tokens.start(start), tokens.end(at - 1));
-    at++;
-    return found;
+    if (meant.isEmpty()) {
+      throw malformed(
+          "there is no label \"%s\" attached to any block or loop enclosing this statement"
+              .formatted(label));
+    }
+    if (continues && !meant.get().loop()) {
+      throw malformed("block label \"%s\" cannot be used in CONTINUE".formatted(label));
+    }
   }
 }

@@ -1,37 +1,132 @@
 package io.halcyon.sql.procedural;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A statement of PL/pgSQL. Expressions and SQL are text.
+/// A statement of PL/pgSQL. Expressions and SQL are text; a variable, or a field of one, is the
+/// parts of its name.
 public sealed interface Step {
-  /// `BEGIN … EXCEPTION … END`.
+  /// `DECLARE … BEGIN … EXCEPTION … END`.
   ///
   /// @param handlers none if errors pass; else all that `steps` did is undone before one runs
-  record Block(List<Step> steps, List<Handler> handlers) implements Step {}
+  record Block(
+      @Nullable String label,
+      List<Declaration> declarations,
+      List<Step> steps,
+      List<Handler> handlers)
+      implements Step {}
 
-  /// `WHEN … THEN …`.
+  /// A variable.
+  ///
+  /// @param shape a query that is not run: its only column has the type, or its columns are the
+  ///   fields; null for a `record`, which has those of what is put into it
+  /// @param row whether it has fields
+  record Declaration(
+      String name,
+      @Nullable String shape,
+      boolean row,
+      boolean constant,
+      boolean notNull,
+      @Nullable String initial) {}
+
+  /// `WHEN … THEN …` of errors.
   ///
   /// @param sqlStates which errors; null stands for `OTHERS`
   record Handler(List<@Nullable String> sqlStates, List<Step> steps) {}
 
-  /// `IF … THEN … ELSIF … ELSE … END IF`.
+  /// `IF` and `CASE`.
   ///
-  /// @param otherwise what is done if no condition holds
-  record If(List<Branch> branches, List<Step> otherwise) implements Step {}
+  /// @param operand null unless the conditions are lists of values that it is to be among
+  /// @param otherwise what is done if no condition holds; null if that is an error
+  record Choice(@Nullable String operand, List<Branch> branches, @Nullable List<Step> otherwise)
+      implements Step {}
 
   /// What is done if a condition holds.
   record Branch(String condition, List<Step> steps) {}
 
-  /// A statement of SQL; rows that it returns are not kept.
-  record Sql(String text) implements Step {}
+  /// `variable := expression`.
+  record Assign(List<String> target, String expression) implements Step {}
 
-  /// `EXECUTE`: a statement of SQL that an expression gives.
-  record Execute(String expression) implements Step {}
+  /// A statement of SQL, or `EXECUTE`.
+  ///
+  /// @param into takes its first row; empty if there is no `INTO`
+  /// @param strict whether there must be just one
+  record Sql(Source source, List<List<String>> into, boolean strict) implements Step {}
+
+  /// `PERFORM`: a query whose rows are not kept.
+  record Perform(String query) implements Step {}
+
+  /// Where SQL comes from.
+  ///
+  /// @param dynamic whether `text` is an expression that gives it
+  /// @param using values of its parameters then
+  record Source(String text, boolean dynamic, List<String> using) {}
+
+  /// `LOOP … END LOOP`.
+  record Loop(@Nullable String label, Rounds rounds, List<Step> steps) implements Step {}
+
+  /// What a loop goes through.
+  sealed interface Rounds {}
+
+  /// `WHILE`.
+  ///
+  /// @param condition null for ever
+  record While(@Nullable String condition) implements Rounds {}
+
+  /// `FOR name IN from .. to`.
+  record Range(String name, boolean reverse, String from, String to, String by) implements Rounds {}
+
+  /// `FOR targets IN query`.
+  record OverRows(List<List<String>> targets, Source source) implements Rounds {}
+
+  /// `FOREACH target IN ARRAY expression`.
+  record OverElements(List<String> target, String array) implements Rounds {}
+
+  /// `EXIT`, `CONTINUE` and `RETURN`.
+  ///
+  /// @param label of the loop or block; null for the innermost loop, and with `RETURN`
+  /// @param condition null for always
+  record Jump(Kind kind, @Nullable String label, @Nullable String condition) implements Step {
+    public enum Kind {
+      EXIT,
+      CONTINUE,
+      RETURN
+    }
+  }
 
   /// `RAISE`.
   ///
   /// @param level `NOTICE`, `EXCEPTION`, …
-  /// @param message with `%` where the arguments go
-  record Raise(String level, String message, List<String> arguments) implements Step {}
+  /// @param condition a SQLSTATE or its name
+  /// @param format the texts between which the arguments go; empty if there is no message
+  /// @param options of `USING`, by their names in small letters
+  record Raise(
+      String level,
+      @Nullable String condition,
+      List<String> format,
+      List<String> arguments,
+      Map<String, String> options)
+      implements Step {}
+
+  /// `RAISE` alone, of the error that is being handled.
+  record RaiseAgain() implements Step {}
+
+  /// `ASSERT`.
+  record Assert(String condition, @Nullable String message) implements Step {}
+
+  /// `GET [STACKED] DIAGNOSTICS`.
+  record Diagnostics(Map<List<String>, Item> items) implements Step {
+    /// All but the first are of the error that is being handled.
+    public enum Item {
+      ROW_COUNT,
+      RETURNED_SQLSTATE,
+      MESSAGE_TEXT,
+      PG_EXCEPTION_DETAIL,
+      PG_EXCEPTION_HINT,
+      CONSTRAINT_NAME,
+      TABLE_NAME,
+      COLUMN_NAME
+    }
+  }
 }

@@ -253,7 +253,9 @@ final class Choice {
         key.setColumns(),
         key.deferrable(),
         key.initiallyDeferred(),
-        false);
+        false,
+        key.childDisabled(),
+        key.parentDisabled());
   }
 
   /// Returns what is restored, in the ids that it had.

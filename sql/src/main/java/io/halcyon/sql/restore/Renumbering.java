@@ -186,6 +186,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.setColumns(),
         old.deferrable(),
         old.initiallyDeferred(),
-        old.validated());
+        old.validated(),
+        old.childDisabled(),
+        old.parentDisabled());
   }
 }

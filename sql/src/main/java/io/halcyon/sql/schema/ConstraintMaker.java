@@ -334,7 +334,9 @@ final class ConstraintMaker {
                 .toList(),
             initially || Boolean.TRUE.equals(attributes.deferrable()),
             initially,
-            validated);
+            validated,
+            false,
+            false);
     List<ForeignKeyDescriptor> keys = new ArrayList<>(table.foreignKeys());
     keys.add(made);
     table = table.withForeignKeys(keys);

@@ -20,10 +20,14 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// `CREATE INDEX`: the index as the catalog has it. Its entries are a {@link
 /// io.halcyon.sql.table.RowWork}.
 final class IndexMaker {
+  /// Methods that find nothing that an ordered index does not.
+  private static final Set<String> ORDERED_WILL_DO = Set.of("hash", "brin");
+
   private final Schema schema;
 
   IndexMaker(Schema schema) {
@@ -44,8 +48,12 @@ final class IndexMaker {
   /// Puts an index into the catalog, without entries.
   String add(TableStatement.CreateIndex create) {
     String method = create.method();
-    if (method != null && !method.equals("btree")) {
-      throw SqlError.unsupported("index method \"" + method + "\"", create.at());
+    if (method != null && ORDERED_WILL_DO.contains(method)) {
+      String words = "an index by method \"%s\" is made as a btree".formatted(method);
+      schema.session().services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, words));
+    } else if (method != null && !method.equals("btree")) {
+      throw SqlError.unsupported("index method \"" + method + "\"", create.at())
+          .withHint("For a field of JSON, index an expression: ((data->>'name')).");
     }
     if (create.parameters().tablespace() != null) {
       throw SqlError.unsupported("TABLESPACE", create.at());

@@ -75,6 +75,8 @@ final class TableAlterer {
         case AlterAction.Simple(_, String what, QualifiedName name, _)
             when what.equals("VALIDATE CONSTRAINT") ->
             schema.put(validated(table, Objects.requireNonNull(name).last()));
+        case AlterAction.Simple simple when simple.action().contains(" TRIGGER") ->
+            new TriggerSwitch(schema).turn(table, simple);
         case AlterAction.AddIdentity add ->
             schema.put(new Identities(schema).add(table, required(table, add.column()), add));
         case AlterAction.AlterIdentity(_, String column, var changes) ->

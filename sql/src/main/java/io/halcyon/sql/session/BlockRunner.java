@@ -1,30 +1,45 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.RoutineStatement;
-import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.BlockReader;
 import io.halcyon.sql.procedural.Step;
-import java.util.Set;
+import io.halcyon.sql.procedural.Step.Jump;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.type.Types;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a block of PL/pgSQL in the transaction under way.
+/// Runs a block of PL/pgSQL in the transaction under way. What runs steps returns the {@link Jump}
+/// that has ended them early; null if they have come to their end.
 final class BlockRunner {
-  /// What no handler catches: the transaction is lost, or the user wants it to end.
-  private static final Set<String> UNCATCHABLE =
-      Set.of(SqlState.QUERY_CANCELED, SqlState.SERIALIZATION_FAILURE, SqlState.DEADLOCK_DETECTED);
+  private static final String OPERAND = "case operand";
 
   private final SqlSession session;
   private final Client client;
-  private int savepoints;
+  private final MemoryBudget memory;
+  private final Variables variables;
+  private final BlockQueries queries;
+  private final BlockErrors errors;
+  private final Variables.Single found =
+      new Variables.Single(new OutputColumn("found", Types.BOOL, -1));
+  private long rowCount;
+  private long savepoints;
 
-  BlockRunner(SqlSession session, Client client) {
+  private BlockRunner(SqlSession session, Client client, MemoryBudget memory) {
     this.session = session;
     this.client = client;
+    this.memory = memory;
+    this.variables = new Variables(memory);
+    this.queries = new BlockQueries(session, client, variables);
+    this.errors = new BlockErrors(queries);
   }
 
-  void run(RoutineStatement.Do statement) {
+  static void run(RoutineStatement.Do statement, SqlSession session, Client client) {
     String language = statement.language();
     if (language != null && !language.equals("plpgsql")) {
       throw SqlError.unsupported("language \"%s\"".formatted(language), statement.at());
@@ -35,107 +50,221 @@ final class BlockRunner {
     }
     Step.Block block = BlockReader.read(code);
     session.beginImplicit();
-    run(block);
+    try (MemoryBudget memory = session.engine().memory()) {
+      new BlockRunner(session, client, memory).outermost(block);
+    } catch (SqlError e) {
+      // Its position would be one in a text that the client has not sent.
+      throw e.nowhere();
+    }
   }
 
-  private void run(Step.Block block) {
-    if (block.handlers().isEmpty()) {
-      block.steps().forEach(this::run);
+  private void outermost(Step.Block block) {
+    var _ =
+        variables.<@Nullable Jump>within(
+            null,
+            () -> {
+              variables.declare("found", found);
+              variables.set(found, false);
+              return block(block);
+            });
+  }
+
+  private @Nullable Jump block(Step.Block block) {
+    Jump jump =
+        variables.<@Nullable Jump>within(
+            block.label(),
+            () -> {
+              block.declarations().forEach(this::declare);
+              return block.handlers().isEmpty() ? run(block.steps()) : guarded(block);
+            });
+    return jump != null && jump.label() != null && jump.label().equals(block.label()) ? null : jump;
+  }
+
+  private void declare(Step.Declaration declaration) {
+    String shape = declaration.shape();
+    List<OutputColumn> columns = shape == null ? null : queries.columns(shape);
+    String initial = declaration.initial();
+    Typed value = initial == null ? new Typed(Types.TEXT, null) : queries.value(initial);
+    if (columns == null || declaration.row()) {
+      Variables.Composite row = new Variables.Composite(columns);
+      variables.declare(declaration.name(), row);
+      if (initial != null) {
+        queries.assign(row, value);
+      }
       return;
     }
+    OutputColumn column = columns.getFirst();
+    Variables.Single single =
+        new Variables.Single(
+            new OutputColumn(declaration.name(), column.type(), column.modifier()));
+    variables.declare(declaration.name(), single);
+    single.notNull = declaration.notNull();
+    queries.assign(single, value);
+    single.constant = declaration.constant();
+  }
+
+  private @Nullable Jump guarded(Step.Block block) {
     String name = "block " + savepoints++;
     session.savepoint(name);
+    Jump jump;
     try {
-      block.steps().forEach(this::run);
+      jump = run(block.steps());
     } catch (SqlError error) {
-      Step.Handler handler = handler(block, error);
+      Step.Handler handler = BlockErrors.handler(block, error);
       session.rollbackTo(name);
-      handler.steps().forEach(this::run);
+      session.release(name);
+      return errors.<@Nullable Jump>handling(error, () -> handle(handler, error));
     }
     session.release(name);
+    return jump;
   }
 
-  private static Step.Handler handler(Step.Block block, SqlError error) {
-    if (!UNCATCHABLE.contains(error.sqlState())) {
-      for (Step.Handler handler : block.handlers()) {
-        for (String state : handler.sqlStates()) {
-          if (state == null || state.equals(error.sqlState())) {
-            return handler;
-          }
-        }
+  private @Nullable Jump handle(Step.Handler handler, SqlError error) {
+    return variables.<@Nullable Jump>within(
+        null,
+        () -> {
+          var _ = variables.declare("sqlstate", Types.TEXT, error.sqlState());
+          var _ = variables.declare("sqlerrm", Types.TEXT, error.message());
+          return run(handler.steps());
+        });
+  }
+
+  private @Nullable Jump run(List<Step> steps) {
+    // Also a loop that asks nothing of the engine must end when it is cancelled.
+    memory.requireGoing();
+    for (Step step : steps) {
+      Jump jump = run(step);
+      if (jump != null) {
+        return jump;
       }
     }
-    throw error;
+    return null;
   }
 
-  private void run(Step step) {
+  private @Nullable Jump run(Step step) {
     switch (step) {
-      case Step.Block block -> run(block);
-      case Step.If choice -> choose(choice);
-      case Step.Sql(String text) -> {
-        var _ = first(text);
+      case Step.Block block -> {
+        return block(block);
       }
-      case Step.Execute(String expression) -> {
-        var _ = first(text(expression));
+      case Step.Choice choice -> {
+        return run(variables.within(null, () -> chosen(choice)));
       }
+      case Step.Loop loop -> {
+        return loop(loop);
+      }
+      case Jump jump -> {
+        return jump.condition() == null || queries.holds(jump.condition()) ? jump : null;
+      }
+      case Step.Assign(var target, String expression) ->
+          queries.assign(variables.target(target), queries.value(expression));
+      case Step.Sql sql -> sql(sql);
+      case Step.Perform(String query) ->
+          counted(queries.run(new Step.Source(query, false, List.of())), true);
       case Step.Raise raise -> raise(raise);
+      case Step.RaiseAgain _ -> throw errors.current("RAISE without parameters");
+      case Step.Assert assertion -> errors.require(assertion);
+      case Step.Diagnostics(var items) ->
+          items.forEach(
+              (target, item) -> queries.assign(variables.target(target), diagnostic(item)));
     }
+    return null;
   }
 
-  private void choose(Step.If choice) {
+  private Typed diagnostic(Step.Diagnostics.Item item) {
+    return item == Step.Diagnostics.Item.ROW_COUNT
+        ? new Typed(Types.INT8, rowCount)
+        : new Typed(Types.TEXT, errors.diagnostic(item));
+  }
+
+  private List<Step> chosen(Step.Choice choice) {
+    String form = "%s";
+    if (choice.operand() != null) {
+      Typed operand = queries.value(choice.operand());
+      var _ = variables.declare(OPERAND, operand.type(), operand.value());
+      form = QuotedName.of(OPERAND) + " IN (%s)";
+    }
     for (Step.Branch branch : choice.branches()) {
-      if (Boolean.TRUE.equals(first("SELECT (" + branch.condition() + ")::boolean"))) {
-        branch.steps().forEach(this::run);
-        return;
+      if (queries.holds(form.formatted(branch.condition()))) {
+        return branch.steps();
       }
     }
-    choice.otherwise().forEach(this::run);
+    if (choice.otherwise() == null) {
+      throw new SqlError(SqlState.CASE_NOT_FOUND, "case not found")
+          .withHint("CASE statement is missing ELSE part.");
+    }
+    return choice.otherwise();
   }
 
-  private String text(String expression) {
-    Object value = first("SELECT (" + expression + ")::text");
-    if (value == null) {
-      throw new SqlError(
-          SqlState.NULL_VALUE_NOT_ALLOWED, "query string argument of EXECUTE is null");
+  private void sql(Step.Sql sql) {
+    boolean dynamic = sql.source().dynamic();
+    BlockQueries.Result result = queries.run(sql.source());
+    counted(result, !dynamic);
+    if (sql.into().isEmpty()) {
+      if (result.returnsRows() && !dynamic) {
+        throw new SqlError(SqlState.SYNTAX_ERROR, "query has no destination for result data")
+            .withHint("If you want to discard the results of a SELECT, use PERFORM instead.");
+      }
+      return;
     }
-    return (String) value;
+    if (!result.returnsRows()) {
+      throw new SqlError(SqlState.SYNTAX_ERROR, "INTO used with a command that cannot return data");
+    }
+    if (result.count() == 0 && sql.strict()) {
+      throw new SqlError(SqlState.NO_DATA_FOUND, "query returned no rows");
+    }
+    if (result.count() > 1 && (sql.strict() || (result.changes() && !dynamic))) {
+      SqlError error = new SqlError(SqlState.TOO_MANY_ROWS, "query returned more than one row");
+      throw dynamic
+          ? error
+          : error.withHint("Make sure the query returns a single row, or use LIMIT 1.");
+    }
+    queries.assign(sql.into(), result.columns(), result.first(), 0);
+  }
+
+  private void counted(BlockQueries.Result result, boolean tellsFound) {
+    rowCount = Math.max(0, result.count());
+    if (tellsFound && result.count() >= 0) {
+      variables.set(found, result.count() > 0);
+    }
   }
 
   private void raise(Step.Raise raise) {
-    StringBuilder message = new StringBuilder();
-    int next = 0;
-    for (String part : raise.message().split("(?=%)", -1)) {
-      if (!part.startsWith("%")) {
-        message.append(part);
-        continue;
-      }
-      if (next >= raise.arguments().size()) {
-        throw new SqlError(SqlState.SYNTAX_ERROR, "too few parameters specified for RAISE");
-      }
-      Object value = first("SELECT (" + raise.arguments().get(next++) + ")::text");
-      message.append(value == null ? "<NULL>" : value).append(part, 1, part.length());
-    }
+    SqlError raised = errors.raised(raise);
     if (raise.level().equals("EXCEPTION")) {
-      throw new SqlError("P0001", message.toString());
+      throw raised;
     }
-    session
-        .settings()
-        .notice(
-            client,
-            raise.level(),
-            new SqlError(SqlState.SUCCESSFUL_COMPLETION, message.toString()));
+    session.settings().notice(client, raise.level(), raised);
   }
 
-  /// Runs statements to their end, and returns the first value of the last.
-  private @Nullable Object first(String sql) {
-    Object first = null;
-    for (Statement statement : Scripts.parse(sql).statements()) {
-      if (SqlSession.isOwn(statement)) {
-        throw SqlError.unsupported("this statement in DO", statement.at());
+  private @Nullable Jump loop(Step.Loop loop) {
+    return variables.<@Nullable Jump>within(
+        loop.label(),
+        () -> {
+          try (BlockRounds rounds = BlockRounds.of(loop.rounds(), queries, variables)) {
+            return repeat(loop, rounds);
+          }
+        });
+  }
+
+  private @Nullable Jump repeat(Step.Loop loop, BlockRounds rounds) {
+    boolean any = false;
+    Jump further = null;
+    while (rounds.next()) {
+      any = true;
+      Jump jump = run(loop.steps());
+      if (jump != null) {
+        boolean own =
+            jump.kind() != Jump.Kind.RETURN
+                && (jump.label() == null || jump.label().equals(loop.label()));
+        if (!own || jump.kind() == Jump.Kind.EXIT) {
+          further = own ? null : jump;
+          break;
+        }
       }
-      first = OwnQuery.run(session, statement).value();
-      session.tellNotices(client);
     }
-    return first;
+    if (!(loop.rounds() instanceof Step.While)) {
+      variables.set(found, any);
+    }
+    return further;
   }
 }

@@ -12,6 +12,7 @@ import io.halcyon.sql.copy.BinaryCopyReader;
 import io.halcyon.sql.copy.CopyFormat;
 import io.halcyon.sql.copy.CopyReader;
 import io.halcyon.sql.copy.CopyWriter;
+import io.halcyon.sql.copy.Forced;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.RowSink;
 import io.halcyon.sql.engine.Rows;
@@ -59,7 +60,8 @@ final class Copying {
     }
     long count = 0;
     try (Rows rows = session.engine().execute(prepared, new @Nullable Object[0], context)) {
-      CopyWriter writer = new CopyWriter(format, rows.columns());
+      Forced forced = Forced.of(copy.options(), format, false, rows.columns());
+      CopyWriter writer = new CopyWriter(format, forced, rows.columns());
       BinaryCopy binary = new BinaryCopy(rows.columns());
       client.copyOut(rows.columns().size(), format.binary());
       if (format.header()) {
@@ -112,6 +114,7 @@ final class Copying {
     SessionContext context = session.context();
     List<String> name = java.util.Objects.requireNonNull(copy.table()).parts();
     RowSink sink = session.engine().insertInto(name, copy.columns(), context);
+    Forced forced = Forced.of(copy.options(), format, true, sink.columns());
     client.copyIn(sink.columns().size(), format.binary());
     Filling filling = new Filling(sink, context, name.getLast());
     if (format.binary()) {
@@ -120,7 +123,7 @@ final class Copying {
         filling.add(row);
       }
     } else {
-      CopyReader reader = new CopyReader(format, filling::add);
+      CopyReader reader = new CopyReader(format, forced, filling::add);
       filling.reader = reader;
       for (byte[] bytes = client.copyData(); bytes != null; bytes = client.copyData()) {
         reader.add(bytes);

@@ -44,7 +44,7 @@ public final class Cursor implements AutoCloseable {
     return batch;
   }
 
-  private static Batch part(Batch batch, int from, int to) {
+  static Batch part(Batch batch, int from, int to) {
     int[] kept = new int[to - from];
     for (int i = 0; i < kept.length; i++) {
       kept[i] = from + i;
@@ -52,9 +52,9 @@ public final class Cursor implements AutoCloseable {
     return batch.select(kept, kept.length);
   }
 
-  /// Returns whether a row has been taken.
-  boolean hasBegun() {
-    return returned > 0;
+  /// Returns how many rows have been taken.
+  long returned() {
+    return returned;
   }
 
   boolean isOpen() {

@@ -6,35 +6,67 @@ import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.session.SessionServices.NamedCursor;
+import io.halcyon.sql.type.SqlType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A session's cursors, and the statements about them. Owned by its thread.
 final class CursorStatements {
+  private record Declared(NamedCursor named, Cursor cursor, FetchedRows rows) {}
+
   private final SqlSession session;
-  private final Map<String, Cursor> cursors = new HashMap<>();
+  private final Map<String, Declared> cursors = new HashMap<>();
+  private Function<String, @Nullable Cursor> portals = _ -> null;
 
   CursorStatements(SqlSession session) {
     this.session = session;
+  }
+
+  void fetchAlsoFrom(Function<String, @Nullable Cursor> ofProtocol) {
+    portals = ofProtocol;
   }
 
   boolean isEmpty() {
     return cursors.isEmpty();
   }
 
-  /// Returns the columns of a cursor; none if there is no such cursor.
-  List<OutputColumn> columns(String name) {
-    Cursor cursor = cursors.get(name);
-    return cursor == null ? List.of() : cursor.columns();
+  List<NamedCursor> list() {
+    return cursors.values().stream().map(Declared::named).toList();
   }
 
-  void declare(SessionStatement.DeclareCursor declare, Client client) {
-    if (declare.options().contains("SCROLL") || declare.options().contains("BINARY")) {
-      throw SqlError.unsupported("a SCROLL or BINARY cursor", declare.at());
+  /// Returns the columns of a cursor; null if there is no such cursor.
+  @Nullable List<OutputColumn> columns(String name) {
+    FetchedRows rows = rows(name);
+    return rows == null ? null : rows.columns();
+  }
+
+  private @Nullable FetchedRows rows(String name) {
+    Declared declared = cursors.get(name);
+    if (declared != null) {
+      return declared.rows();
+    }
+    Cursor portal = portals.apply(name);
+    return portal == null ? null : new FetchedRows(portal, null);
+  }
+
+  /// @param types of the parameters of its query, if a protocol has given it any
+  void declare(
+      SessionStatement.DeclareCursor declare,
+      List<SqlType> types,
+      @Nullable Object[] parameters,
+      Client client) {
+    boolean scrolls = declare.options().contains("SCROLL");
+    if (declare.options().contains("BINARY")) {
+      throw SqlError.unsupported("a BINARY cursor", declare.at());
+    }
+    if (scrolls && declare.options().contains("NO SCROLL")) {
+      throw new SqlError(
+          SqlState.INVALID_CURSOR_DEFINITION, "cannot specify both SCROLL and NO SCROLL");
     }
     if (session.state() != SqlSession.State.BLOCK && !declare.hold()) {
       throw new SqlError(
@@ -51,77 +83,59 @@ final class CursorStatements {
           "DECLARE CURSOR must not contain data-modifying statements in WITH");
     }
     session.beginImplicit();
-    Prepared prepared = session.engine().prepare(declare.query(), List.of(), session.context());
-    Rows rows = session.open(new Runs.Filled(prepared, new @Nullable Object[0], false));
+    Prepared prepared = session.engine().prepare(declare.query(), types, session.context());
+    Rows rows = session.open(new Runs.Filled(prepared, parameters, false));
     if (declare.hold()) {
       rows.hold();
     }
-    cursors.put(declare.name(), new Cursor(rows));
+    NamedCursor named =
+        new NamedCursor(
+            declare.name(),
+            Printer.print(declare),
+            session.statementMicros(),
+            declare.hold(),
+            scrolls);
+    Cursor cursor = new Cursor(rows);
+    ReadRows kept = scrolls ? new ReadRows(rows.columns(), rows.room()) : null;
+    cursors.put(declare.name(), new Declared(named, cursor, new FetchedRows(cursor, kept)));
     client.done("DECLARE CURSOR");
   }
 
   void fetch(SessionStatement.Fetch fetch, Client client) {
-    Cursor cursor = cursor(fetch.cursor());
-    Integer given = fetch.count();
-    long count =
-        switch (fetch.direction()) {
-          case FORWARD, RELATIVE -> given == null ? 1 : given;
-          case FORWARD_ALL -> Long.MAX_VALUE;
-          case BACKWARD, ABSOLUTE, BACKWARD_ALL -> -1;
-        };
-    // To fetch none is to fetch the last one again.
-    if (count < 0 || (count == 0 && !fetch.move() && cursor.hasBegun())) {
-      throw new SqlError(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "cursor can only scan forward")
-          .withHint("Only FETCH NEXT, FORWARD n, RELATIVE n and ALL are supported.");
+    FetchedRows cursor = rows(fetch.cursor());
+    if (cursor == null) {
+      throw unknown(fetch.cursor());
     }
     session.beginImplicit();
-    if (fetch.direction() == SessionStatement.Direction.RELATIVE && count > 1) {
-      take(cursor, count - 1, _ -> {});
-      count = 1;
-    }
     if (fetch.move()) {
-      client.done("MOVE " + take(cursor, count, _ -> {}));
+      client.done("MOVE " + cursor.fetch(fetch, _ -> {}));
     } else {
       client.columns(cursor.columns());
-      client.done("FETCH " + take(cursor, count, rows -> client.rows(cursor.columns(), rows)));
+      client.done("FETCH " + cursor.fetch(fetch, rows -> client.rows(cursor.columns(), rows)));
     }
   }
 
-  /// Returns how many rows there were.
-  private static long take(Cursor cursor, long most, Consumer<Batch> taker) {
-    long count = 0;
-    while (count < most) {
-      Batch batch = cursor.next(most - count);
-      if (batch == null) {
-        break;
-      }
-      count += batch.size();
-      taker.accept(batch);
-    }
-    return count;
-  }
-
-  private Cursor cursor(String name) {
-    Cursor cursor = cursors.get(name);
-    if (cursor == null) {
-      throw new SqlError(
-          SqlState.INVALID_CURSOR_NAME, "cursor \"%s\" does not exist".formatted(name));
-    }
-    return cursor;
+  private static SqlError unknown(String name) {
+    return new SqlError(
+        SqlState.INVALID_CURSOR_NAME, "cursor \"%s\" does not exist".formatted(name));
   }
 
   /// @param name null for all
   void close(@Nullable String name) {
     if (name == null) {
-      cursors.values().forEach(Cursor::close);
+      cursors.values().forEach(declared -> declared.cursor().close());
     } else {
-      cursor(name).close();
+      Declared declared = cursors.get(name);
+      if (declared == null) {
+        throw unknown(name);
+      }
+      declared.cursor().close();
     }
     forgetClosed();
   }
 
   /// Forgets those that have ended with their transaction or savepoint.
   void forgetClosed() {
-    cursors.values().removeIf(cursor -> !cursor.isOpen());
+    cursors.values().removeIf(declared -> !declared.cursor().isOpen());
   }
 }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Prepared statements or portals of a session, and the memory for them. Owned by its thread.
@@ -53,7 +54,7 @@ public final class KeptByName<T> {
 
   /// Removes all; returns them.
   public List<T> clear() {
-    List<T> all = kept.isEmpty() ? List.of() : kept.values().stream().map(Kept::value).toList();
+    List<T> all = kept.isEmpty() ? List.of() : values().toList();
     kept.clear();
     resize(-bytes);
     return all;
@@ -61,7 +62,11 @@ public final class KeptByName<T> {
 
   /// Returns whether there is one of some kind.
   public boolean any(Predicate<T> kind) {
-    return kept.values().stream().map(Kept::value).anyMatch(kind);
+    return values().anyMatch(kind);
+  }
+
+  Stream<T> values() {
+    return kept.values().stream().map(Kept::value);
   }
 
   /// Removes all but the one whose name is empty.

@@ -34,7 +34,7 @@ public final class KeptStatement {
           SqlState.SYNTAX_ERROR, "a text with parameters must have exactly one statement");
     }
     Statement statement = script.statements().getFirst();
-    if (SqlSession.isOwn(statement)) {
+    if (OwnStatements.isOne(statement)) {
       throw new SqlError(
           SqlState.UNDEFINED_PARAMETER, "a statement of this kind takes no parameters");
     }

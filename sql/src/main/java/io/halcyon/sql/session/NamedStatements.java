@@ -10,19 +10,24 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The statements that a session has prepared, by `PREPARE` or by its protocol. Owned by its
 /// thread.
 public final class NamedStatements {
-  private record Named(Statement statement, List<SqlType> declared) {}
+  private record Named(Statement statement, List<SqlType> declared, NamedStatement shown) {}
 
   private final SqlSession session;
   private final PreparedMemory memory;
   private final KeptByName<Named> named;
   private KeptByName<?> ofProtocol;
+  private Supplier<Stream<NamedStatement>> shownOfProtocol = Stream::empty;
   private KeptByName<?> portals;
 
   NamedStatements(SqlSession session, PreparedMemory memory) {
@@ -35,9 +40,12 @@ public final class NamedStatements {
 
   /// Returns where the protocol is to keep its statements, for `DEALLOCATE` and `DISCARD ALL` to
   /// find them; once. The unnamed one's name is empty.
-  public <T> KeptByName<T> ofProtocol() {
+  ///
+  /// @param shown what `pg_prepared_statements` tells of one
+  public <T> KeptByName<T> ofProtocol(Function<T, NamedStatement> shown) {
     KeptByName<T> statements = new KeptByName<>(memory);
     ofProtocol = statements;
+    shownOfProtocol = () -> statements.values().map(shown);
     return statements;
   }
 
@@ -48,30 +56,45 @@ public final class NamedStatements {
     return made;
   }
 
+  /// Returns all that have a name.
+  List<NamedStatement> list() {
+    return Stream.concat(named.values().map(Named::shown), shownOfProtocol.get())
+        .filter(statement -> !statement.name().isEmpty())
+        .toList();
+  }
+
   /// The session ends.
   void close() {
     List.of(named, ofProtocol, portals).forEach(KeptByName::clear);
   }
 
   void prepare(SessionStatement.Prepare prepare) {
-    Named made = new Named(prepare.statement(), prepare.types().stream().map(this::type).toList());
-    var _ = prepared(made);
+    List<SqlType> declared = prepare.types().stream().map(this::type).toList();
+    List<SqlType> types = prepared(prepare.statement(), declared).parameters();
     if (ofProtocol.get(prepare.name()) != null || named.get(prepare.name()) != null) {
       throw new SqlError(
           SqlState.DUPLICATE_PREPARED_STATEMENT,
           "prepared statement \"%s\" already exists".formatted(prepare.name()));
     }
-    named.put(prepare.name(), made, PreparedMemory.estimate(Printer.print(prepare.statement())));
+    String text = Printer.print(prepare);
+    NamedStatement shown =
+        new NamedStatement(prepare.name(), text, session.statementMicros(), types, true);
+    Named made = new Named(prepare.statement(), declared, shown);
+    named.put(prepare.name(), made, PreparedMemory.estimate(text));
   }
 
   private SqlType type(TypeName name) {
     Expression cast = new Expression.Cast(name.at(), new Expression.Null(name.at()), name);
     Statement query = Scripts.parse("SELECT " + Printer.print(cast)).statements().getFirst();
-    return prepared(new Named(query, List.of())).columns().getFirst().type();
+    return prepared(query, List.of()).columns().getFirst().type();
   }
 
   private Prepared prepared(Named statement) {
-    return session.engine().prepare(statement.statement(), statement.declared(), session.context());
+    return prepared(statement.statement(), statement.declared());
+  }
+
+  private Prepared prepared(Statement statement, List<SqlType> declared) {
+    return session.engine().prepare(statement, declared, session.context());
   }
 
   /// Returns the columns of what a statement returns; none if there is no such statement.

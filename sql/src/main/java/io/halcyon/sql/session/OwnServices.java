@@ -1,5 +1,7 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.error.SqlError;
 import java.util.Collections;
@@ -10,24 +12,44 @@ import org.jspecify.annotations.Nullable;
 
 /// What the session itself tells the functions of one statement. Owned by its thread.
 final class OwnServices implements SessionServices {
+  private final SqlSession session;
   private final EngineSession engine;
   private final Settings settings;
   private final Identity identity;
   private final Sessions sessions;
   private final Notices notices;
+  private final @Nullable Variables variables;
   private @Nullable Map<Integer, SortedSet<Integer>> blockers;
 
   OwnServices(
-      EngineSession engine,
-      Settings settings,
-      Identity identity,
-      Sessions sessions,
-      Notices notices) {
+      SqlSession session, Sessions sessions, Notices notices, @Nullable Variables variables) {
+    this.variables = variables;
+    this.session = session;
     this.notices = notices;
     this.sessions = sessions;
-    this.engine = engine;
-    this.settings = settings;
-    this.identity = identity;
+    this.engine = session.engine();
+    this.settings = session.settings();
+    this.identity = session.identity();
+  }
+
+  @Override
+  public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return variables == null ? null : variables.value(name, required, at);
+  }
+
+  @Override
+  public List<NamedCursor> cursors() {
+    return session.cursors().list();
+  }
+
+  @Override
+  public List<NamedStatement> preparedStatements() {
+    return session.named().list();
+  }
+
+  @Override
+  public @Nullable String roleName(long oid, SessionContext context) {
+    return engine.names().roleName(oid, context);
   }
 
   @Override
@@ -59,7 +81,7 @@ final class OwnServices implements SessionServices {
     } else {
       settings.set(name, value);
     }
-    return settings.get(name);
+    return SettingValues.shown(name, settings.get(name));
   }
 
   @Override

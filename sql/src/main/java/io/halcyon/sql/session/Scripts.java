@@ -1,11 +1,17 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.SyntaxError;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.parser.Script;
+import java.util.List;
 
 /// The parser as clients meet it: its errors are those of SQL. Stateless.
 public final class Scripts {
@@ -25,5 +31,23 @@ public final class Scripts {
           new SqlError(e.sqlState(), String.valueOf(e.getMessage()), new Position(offset));
       throw e.hint() == null ? error : error.withHint(e.hint());
     }
+  }
+
+  /// Parses the name of a type, in any of its spellings.
+  ///
+  /// @throws SqlError if it is none
+  public static TypeName typeName(String text) {
+    List<Statement> statements = parse("SELECT NULL::" + text).statements();
+    if (statements.size() == 1
+        && statements.getFirst() instanceof Query query
+        && query.body() instanceof Query.Select select
+        && select.items().size() == 1
+        && select.from().isEmpty()
+        && select.items().getFirst().label() == null
+        && select.items().getFirst().expression()
+            instanceof Expression.Cast(_, Expression.Null _, var type)) {
+      return type;
+    }
+    throw new SqlError(SqlState.SYNTAX_ERROR, "invalid type name \"%s\"".formatted(text));
   }
 }

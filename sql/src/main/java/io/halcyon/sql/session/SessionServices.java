@@ -1,8 +1,11 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.role.SessionRights;
+import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
@@ -16,6 +19,11 @@ public interface SessionServices {
 
   /// Returns whether the session's user has proved who he is.
   default boolean authenticated() {
+    return false;
+  }
+
+  /// Returns whether the session's user may do everything.
+  default boolean superuser() {
     return false;
   }
 
@@ -120,6 +128,22 @@ public interface SessionServices {
     return null;
   }
 
+  /// Returns the OID of a role by its name as text; null if there is none.
+  default @Nullable Long role(String name, SessionContext session) {
+    return null;
+  }
+
+  /// Returns whether a column of an index, counted from 1, is `asc`, `nulls_first` and so on; null
+  /// if there is no such column or property.
+  default @Nullable Boolean indexProperty(long oid, int part, String property) {
+    return null;
+  }
+
+  /// Returns the statement that would make a trigger; null if there is none.
+  default @Nullable String triggerDefinition(long oid) {
+    return null;
+  }
+
   /// Returns a setting's value as text; null if there is none of that name.
   default @Nullable String setting(String name) {
     return null;
@@ -202,9 +226,10 @@ public interface SessionServices {
     throw SqlError.unsupported("the size of the database outside of a session");
   }
 
-  /// Returns how many rows a table had when it was last analyzed; -1 if that is not known.
-  default long analyzedRows(long table) {
-    return -1;
+  /// Returns what was found when a table was last analyzed, whatever the user's rights; null if
+  /// nothing is known.
+  default @Nullable TableStatistics statistics(long table) {
+    return null;
   }
 
   /// Waits, unless the statement is cancelled.
@@ -223,6 +248,41 @@ public interface SessionServices {
     return List.of();
   }
 
+  /// Returns the value of a variable of the `DO` that the statement is in, or of a field of one;
+  /// null if there is none of that name.
+  ///
+  /// @param required whether the name can mean nothing else: then a missing field is an error
+  default @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return null;
+  }
+
+  /// A cursor, as `pg_cursors` has it.
+  ///
+  /// @param micros when it was declared, since 2000-01-01 UTC
+  record NamedCursor(String name, String text, long micros, boolean holds, boolean scrolls) {}
+
+  /// Returns the cursors that the session has declared.
+  default List<NamedCursor> cursors() {
+    return List.of();
+  }
+
+  /// A prepared statement, as `pg_prepared_statements` has it.
+  ///
+  /// @param micros when it was prepared, since 2000-01-01 UTC
+  /// @param fromSql whether by `PREPARE`, rather than by a protocol
+  record NamedStatement(
+      String name, String text, long micros, List<SqlType> parameters, boolean fromSql) {}
+
+  /// Returns the statements that the session has prepared under a name.
+  default List<NamedStatement> preparedStatements() {
+    return List.of();
+  }
+
+  /// Returns a type that is not built in; null if there is none of that OID.
+  default @Nullable SqlType findType(int oid) {
+    return null;
+  }
+
   /// Returns the name of a type as SQL, with a schema if it needs one; null if there is none of
   /// that OID.
   default @Nullable String typeName(long oid, int modifier) {
@@ -230,7 +290,7 @@ public interface SessionServices {
     return type == null ? null : TypeNames.display(type, modifier);
   }
 
-  /// Returns the OID of a type that is not built in, by its name as text; null if there is none.
+  /// Returns the OID of a type by its name as SQL; null if there is none.
   default @Nullable Long type(String name) {
     return null;
   }

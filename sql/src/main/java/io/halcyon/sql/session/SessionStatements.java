@@ -10,6 +10,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.notify.SessionNotifications;
+import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionStatements {
   private final SqlSession session;
   private final @Nullable Client client;
+  private boolean within;
 
   /// @param client null if only the columns of results are wanted
   SessionStatements(SqlSession session, @Nullable Client client) {
@@ -37,6 +39,22 @@ final class SessionStatements {
     return Objects.requireNonNull(client);
   }
 
+  private void done(String tag) {
+    if (!within) {
+      client().done(tag);
+    }
+  }
+
+  /// Runs one that returns no rows as a part of a `DO`, whose transaction counts as a block.
+  void runWithin(SessionStatement statement) {
+    within = true;
+    run(statement);
+  }
+
+  private boolean inBlock() {
+    return within || session.state() == SqlSession.State.BLOCK;
+  }
+
   /// Returns the columns of what a statement returns; empty if it returns no rows.
   List<OutputColumn> columns(Statement statement) {
     return switch (statement) {
@@ -45,7 +63,7 @@ final class SessionStatements {
               ? List.of(text("name"), text("setting"), text("description"))
               : List.of(text(canonical(show.name())));
       case SessionStatement.Fetch fetch when !fetch.move() ->
-          session.cursors().columns(fetch.cursor());
+          Objects.requireNonNullElse(session.cursors().columns(fetch.cursor()), List.of());
       case SessionStatement.Execute execute when session.state() != SqlSession.State.FAILED ->
           session.named().columns(execute.name());
       default -> List.of();
@@ -72,18 +90,19 @@ final class SessionStatements {
       case SessionStatement.Show show -> show(show);
       case SessionStatement.Prepare prepare -> {
         session.named().prepare(prepare);
-        client().done("PREPARE");
+        done("PREPARE");
       }
       case SessionStatement.Execute _ -> throw new IllegalArgumentException("it is run as a query");
       case SessionStatement.Deallocate(_, String name) -> {
         session.named().deallocate(name);
-        client().done(name == null ? "DEALLOCATE ALL" : "DEALLOCATE");
+        done(name == null ? "DEALLOCATE ALL" : "DEALLOCATE");
       }
-      case SessionStatement.DeclareCursor declare -> session.cursors().declare(declare, client());
+      case SessionStatement.DeclareCursor declare ->
+          session.cursors().declare(declare, List.of(), new @Nullable Object[0], client());
       case SessionStatement.Fetch fetch -> session.cursors().fetch(fetch, client());
       case SessionStatement.CloseCursor(_, String name) -> {
         session.cursors().close(name);
-        client().done(name == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR");
+        done(name == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR");
       }
       case SessionStatement.Discard discard -> discard(discard);
       case SessionStatement.SetConstraints set -> setConstraints(set);
@@ -91,17 +110,17 @@ final class SessionStatements {
           throw SqlError.unsupported("SET FROM CURRENT", set.at());
       case SessionStatement.Listen(_, String channel) -> {
         notifications().listen(channel);
-        client().done("LISTEN");
+        done("LISTEN");
       }
       case SessionStatement.Unlisten(_, String channel) -> {
         notifications().unlisten(channel);
-        client().done("UNLISTEN");
+        done("UNLISTEN");
       }
       case SessionStatement.Notify notify -> {
         int processId = session.context().services().processId();
         String payload = notify.payload() == null ? "" : notify.payload();
         notifications().tell(new Notification(processId, notify.channel(), payload));
-        client().done("NOTIFY");
+        done("NOTIFY");
       }
     }
   }
@@ -113,7 +132,7 @@ final class SessionStatements {
   }
 
   private void setConstraints(SessionStatement.SetConstraints set) {
-    if (session.state() != SqlSession.State.BLOCK) {
+    if (!inBlock()) {
       session
           .settings()
           .warn(
@@ -128,53 +147,42 @@ final class SessionStatements {
             set.names().stream().map(QualifiedName::parts).toList(),
             set.deferred(),
             session.context());
-    client().done("SET CONSTRAINTS");
+    done("SET CONSTRAINTS");
   }
 
   private void set(SessionStatement.Set set) {
     Settings settings = session.settings();
     String name = set.name();
-    if (Modes.isProperty(name)) {
-      // It holds for the rest of the message.
-      session.beginImplicit();
+    // It is undone if the rest of the message fails; a mode holds for that rest.
+    session.beginImplicit();
+    String value = set.values().isEmpty() ? null : text(name, set.values());
+    if (ReplicationRole.isReplica(name, value)) {
+      ReplicationRole.require(session.consult(context -> context.services().superuser()));
     }
-    boolean changed;
-    if (set.values().isEmpty()) {
-      changed =
-          set.scope() == SessionStatement.Scope.LOCAL
-              ? local(name, settings.initial(name))
-              : settings.reset(name);
+    if (set.scope() == SessionStatement.Scope.LOCAL) {
+      local(name, value == null ? settings.initial(name) : value);
+    } else if (value == null) {
+      settings.reset(name);
     } else {
-      String value = text(name, set.values());
-      changed =
-          set.scope() == SessionStatement.Scope.LOCAL
-              ? local(name, value)
-              : settings.set(name, value);
+      settings.set(name, value);
     }
-    if (changed) {
-      report(name);
+    if (value != null && SettingValues.isWish(name)) {
+      String words = "parameter \"%s\" has no effect here".formatted(name);
+      settings.notice(client(), "NOTICE", new SqlError(SqlState.SUCCESSFUL_COMPLETION, words));
     }
-    client().done("SET");
+    done("SET");
   }
 
-  private boolean local(String name, String value) {
-    if (session.state() != SqlSession.State.BLOCK) {
+  private void local(String name, String value) {
+    if (inBlock()) {
+      session.settings().setLocal(name, value);
+    } else {
       session
           .settings()
           .warn(
               client(),
               SqlState.NO_ACTIVE_SQL_TRANSACTION,
               "SET LOCAL can only be used in transaction blocks");
-      return false;
-    }
-    return session.settings().setLocal(name, value);
-  }
-
-  private void report(String name) {
-    for (String reported : Settings.REPORTED) {
-      if (reported.equalsIgnoreCase(name)) {
-        client().setting(reported, session.settings().get(reported));
-      }
     }
   }
 
@@ -215,13 +223,13 @@ final class SessionStatements {
   }
 
   private void reset(@Nullable String name) {
+    session.beginImplicit();
     if (name == null) {
       session.settings().resetAll();
-      Settings.REPORTED.forEach(this::report);
-    } else if (session.settings().reset(name)) {
-      report(name);
+    } else {
+      session.settings().reset(name);
     }
-    client().done("RESET");
+    done("RESET");
   }
 
   private void show(SessionStatement.Show show) {
@@ -229,10 +237,11 @@ final class SessionStatements {
     String name = show.name();
     if (name == null) {
       for (Map.Entry<String, String> entry : session.settings().all().entrySet()) {
-        rows.add(List.of(entry.getKey(), entry.getValue(), ""));
+        rows.add(
+            List.of(entry.getKey(), SettingValues.shown(entry.getKey(), entry.getValue()), ""));
       }
     } else {
-      rows.add(List.of(session.settings().get(name)));
+      rows.add(List.of(SettingValues.shown(name, session.settings().get(name))));
     }
     List<OutputColumn> columns = columns(show);
     List<Vector> vectors = new ArrayList<>();
@@ -245,7 +254,7 @@ final class SessionStatements {
     }
     client().columns(columns);
     client().rows(columns, new Batch(rows.size(), vectors));
-    client().done("SHOW");
+    done("SHOW");
   }
 
   private void discard(SessionStatement.Discard discard) {
@@ -262,7 +271,6 @@ final class SessionStatements {
         session.settings().resetAll();
         session.engine().dropTemporary();
         session.engine().notifications().unlistenAll();
-        Settings.REPORTED.forEach(this::report);
       }
       case "SEQUENCES" -> session.engine().names().forgetSequenceValues();
       case "PLANS" -> {
@@ -276,6 +284,6 @@ final class SessionStatements {
       }
       default -> throw SqlError.unsupported("DISCARD " + discard.what(), discard.at());
     }
-    client().done(discard.what().equals("ALL") ? "DISCARD ALL" : "DISCARD " + discard.what());
+    done(discard.what().equals("ALL") ? "DISCARD ALL" : "DISCARD " + discard.what());
   }
 }

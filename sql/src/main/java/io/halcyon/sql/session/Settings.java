@@ -5,22 +5,20 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Savepoints;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of one session, as `SET` and `SHOW` know them. A setting is known because it is
-/// honoured, or because it has one value only here, or because what it says is a wish that nothing
-/// depends on. Owned by the session's thread.
+/// The settings of one session, as `SET` and `SHOW` know them. Owned by the session's thread.
 public final class Settings {
   /// What clients are told of when they connect, and whenever it changes.
-  public static final List<String> REPORTED =
+  private static final List<String> REPORTED =
       List.of(
           "server_version",
           "server_encoding",
@@ -36,77 +34,6 @@ public final class Settings {
           "integer_datetimes",
           "standard_conforming_strings");
 
-  private static final Map<String, String> DEFAULTS = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-  private static final Set<String> READ_ONLY =
-      Set.of(
-          "server_version",
-          "server_version_num",
-          "server_encoding",
-          "in_hot_standby",
-          "is_superuser",
-          "integer_datetimes",
-          "max_identifier_length",
-          "lc_collate",
-          "lc_ctype",
-          "block_size",
-          "max_index_keys");
-
-  static {
-    String[] defaults = {
-      "application_name", "",
-      "backslash_quote", "safe_encoding",
-      "block_size", "8192",
-      "bytea_output", "hex",
-      "check_function_bodies", "on",
-      "client_encoding", "UTF8",
-      "client_min_messages", "notice",
-      "DateStyle", "ISO, MDY",
-      "default_table_access_method", "heap",
-      "default_tablespace", "",
-      "default_transaction_deferrable", "off",
-      "default_transaction_isolation", "serializable",
-      "default_transaction_read_only", "off",
-      "escape_string_warning", "on",
-      "extra_float_digits", "1",
-      "idle_in_transaction_session_timeout", "0",
-      "in_hot_standby", "off",
-      "integer_datetimes", "on",
-      "IntervalStyle", "postgres",
-      "is_superuser", "on",
-      "job_rows_per_second", "0",
-      "lc_collate", "C",
-      "lc_ctype", "C.UTF-8",
-      "lc_messages", "C",
-      "lc_monetary", "C",
-      "lc_numeric", "C",
-      "lc_time", "C",
-      "lock_timeout", "0",
-      "max_identifier_length", "63",
-      "max_index_keys", "32",
-      "quote_all_identifiers", "off",
-      "role", "none",
-      "row_security", "on",
-      "search_path", "\"$user\", public",
-      "server_encoding", "UTF8",
-      "server_version", "15.0 (Halcyon)",
-      "server_version_num", "150000",
-      "session_authorization", "",
-      "standard_conforming_strings", "on",
-      "statement_timeout", "0",
-      "synchronize_seqscans", "on",
-      "synchronous_commit", "on",
-      "TimeZone", "UTC",
-      "transaction_deferrable", "off",
-      "transaction_isolation", "serializable",
-      "transaction_read_only", "off",
-      "work_mem", "4MB",
-      "xmloption", "content",
-    };
-    for (int i = 0; i < defaults.length; i += 2) {
-      DEFAULTS.put(defaults[i], defaults[i + 1]);
-    }
-  }
-
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private SortedMap<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   // Null between transactions.
@@ -121,11 +48,14 @@ public final class Settings {
   private @Nullable Map<String, String> saved;
   private final Savepoints<Savepoint> savepoints = new Savepoints<>();
 
+  private final Map<String, String> told = new HashMap<>();
+  private boolean allTold;
+
   private record Savepoint(
       Map<String, String> values, Map<String, String> beforeLocal, TransactionMode mode) {}
 
   public Settings(String user, Map<String, String> asked) {
-    initial.putAll(DEFAULTS);
+    initial.putAll(SettingValues.defaults());
     initial.put("session_authorization", user);
     values.putAll(initial);
     asked.forEach((name, value) -> {
@@ -177,20 +107,20 @@ public final class Settings {
     }
     parsed = null;
     saved = null;
+    allTold = false;
     return values;
   }
 
-  /// Returns whether the setting has another value now.
-  private boolean put(String name, String value) {
+  private void put(String name, String value) {
     if (Modes.isProperty(name)) {
       if (mode != null) {
         mode(Modes.withProperty(mode, name, value));
       }
-      return false;
+      return;
     }
     SettingBounds.require(values, name, value);
     beforeLocal.remove(name);
-    return !value.equals(changing().put(name, value));
+    changing().put(name, value);
   }
 
   /// Returns all settings with what is known of them.
@@ -198,7 +128,7 @@ public final class Settings {
     List<SessionServices.Setting> list = new ArrayList<>();
     all()
         .forEach((name, value) -> {
-          boolean fixed = READ_ONLY.contains(name.toLowerCase(Locale.ROOT));
+          boolean fixed = SettingValues.isFixed(name);
           list.add(
               new SessionServices.Setting(name, value, initial.getOrDefault(name, value), fixed));
         });
@@ -218,16 +148,15 @@ public final class Settings {
   }
 
   /// Sets a setting for the session.
-  ///
-  /// @return whether it has another value now
-  boolean set(String name, String text) {
+  void set(String name, String text) {
     if (!values.containsKey(name)) {
       if (name.contains(".")) {
-        return put(name, text);
+        put(name, text);
+        return;
       }
       throw unknown(name);
     }
-    if (READ_ONLY.contains(name.toLowerCase(Locale.ROOT))) {
+    if (SettingValues.isFixed(name)) {
       throw new SqlError(
           SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"%s\" cannot be changed".formatted(name));
     }
@@ -237,21 +166,19 @@ public final class Settings {
       throw SqlError.unsupported("acting as another role")
           .withHint("Connect as \"%s\".".formatted(text));
     }
-    String value = checked(name.toLowerCase(Locale.ROOT), text);
-    return put(name, value);
+    put(name, SettingValues.checked(name.toLowerCase(Locale.ROOT), text, get(name)));
   }
 
   /// Sets a setting until the transaction ends.
-  boolean setLocal(String name, String text) {
+  void setLocal(String name, String text) {
     String before = beforeLocal.getOrDefault(name, values.getOrDefault(name, ""));
-    boolean changed = set(name, text);
+    set(name, text);
     beforeLocal.put(name, before);
-    return changed;
   }
 
   /// Sets a setting back to what the session began with.
-  boolean reset(String name) {
-    return put(name, initial(name));
+  void reset(String name) {
+    put(name, initial(name));
   }
 
   /// Returns what the session began with.
@@ -305,6 +232,7 @@ public final class Settings {
   void end(boolean committed) {
     if (!committed && beforeTransaction != null) {
       values = beforeTransaction;
+      allTold = false;
       parsed = null;
     } else if (!beforeLocal.isEmpty()) {
       changing().putAll(beforeLocal);
@@ -316,54 +244,18 @@ public final class Settings {
     beforeLocal.clear();
   }
 
-  private String checked(String name, String text) {
-    return switch (name) {
-      case "client_encoding" -> encoding(text);
-      case "datestyle" -> dateStyle(text);
-      case "timezone" -> zone(text);
-      case "intervalstyle" -> only(name, text, "postgres");
-      case "bytea_output" -> only(name, text, "hex");
-      case "standard_conforming_strings", "synchronous_commit" -> onlyOn(name, text);
-      case "row_security",
-          "default_transaction_read_only",
-          "default_transaction_deferrable",
-          "check_function_bodies",
-          "escape_string_warning",
-          "quote_all_identifiers",
-          "synchronize_seqscans",
-          "transaction_deferrable",
-          "transaction_read_only" ->
-          truth(name, text);
-      case "default_transaction_isolation", "transaction_isolation" -> isolation(name, text);
-      case "statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout" ->
-          Long.toString(millis(name, text));
-      case "extra_float_digits" -> digits(text);
-      case "job_rows_per_second" -> count(name, text);
-      case "client_min_messages" -> messageLevel(text).setting();
-      case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> text.isEmpty() ? "C" : text;
-      default -> text;
-    };
-  }
-
-  private static SqlError invalid(String name, String text) {
-    return new SqlError(
-        SqlState.INVALID_PARAMETER_VALUE,
-        "invalid value for parameter \"%s\": \"%s\"".formatted(name, text));
-  }
-
-  private static String count(String name, String text) {
-    if (!text.strip().matches("[0-9]{1,9}")) {
-      throw invalid(name, text).withHint("Give a whole number below a billion, or 0 for no limit.");
+  /// Tells a client those of the settings that it wants to know of which have other values than it
+  /// was told, however that has come about. To be called before it is told that it may go on.
+  public void tell(Client client) {
+    if (!allTold) {
+      allTold = true;
+      for (String name : REPORTED) {
+        String value = get(name);
+        if (!value.equals(told.put(name, value))) {
+          client.setting(name, value);
+        }
+      }
     }
-    return Integer.valueOf(text.strip()).toString();
-  }
-
-  private static MessageLevel messageLevel(String text) {
-    MessageLevel level = MessageLevel.ofSetting(text);
-    if (level == null) {
-      throw invalid("client_min_messages", text);
-    }
-    return level;
   }
 
   /// Sends a warning, if the client wants those.
@@ -373,111 +265,8 @@ public final class Settings {
 
   /// Sends a message that is no error, if the client wants those of its severity.
   void notice(Client client, String severity, SqlError notice) {
-    if (messageLevel(get("client_min_messages")).admits(severity)) {
+    if (SettingValues.messageLevel(get("client_min_messages")).admits(severity)) {
       client.notice(severity, notice);
     }
-  }
-
-  private static String encoding(String text) {
-    String plain = text.replaceAll("[^A-Za-z0-9]", "").toUpperCase(Locale.ROOT);
-    return switch (plain) {
-      case "UTF8", "UNICODE" -> "UTF8";
-      case "SQLASCII" -> "SQL_ASCII";
-      default ->
-          throw SqlError.unsupported("client encoding \"" + text + "\"")
-              .withHint("Only UTF8 is supported.");
-    };
-  }
-
-  private String dateStyle(String text) {
-    String order = get("DateStyle").substring("ISO, ".length());
-    for (String word : text.split(",")) {
-      String plain = word.strip().toUpperCase(Locale.ROOT);
-      switch (plain) {
-        case "ISO" -> {
-          // The only way in which dates are written.
-        }
-        case "MDY", "US", "NONEURO", "NONEUROPEAN" -> order = "MDY";
-        case "DMY", "EURO", "EUROPEAN" -> order = "DMY";
-        case "YMD" -> order = "YMD";
-        case "SQL", "POSTGRES", "GERMAN" -> throw SqlError.unsupported("DateStyle " + plain);
-        default -> throw invalid("DateStyle", text);
-      }
-    }
-    return "ISO, " + order;
-  }
-
-  private static String zone(String text) {
-    String canonical = ZoneSetting.canonical(text);
-    if (canonical == null) {
-      throw invalid("TimeZone", text);
-    }
-    return canonical;
-  }
-
-  private static String only(String name, String text, String value) {
-    if (!text.equalsIgnoreCase(value)) {
-      throw SqlError.unsupported(name + " \"" + text + "\"");
-    }
-    return value;
-  }
-
-  private static String onlyOn(String name, String text) {
-    if (!truth(name, text).equals("on")) {
-      throw SqlError.unsupported("switching off " + name);
-    }
-    return "on";
-  }
-
-  static String truth(String name, String text) {
-    return switch (text.toLowerCase(Locale.ROOT)) {
-      case "on", "true", "yes", "1", "t", "y" -> "on";
-      case "off", "false", "no", "0", "f", "n" -> "off";
-      default ->
-          throw new SqlError(
-              SqlState.INVALID_PARAMETER_VALUE,
-              "parameter \"%s\" requires a Boolean value".formatted(name));
-    };
-  }
-
-  private static String isolation(String name, String text) {
-    String plain = text.toLowerCase(Locale.ROOT).strip();
-    return switch (plain) {
-      case "serializable", "repeatable read", "read committed", "read uncommitted" -> plain;
-      default -> throw invalid(name, text);
-    };
-  }
-
-  private static long millis(String name, String text) {
-    String plain = text.strip().toLowerCase(Locale.ROOT);
-    int digits = 0;
-    while (digits < plain.length() && Character.isDigit(plain.charAt(digits))) {
-      digits++;
-    }
-    long factor =
-        switch (plain.substring(digits).strip()) {
-          case "", "ms" -> 1;
-          case "s" -> 1_000;
-          case "min" -> 60_000;
-          case "h" -> 3_600_000;
-          case "d" -> 86_400_000;
-          default -> throw invalid(name, text);
-        };
-    if (digits == 0 || digits > 9) {
-      throw invalid(name, text);
-    }
-    return Long.parseLong(plain.substring(0, digits)) * factor;
-  }
-
-  private static String digits(String text) {
-    try {
-      int digits = Integer.parseInt(text.strip());
-      if (digits >= -15 && digits <= 3) {
-        return Integer.toString(digits);
-      }
-    } catch (NumberFormatException e) {
-      throw invalid("extra_float_digits", text);
-    }
-    throw invalid("extra_float_digits", text);
   }
 }

@@ -7,7 +7,6 @@ import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TransactionStatement;
-import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
@@ -143,6 +142,11 @@ public final class SqlSession implements AutoCloseable {
 
   /// Returns the context of the statement under way.
   public SessionContext context() {
+    return context(null);
+  }
+
+  /// Returns that of a statement within a `DO`.
+  SessionContext context(@Nullable Variables variables) {
     ParsedSettings parsed = parsed();
     return new SessionContext(
         parsed.zone(),
@@ -154,7 +158,12 @@ public final class SqlSession implements AutoCloseable {
         identity.database(),
         parsed.searchPath(),
         random,
-        new OwnServices(engine, settings, identity, sessions, notices));
+        new OwnServices(this, sessions, notices, variables));
+  }
+
+  /// Returns when the last statement came in, in microseconds since 2000-01-01 UTC.
+  public long statementMicros() {
+    return statementMicros;
   }
 
   private ParsedSettings parsed() {
@@ -218,14 +227,14 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  private void statementBegins() {
+  void statementBegins() {
     statementMicros = nowMicros.getAsLong();
     if (state == State.IDLE) {
       transactionMicros = statementMicros;
     }
   }
 
-  private void run(Statement statement, Client client, boolean alone, boolean last) {
+  void run(Statement statement, Client client, boolean alone, boolean last) {
     try (var _ = watch()) {
       dispatch(statement, client, alone, last);
     }
@@ -244,7 +253,7 @@ public final class SqlSession implements AutoCloseable {
       }
       case RoutineStatement.Do block -> {
         requireSound();
-        new BlockRunner(this, client).run(block);
+        BlockRunner.run(block, this, client);
         if (last) {
           endImplicit();
         }
@@ -332,7 +341,7 @@ public final class SqlSession implements AutoCloseable {
   public @Nullable Prepared prepare(Statement statement, List<SqlType> declared) {
     statementBegins();
     requireSound();
-    if (isOwn(statement)) {
+    if (OwnStatements.isOne(statement)) {
       return null;
     }
     try (var _ = watch()) {
@@ -340,24 +349,17 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Returns whether a statement is the session's own, rather than the engine's.
-  public static boolean isOwn(Statement statement) {
-    return statement instanceof TransactionStatement
-        || statement instanceof SessionStatement
-        || statement instanceof DataStatement.Copy
-        || statement instanceof RoutineStatement.Do;
+  /// Returns how a protocol has the session's own statements described and run.
+  public OwnStatements own() {
+    return new OwnStatements(this);
   }
 
-  /// Runs one of the session's own statements for the extended protocol.
-  public void runOwn(Statement statement, Client client) {
-    statementBegins();
-    run(statement, client, false, false);
-  }
-
-  /// Returns the columns of what one of the session's own statements returns; empty if it returns
-  /// no rows.
-  public List<OutputColumn> columnsOfOwn(Statement statement) {
-    return new SessionStatements(this, null).columns(statement);
+  /// Answers a question about names or rights, as {@link EngineSession#consult} does.
+  <T> T consult(Function<SessionContext, T> question) {
+    requireSound();
+    try (var _ = watch()) {
+      return engine.consult(context(), question);
+    }
   }
 
   /// Opens the rows of a prepared statement for the extended protocol.

@@ -73,7 +73,7 @@ final class InformationColumns {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof DomainDescriptor domain) {
         SqlType type = catalog.type(domain.type());
-        String text = SystemTexts.shown(domain.defaultText(), type, session.searchPath(), catalog);
+        String text = DefaultTexts.of(domain.defaultText(), type, session.searchPath(), catalog);
         var _ =
             rows.next()
                 .set("domain_catalog", session.database())
@@ -182,7 +182,7 @@ final class InformationColumns {
   private void column(TableDescriptor table, ColumnDescriptor column) {
     String schema = catalog.schemaName(table.schema());
     column(schema, table.name(), column.name(), column.id(), column.sqlType(), column.modifier());
-    String text = SystemTexts.defaultOf(column, session.searchPath(), catalog);
+    String text = DefaultTexts.of(column, session.searchPath(), catalog);
     boolean stored = column.generated() == ColumnDescriptor.Generated.STORED;
     var _ =
         rows.set("is_nullable", column.notNull() ? "NO" : "YES")

@@ -4,6 +4,8 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -59,7 +61,10 @@ final class PgDependencies {
         ofQuery(rows, relation, catalog);
       }
       switch (descriptor) {
-        case TableDescriptor table -> ofDefaults(rows, table);
+        case TableDescriptor table -> {
+          ofDefaults(rows, table);
+          ofKeys(rows, table, catalog);
+        }
         case SequenceDescriptor sequence -> ofSequence(rows, sequence, catalog);
         case DomainDescriptor domain -> ofDomain(rows, domain, catalog);
         default -> {
@@ -93,6 +98,22 @@ final class PgDependencies {
         Address own = new Address(DEFAULTS, PgRelations.defaultId(table, column));
         ExpressionTexts.sequences(column.defaultText())
             .forEach(id -> add(rows, own, relation(id), "n"));
+      }
+    }
+  }
+
+  /// An index belongs to its constraint, and a foreign key needs the index that it refers to.
+  private static void ofKeys(SystemRows rows, TableDescriptor table, CatalogSnapshot catalog) {
+    for (IndexDescriptor index : table.indexes()) {
+      if (index.constraint()) {
+        Address constraint = new Address(CONSTRAINTS, SystemTexts.constraintId(index));
+        add(rows, relation(index.id()), constraint, "i");
+      }
+    }
+    for (ForeignKeyDescriptor key : table.foreignKeys()) {
+      IndexDescriptor index = catalog.table(key.table()).indexNumbered(key.index());
+      if (index != null) {
+        add(rows, new Address(CONSTRAINTS, key.id()), relation(index.id()), "n");
       }
     }
   }

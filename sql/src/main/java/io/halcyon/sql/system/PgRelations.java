@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.BitSet;
@@ -77,9 +78,10 @@ final class PgRelations {
     String kind = view == null ? "r" : "m";
     relation(rows, table.id(), table.name(), table.schema(), kind, lastNumber(table));
     rights(rows, table.id(), "r", catalog, session);
+    TableStatistics known = session.services().statistics(table.id());
     var _ =
         rows.set("relam", HEAP)
-            .set("reltuples", (double) (float) session.services().analyzedRows(table.id()))
+            .set("reltuples", known == null ? -1.0 : (double) (float) known.rows())
             .set("relispopulated", view == null || view.populated())
             .set("relchecks", table.checks().size())
             .set("relhasindex", !SystemTexts.indexesOf(table).isEmpty())
@@ -232,7 +234,7 @@ final class PgRelations {
       if (descriptor instanceof TableDescriptor table) {
         for (ColumnDescriptor column : SystemTexts.visible(table)) {
           if (column.defaultText() != null && !column.identity()) {
-            String text = SystemTexts.defaultOf(column, session.searchPath(), catalog);
+            String text = DefaultTexts.of(column, session.searchPath(), catalog);
             var _ =
                 rows.next()
                     .set("oid", defaultId(table, column))

@@ -44,7 +44,7 @@ final class PgTypes {
   private static void domain(
       SystemRows rows, DomainDescriptor domain, CatalogSnapshot catalog, SessionContext session) {
     SqlType type = catalog.type(domain.type());
-    String text = SystemTexts.shown(domain.defaultText(), type, session.searchPath(), catalog);
+    String text = DefaultTexts.of(domain.defaultText(), type, session.searchPath(), catalog);
     type(rows, type, domain.schema(), catalog.owner(domain.id()).id());
     var _ =
         rows.set("oid", domain.id())

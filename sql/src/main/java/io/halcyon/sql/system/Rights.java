@@ -26,6 +26,16 @@ public final class Rights {
         : null;
   }
 
+  /// Returns the OID of a role; null if there is none of that name.
+  public static @Nullable Long roleId(
+      String name, CatalogSnapshot catalog, SessionContext session) {
+    return catalog.roles().stream()
+        .filter(role -> !isEverybody(role) && name(role, catalog, session).equals(name))
+        .map(role -> (long) role.id())
+        .findFirst()
+        .orElse(null);
+  }
+
   /// Where nobody proves who he is, a name without a role stands for the owner of everything.
   static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
     boolean stands = role.id() == PgServer.OWNER && catalog.role(session.user()) == null;

@@ -77,7 +77,7 @@ final class RoleRows {
     }
   }
 
-  private static List<RoleDescriptor> all(CatalogSnapshot catalog) {
+  static List<RoleDescriptor> all(CatalogSnapshot catalog) {
     return catalog.roles().stream().filter(role -> !Rights.isEverybody(role)).toList();
   }
 }

@@ -39,10 +39,14 @@ public final class SystemTables implements Tables {
               PgViews.tables(),
               PgDefaultAcl.tables(),
               PgExtensions.tables(),
+              PgTriggers.tables(),
+              PgSession.tables(),
+              PgStatistics.tables(),
               PgEmpty.tables(),
               JobRows.tables(),
               ActivityRows.tables(),
               InformationSchema.tables(),
+              InformationRights.tables(),
               InformationColumns.tables(),
               InformationConstraints.tables())
           .flatMap(List::stream)

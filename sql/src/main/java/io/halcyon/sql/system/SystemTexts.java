@@ -25,6 +25,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,8 +36,6 @@ public final class SystemTexts {
   /// Literals and quoted names, in which nothing is meant, or the value of a domain.
   private static final Pattern VALUE =
       Pattern.compile("'(?:[^']|'')*'|(?<!\\.)\"value\"|\"[^\"]*\"|(?<![\\w$.])value(?![\\w$])");
-
-  private static final Pattern LITERAL = Pattern.compile("'(?:[^']|'')*'");
 
   /// Constraints that are indexes have an OID of their own, which nothing else is near to.
   private static final int CONSTRAINTS_FROM = 1 << 30;
@@ -100,33 +99,9 @@ public final class SystemTexts {
     if (table == null) {
       return null;
     }
-    IndexDescriptor index =
-        table.indexes().stream().filter(i -> i.id() == oid).findFirst().orElseThrow();
+    IndexDescriptor index = indexOf(table, oid);
     String schema = catalog.schemaName(table.schema());
     return QuotedName.along(path, schema, index.name());
-  }
-
-  /// Returns a default as PostgreSQL shows it, sequences by their names; null if there is none.
-  ///
-  /// @param path names of schemas whose sequences need no schema before their names
-  static @Nullable String defaultOf(
-      ColumnDescriptor column, List<String> path, CatalogSnapshot catalog) {
-    return shown(column.defaultText(), column.sqlType(), path, catalog);
-  }
-
-  /// Returns a default of a type likewise.
-  static @Nullable String shown(
-      @Nullable String text, SqlType type, List<String> path, CatalogSnapshot catalog) {
-    if (text == null) {
-      return null;
-    }
-    // A literal has the column's type, and PostgreSQL says so.
-    if (LITERAL.matcher(text).matches()) {
-      return text + "::" + typeName(type, path, catalog);
-    }
-    return text.matches("-\\d{1,9}") && type.category() == 'N'
-        ? "'" + text + "'::integer"
-        : ExpressionTexts.shown(text, path, catalog);
   }
 
   /// Returns the OID of a schema; null if there is none of that name.
@@ -235,8 +210,7 @@ public final class SystemTexts {
     if (table == null) {
       return null;
     }
-    IndexDescriptor index =
-        table.indexes().stream().filter(i -> i.id() == oid).findFirst().orElseThrow();
+    IndexDescriptor index = indexOf(table, oid);
     if (part > 0) {
       return part <= index.parts().size()
           ? part(table, index.parts().get(part - 1), path, catalog)
@@ -252,6 +226,34 @@ public final class SystemTexts {
         + QuotedName.of(table.name())
         + " "
         + indexed(table, index, path, catalog);
+  }
+
+  /// Returns whether a column of an index, counted from 1, is `asc`, `nulls_first` and so on; null
+  /// if there is no such column or property.
+  public static @Nullable Boolean indexProperty(
+      long oid, int number, String property, CatalogSnapshot catalog) {
+    TableDescriptor table = tableOfIndex(oid, catalog);
+    IndexDescriptor index = table == null ? null : indexOf(table, oid);
+    if (index == null || number < 1 || number > index.parts().size() + index.include().size()) {
+      return null;
+    }
+    IndexDescriptor.Part part =
+        number > index.parts().size() ? null : index.parts().get(number - 1);
+    return switch (property.toLowerCase(Locale.ROOT)) {
+      case "returnable" -> true;
+      case "distance_orderable" -> false;
+      case "orderable" -> part != null;
+      case "search_array", "search_nulls" -> part == null ? null : true;
+      case "asc" -> part == null ? null : !part.descending();
+      case "desc" -> part == null ? null : part.descending();
+      case "nulls_first" -> part == null ? null : part.nullsFirst();
+      case "nulls_last" -> part == null ? null : !part.nullsFirst();
+      default -> null;
+    };
+  }
+
+  private static IndexDescriptor indexOf(TableDescriptor table, long oid) {
+    return table.indexes().stream().filter(index -> index.id() == oid).findFirst().orElseThrow();
   }
 
   /// Returns what stands behind the name of the table in `CREATE INDEX`.

@@ -10,6 +10,7 @@ import io.halcyon.sql.engine.TransactionMode.Isolation;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.EntrySource.Manner;
@@ -220,7 +221,7 @@ public final class Changes {
   }
 
   private void parentsWent(TableDescriptor table, Batch before, @Nullable Batch after) {
-    if (catalog.get().referring(table.id()).isEmpty()) {
+    if (catalog.get().referring(table.id()).isEmpty() || asReplica()) {
       return;
     }
     if (writes.holding() || isolation == Isolation.READ_COMMITTED) {
@@ -342,6 +343,11 @@ public final class Changes {
 
   StoredTables tables() {
     return tables;
+  }
+
+  /// Returns whether the statement under way pays no heed to foreign keys.
+  boolean asReplica() {
+    return ReplicationRole.isReplica(context().session());
   }
 
   boolean serializable() {

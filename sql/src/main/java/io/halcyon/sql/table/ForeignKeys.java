@@ -66,7 +66,7 @@ final class ForeignKeys {
   ///
   /// @param before what they were; null if they are new
   void childrenCame(TableDescriptor child, @Nullable Batch before, Batch rows) {
-    childrenCame(child, child.foreignKeys(), before, rows);
+    childrenCame(child, enforced(child), before, rows);
   }
 
   void childrenCame(
@@ -80,7 +80,7 @@ final class ForeignKeys {
   /// @return how many checks are left for later
   int childrenLoaded(TableDescriptor child, Batch rows) {
     int left = 0;
-    for (ForeignKeyDescriptor key : child.foreignKeys()) {
+    for (ForeignKeyDescriptor key : enforced(child)) {
       List<Check> open = checks(child, key, null, rows);
       if (key.table() != child.id()) {
         open = withoutParent(open);
@@ -92,6 +92,12 @@ final class ForeignKeys {
       left += open.size();
     }
     return left;
+  }
+
+  private List<ForeignKeyDescriptor> enforced(TableDescriptor child) {
+    return child.foreignKeys().isEmpty() || changes.asReplica()
+        ? List.of()
+        : child.foreignKeys().stream().filter(key -> !key.childDisabled()).toList();
   }
 
   private List<Check> checks(
@@ -158,7 +164,7 @@ final class ForeignKeys {
   void parentsWent(TableDescriptor parent, Batch before, @Nullable Batch after) {
     for (TableDescriptor child : changes.catalog().referring(parent.id())) {
       for (ForeignKeyDescriptor key : child.foreignKeys()) {
-        if (key.table() == parent.id()) {
+        if (key.table() == parent.id() && !key.parentDisabled()) {
           parentsWent(parent, child, key, before, after);
         }
       }

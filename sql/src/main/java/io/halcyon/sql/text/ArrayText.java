@@ -72,7 +72,7 @@ public final class ArrayText {
     }
     int close = text.indexOf(']', start);
     String inner = close < 0 ? "" : text.substring(start + 1, close);
-    if (!inner.matches("[+-]?[0-9]{1,9}(:[+-]?[0-9]{1,9})?")) {
+    if (!inner.matches("[+-]?[0-9]{1,10}(:[+-]?[0-9]{1,10})?")) {
       throw malformed(
           text,
           close < 0 && inner.isEmpty() && text.substring(start + 1).matches("[+-]?[0-9]+.*")
@@ -80,13 +80,16 @@ public final class ArrayText {
               : "\"[\" must introduce explicitly-specified array dimensions.");
     }
     int colon = inner.indexOf(':');
-    int lower = colon < 0 ? 1 : Integer.parseInt(inner.substring(0, colon));
-    int upper = Integer.parseInt(inner.substring(colon + 1));
+    long lower = colon < 0 ? 1 : Long.parseLong(inner.substring(0, colon));
+    long upper = Long.parseLong(inner.substring(colon + 1));
     if (upper < lower) {
       throw new SqlError(
           SqlState.ARRAY_SUBSCRIPT_ERROR, "upper bound cannot be less than lower bound");
     }
-    bounds.add(new int[] {lower, upper});
+    if (lower < Integer.MIN_VALUE || upper >= Integer.MAX_VALUE) {
+      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "array bound is out of range");
+    }
+    bounds.add(new int[] {(int) lower, (int) upper});
     return close + 1;
   }
 

@@ -2,14 +2,17 @@ package io.halcyon.sql.text;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.jsonpath.JsonPath;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
 import io.halcyon.sql.value.ValueLimit;
@@ -32,6 +35,8 @@ public final class BinaryFormats {
   private static final int NAN = 0xC000;
   private static final int INFINITY = 0xD000;
   private static final int MINUS_INFINITY = 0xF000;
+  private static final int SCALE_MAX = 0x3FFF;
+  private static final byte VERSION = 1;
 
   private BinaryFormats() {}
 
@@ -50,6 +55,8 @@ public final class BinaryFormats {
           type.equals(Types.FLOAT4)
               ? ByteBuffer.allocate(4).putFloat(number.floatValue()).array()
               : ByteBuffer.allocate(8).putDouble(number).array();
+      case String text when type.equals(Types.CHAR) ->
+          new byte[] {text.isEmpty() ? 0 : (byte) text.charAt(0)};
       case String text -> text.getBytes(StandardCharsets.UTF_8);
       case Bytes bytes when Types.isNetwork(type) -> network(type, Network.of(bytes));
       case Bytes(byte[] bytes) -> bytes;
@@ -63,8 +70,11 @@ public final class BinaryFormats {
           ByteBuffer.allocate(16).putLong(micros).putInt(days).putInt(months).array();
       case TimeWithZone(long micros, int zone) ->
           ByteBuffer.allocate(12).putLong(micros).putInt(zone).array();
-      case Json json -> jsonb(json);
+      case Json json -> versioned(JsonText.write(json));
       case SqlArray array -> array(array);
+      case Row row -> row(row);
+      case BitString bits -> bits(bits);
+      case JsonPath path -> versioned(path.toString());
       default -> throw SqlError.unsupported("type " + type + " in binary format");
     };
   }
@@ -80,9 +90,40 @@ public final class BinaryFormats {
         : ByteBuffer.allocate(4).putInt((int) value).array();
   }
 
-  private static byte[] jsonb(Json json) {
-    byte[] text = JsonText.write(json).getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(text.length + 1).put((byte) 1).put(text).array();
+  private static byte[] versioned(String value) {
+    byte[] text = value.getBytes(StandardCharsets.UTF_8);
+    return ByteBuffer.allocate(text.length + 1).put(VERSION).put(text).array();
+  }
+
+  private static byte[] bits(BitString bits) {
+    String digits = bits.digits();
+    byte[] bytes = new byte[Math.ceilDiv(digits.length(), Byte.SIZE)];
+    for (int i = digits.indexOf('1'); i >= 0; i = digits.indexOf('1', i + 1)) {
+      bytes[i / Byte.SIZE] |= (byte) (0x80 >> (i % Byte.SIZE));
+    }
+    return ByteBuffer.allocate(4 + bytes.length).putInt(digits.length()).put(bytes).array();
+  }
+
+  private static byte[] row(Row row) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    writeInt(row.values().length, out);
+    for (int i = 0; i < row.values().length; i++) {
+      writeInt(row.types().get(i).oid(), out);
+      writePart(row.types().get(i), row.values()[i], out);
+    }
+    return out.toByteArray();
+  }
+
+  private static void writeInt(int value, ByteArrayOutputStream out) {
+    out.writeBytes(ByteBuffer.allocate(4).putInt(value).array());
+  }
+
+  private static void writePart(SqlType type, @Nullable Object part, ByteArrayOutputStream out) {
+    byte[] bytes = part == null ? null : write(type, part);
+    writeInt(bytes == null ? -1 : bytes.length, out);
+    if (bytes != null) {
+      out.writeBytes(bytes);
+    }
   }
 
   private static byte[] numeric(Numeric numeric) {
@@ -126,12 +167,7 @@ public final class BinaryFormats {
     }
     out.writeBytes(head.array());
     for (Object element : array.elements()) {
-      byte[] bytes = element == null ? null : write(array.elementType(), element);
-      int length = bytes == null ? -1 : bytes.length;
-      out.writeBytes(ByteBuffer.allocate(4).putInt(length).array());
-      if (bytes != null) {
-        out.writeBytes(bytes);
-      }
+      writePart(array.elementType(), element, out);
     }
     return out.toByteArray();
   }
@@ -164,26 +200,55 @@ public final class BinaryFormats {
     return switch (type.name()) {
       case "bool" -> in.get() != 0;
       case "int2" -> (int) in.getShort();
-      case "int4", "date" -> in.getInt();
-      case "int8", "time", "timestamp", "timestamptz" -> in.getLong();
+      case "int4" -> in.getInt();
+      case "int8" -> in.getLong();
+      case "date" -> BinaryTimes.date(in);
+      case "time" -> BinaryTimes.time(in);
+      case "timestamp", "timestamptz" -> BinaryTimes.timestamp(in);
       case "float4" -> (double) in.getFloat();
       case "float8" -> in.getDouble();
-      case "oid", "regclass", "regtype", "regproc" -> in.getInt() & 0xFFFF_FFFFL;
-      case "text", "varchar", "bpchar", "name", "unknown", "char" -> utf8(in);
+      case "oid", "regclass", "regtype", "regproc", "regprocedure", "regnamespace", "regrole" ->
+          in.getInt() & 0xFFFF_FFFFL;
+      case "text", "varchar", "bpchar", "unknown" -> utf8(in);
+      case "name" -> StringText.name(utf8(in));
+      case "char" -> readChar(in);
       case "bytea" -> new Bytes(rest(in));
       case "inet", "cidr" -> readNetwork(type, in);
       case "uuid" -> new UUID(in.getLong(), in.getLong());
       case "numeric" -> readNumeric(in);
-      case "interval" -> readInterval(in);
-      case "timetz" -> new TimeWithZone(in.getLong(), in.getInt());
-      case "jsonb" -> {
-        if (in.get() != 1) {
-          throw malformed();
-        }
-        yield JsonText.read(utf8(in));
-      }
+      case "interval" -> BinaryTimes.interval(in);
+      case "timetz" -> BinaryTimes.timeWithZone(in);
+      case "bit", "varbit" -> readBits(in);
+      case "jsonb" -> JsonText.read(readVersioned(in));
+      case "jsonpath" -> JsonPath.parse(readVersioned(in));
       default -> throw SqlError.unsupported("type " + type + " in binary format");
     };
+  }
+
+  private static String readChar(ByteBuffer in) {
+    int value = in.get() & 0xff;
+    return value == 0 ? "" : String.valueOf((char) value);
+  }
+
+  private static String readVersioned(ByteBuffer in) {
+    if (in.get() != VERSION) {
+      throw malformed();
+    }
+    return utf8(in);
+  }
+
+  private static BitString readBits(ByteBuffer in) {
+    int count = in.getInt();
+    byte[] bytes = rest(in);
+    if (count < 0 || Math.ceilDiv(count, Byte.SIZE) != bytes.length) {
+      throw malformed();
+    }
+    ValueLimit.require(count);
+    StringBuilder digits = new StringBuilder(count);
+    for (int i = 0; i < count; i++) {
+      digits.append((bytes[i / Byte.SIZE] & (0x80 >> (i % Byte.SIZE))) == 0 ? '0' : '1');
+    }
+    return new BitString(digits.toString());
   }
 
   /// `family | bits | whether cidr | length | address`.
@@ -231,12 +296,6 @@ public final class BinaryFormats {
     return ClientText.of(rest(in));
   }
 
-  private static Interval readInterval(ByteBuffer in) {
-    long micros = in.getLong();
-    int days = in.getInt();
-    return new Interval(in.getInt(), days, micros);
-  }
-
   private static Numeric readNumeric(ByteBuffer in) {
     int count = in.getShort() & 0xFFFF;
     int weight = in.getShort();
@@ -256,6 +315,9 @@ public final class BinaryFormats {
         // A number.
       }
       default -> throw malformed();
+    }
+    if (scale > SCALE_MAX) {
+      throw malformed();
     }
     BigInteger digits = BigInteger.ZERO;
     for (int i = 0; i < count; i++) {
@@ -285,7 +347,8 @@ public final class BinaryFormats {
       lengths[i] = in.getInt();
       bounds[i] = in.getInt();
       size *= lengths[i];
-      if (lengths[i] < 0 || size > in.remaining()) {
+      boolean beyond = (long) bounds[i] + lengths[i] > Integer.MAX_VALUE;
+      if (lengths[i] < 0 || size > in.remaining() || beyond) {
         throw malformed();
       }
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads intervals: `DecodeInterval` of PostgreSQL's `datetime.c`, which reads from the end.
-public final class IntervalInput {
+final class IntervalInput {
   private final String text;
   private final int range;
   private final IntervalSum sum = new IntervalSum();
@@ -19,6 +19,7 @@ public final class IntervalInput {
   private @Nullable IntervalUnits unit;
   private boolean unitWaits;
   private boolean ago;
+  private boolean allNegative;
 
   private IntervalInput(String text, int range) {
     this.text = text;
@@ -27,11 +28,11 @@ public final class IntervalInput {
 
   /// @param modifier of the type, by which a number without a unit is understood, and to which the
   ///   interval is cut; -1 if there is none
-  public static Interval read(String text, int modifier) {
+  static Interval read(String text, int modifier, IntervalStyle style) {
     IntervalInput input = new IntervalInput(text, IntervalFields.range(modifier));
     Interval interval;
     try {
-      interval = input.decode();
+      interval = input.decode(style);
     } catch (ArithmeticException overflow) {
       throw input.fieldOutOfRange();
     }
@@ -49,7 +50,7 @@ public final class IntervalInput {
         "invalid input syntax for type interval: \"" + text + "\"");
   }
 
-  private Interval decode() {
+  private Interval decode(IntervalStyle style) {
     if (text.startsWith("P")) {
       @Nullable Interval iso = IsoInterval.read(text);
       if (iso == null) {
@@ -61,6 +62,10 @@ public final class IntervalInput {
     if (fields == null || fields.isEmpty()) {
       throw invalid();
     }
+    allNegative =
+        style == IntervalStyle.SQL_STANDARD
+            && fields.getFirst().text().startsWith("-")
+            && fields.stream().skip(1).noneMatch(field -> field.text().matches("[+-].*"));
     for (int i = fields.size() - 1; i >= 0; i--) {
       Field field = fields.get(i);
       switch (field.kind()) {
@@ -90,8 +95,8 @@ public final class IntervalInput {
 
   /// Reads `[sign]hh:mm[:ss[.fraction]]`; behind it, days are what a number means.
   private void time(String field) {
-    boolean negative = field.startsWith("-");
-    String digits = negative || field.startsWith("+") ? field.substring(1) : field;
+    boolean negative = allNegative || field.startsWith("-");
+    String digits = field.startsWith("-") || field.startsWith("+") ? field.substring(1) : field;
     if (!digits.matches("\\d+:\\d*(:\\d+)?(\\.\\d*)?") || unitWaits) {
       throw invalid();
     }
@@ -133,8 +138,8 @@ public final class IntervalInput {
 
   private void number(String field) {
     IntervalUnits meant = unit == null ? defaultUnit() : unit;
-    boolean negative = field.startsWith("-");
-    String digits = negative || field.startsWith("+") ? field.substring(1) : field;
+    boolean negative = allNegative || field.startsWith("-");
+    String digits = field.startsWith("-") || field.startsWith("+") ? field.substring(1) : field;
     int end = 0;
     while (end < digits.length() && Spaces.isDigit(digits.charAt(end))) {
       end++;

@@ -4,15 +4,24 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Text of OIDs that stand for objects: `regclass`, `regtype` and their kin. Stateless.
 final class ObjectNames {
   private static final long ARRAY_IN = 750;
+  private static final List<Long> ARRAY_IN_ARGUMENTS = List.of(2275L, 26L, 23L);
+  private static final SqlType REGTYPE = Objects.requireNonNull(Types.find("regtype"));
+  private static final Pattern SIGNATURE = Pattern.compile("(?s)([^(]*+)\\((.*)\\)\\s*");
 
   private ObjectNames() {}
 
@@ -32,7 +41,10 @@ final class ObjectNames {
       case "regtype" -> found(typeNamed(text, session), SqlState.UNDEFINED_OBJECT, "type", text);
       case "regnamespace" ->
           found(session.services().schema(text), SqlState.INVALID_SCHEMA_NAME, "schema", text);
+      case "regrole" ->
+          found(session.services().role(text, session), SqlState.UNDEFINED_OBJECT, "role", text);
       case "regproc" -> function(text);
+      case "regprocedure" -> procedure(text, session);
       default -> throw SqlError.unsupported("a name of type " + type);
     };
   }
@@ -75,6 +87,44 @@ final class ObjectNames {
             SqlState.AMBIGUOUS_FUNCTION, "more than one function named \"" + text + "\"");
   }
 
+  /// Returns the OID of the function that `name(types)` means.
+  private static Long procedure(String text, SessionContext session) {
+    Matcher parts = SIGNATURE.matcher(text);
+    if (!parts.matches()) {
+      String missing = text.contains("(") ? "right" : "left";
+      throw new SqlError(
+          SqlState.INVALID_TEXT_REPRESENTATION, "expected a %s parenthesis".formatted(missing));
+    }
+    List<Long> arguments = new ArrayList<>();
+    if (!parts.group(2).isBlank()) {
+      for (String argument : parts.group(2).split(",", -1)) {
+        arguments.add(read(REGTYPE, argument.strip(), session));
+      }
+    }
+    String name = QuotedName.parts(parts.group(1).strip()).getLast();
+    if (name.equals("array_in") && arguments.equals(ARRAY_IN_ARGUMENTS)) {
+      return ARRAY_IN;
+    }
+    for (Function function : Functions.named(name)) {
+      if (function.arguments().stream().map(type -> (long) type.oid()).toList().equals(arguments)) {
+        return (long) function.id();
+      }
+    }
+    return found(null, SqlState.UNDEFINED_FUNCTION, "function", text);
+  }
+
+  private static @Nullable String signature(long oid) {
+    if (oid == ARRAY_IN) {
+      return "array_in(cstring,oid,integer)";
+    }
+    Function function = Functions.find((int) oid);
+    return function == null
+        ? null
+        : function.arguments().stream()
+            .map(SqlType::displayName)
+            .collect(Collectors.joining(",", QuotedName.of(function.name()) + "(", ")"));
+  }
+
   /// Returns the name of an object; its number if there is none.
   static String write(SqlType type, long oid, SessionContext session) {
     @Nullable String name =
@@ -82,10 +132,17 @@ final class ObjectNames {
           case "regclass" -> session.services().relationName(oid);
           case "regtype" -> typeName(oid, session);
           case "regnamespace" -> session.services().schemaName(oid);
+          case "regrole" -> roleName(oid, session);
           case "regproc" -> functionName(oid);
+          case "regprocedure" -> signature(oid);
           default -> Long.toString(oid);
         };
     return name == null ? (oid == 0 ? "-" : Long.toString(oid)) : name;
+  }
+
+  private static @Nullable String roleName(long oid, SessionContext session) {
+    String name = session.services().roleName(oid, session);
+    return name == null ? null : QuotedName.of(name);
   }
 
   private static @Nullable String typeName(long oid, SessionContext session) {

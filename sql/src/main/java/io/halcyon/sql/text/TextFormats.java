@@ -28,7 +28,7 @@ public final class TextFormats {
   /// @param modifier of the type; only intervals heed it, everything else is made to fit later
   /// @throws SqlError if it means none (22P02, 22003, 22007, 22008, ...)
   public static Object read(SqlType type, int modifier, String text, SessionContext session) {
-    if (type.isArray() && !type.name().endsWith("vector")) {
+    if (type.isArray() && !Types.isVector(type)) {
       return ArrayText.read(Types.elementOf(type), modifier, text, session);
     }
     if (type.kind() == SqlType.Kind.ENUM) {
@@ -39,7 +39,7 @@ public final class TextFormats {
       case "int2" -> (int) IntegerText.read(text, Short.MIN_VALUE, Short.MAX_VALUE, "smallint");
       case "int4" -> (int) IntegerText.read(text, Integer.MIN_VALUE, Integer.MAX_VALUE, "integer");
       case "int8" -> IntegerText.read(text, Long.MIN_VALUE, Long.MAX_VALUE, "bigint");
-      case "oid", "regproc", "regclass", "regtype", "regnamespace" ->
+      case "oid", "regproc", "regprocedure", "regclass", "regtype", "regnamespace", "regrole" ->
           ObjectNames.read(type, text, session);
       case "int2vector" -> vector(Types.INT2, text, session);
       case "oidvector" -> vector(Types.OID, text, session);
@@ -90,7 +90,7 @@ public final class TextFormats {
       case "timetz" -> DateTimeInput.timeWithZone(text, session);
       case "timestamp" -> DateTimeInput.timestamp(text, session);
       case "timestamptz" -> DateTimeInput.timestampWithZone(text, session);
-      case "interval" -> IntervalInput.read(text, modifier);
+      case "interval" -> IntervalInput.read(text, modifier, IntervalStyle.of(session));
       case "record" ->
           throw new SqlError(
               SqlState.FEATURE_NOT_SUPPORTED,
@@ -125,9 +125,9 @@ public final class TextFormats {
       case UUID uuid -> uuid.toString();
       case BitString bits -> bits.digits();
       case Json json -> JsonText.write(json);
-      case Interval interval -> IntervalOutput.write(interval);
+      case Interval interval -> IntervalOutput.write(interval, IntervalStyle.of(session));
       case TimeWithZone time -> DateTimeOutput.timeWithZone(time);
-      case SqlArray vector when type.equals(Types.INT2VECTOR) || type.equals(Types.OIDVECTOR) ->
+      case SqlArray vector when Types.isVector(type) ->
           vector.list().stream().map(String::valueOf).collect(Collectors.joining(" "));
       case SqlArray array -> ArrayText.write(array, session);
       case Row row -> RowText.write(row, session);
@@ -137,7 +137,7 @@ public final class TextFormats {
 
   /// Returns the text of an interval.
   public static String writeInterval(Interval interval) {
-    return IntervalOutput.write(interval);
+    return IntervalOutput.write(interval, IntervalStyle.POSTGRES);
   }
 
   private static String writeLong(SqlType type, long value, SessionContext session) {

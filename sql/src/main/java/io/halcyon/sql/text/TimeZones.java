@@ -5,7 +5,9 @@ import io.halcyon.sql.error.SqlState;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,11 @@ public final class TimeZones {
   /// Returns the zone of a full name, in any case, or null.
   public static @Nullable ZoneId named(String name) {
     return NAMES.get(name.toLowerCase(Locale.ROOT));
+  }
+
+  /// Returns all zones that have a full name, in the order of these.
+  public static List<ZoneId> all() {
+    return NAMES.values().stream().sorted(Comparator.comparing(ZoneId::getId)).toList();
   }
 
   /// Returns the zone that `AT TIME ZONE` is given.

@@ -86,6 +86,12 @@ public final class Types {
 
   private Types() {}
 
+  /// Returns whether a type is `int2vector` or `oidvector`: an array whose first element has the
+  /// number 0.
+  public static boolean isVector(SqlType type) {
+    return type.equals(INT2VECTOR) || type.equals(OIDVECTOR);
+  }
+
   /// Returns whether a type is `inet` or `cidr`.
   public static boolean isNetwork(SqlType type) {
     return type.equals(INET) || type.equals(CIDR);
@@ -151,6 +157,11 @@ public final class Types {
         ',',
         new TypeDetails.Elements(element),
         null);
+  }
+
+  /// Returns whether values are OIDs that are written as names: `regclass` and its kin.
+  public static boolean namesObjects(SqlType type) {
+    return isOidLike(type.oid()) && type.name().startsWith("reg");
   }
 
   /// Returns whether values are OIDs: unsigned numbers of 32 bits.

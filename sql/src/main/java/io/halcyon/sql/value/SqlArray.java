@@ -22,6 +22,15 @@ public record SqlArray(
   /// PostgreSQL's bound: what of 8 bytes each fits an allocation of 1 GB.
   public static final int ELEMENTS_MAX = 134_217_727;
 
+  /// There is one empty array, of no dimensions. Drivers send it as one of length 0, and so it may
+  /// have been stored.
+  public SqlArray {
+    if (elements.length == 0 && lengths.length > 0) {
+      lengths = new int[0];
+      lowerBounds = new int[0];
+    }
+  }
+
   public static SqlArray empty(SqlType elementType) {
     return new SqlArray(elementType, new int[0], new int[0], new @Nullable Object[0]);
   }

@@ -55,7 +55,12 @@ final class AnswerCorpus {
           "owners",
           "views",
           "extensions",
-          "rewrites");
+          "rewrites",
+          "blocks",
+          "cursors",
+          "settings",
+          "unchecked",
+          "introspection");
 
   private AnswerCorpus() {}
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -16,7 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -41,7 +44,7 @@ class CopyFormatTest {
 
   private static List<List<@Nullable String>> read(CopyFormat format, byte[] bytes, int piece) {
     List<List<@Nullable String>> rows = new ArrayList<>();
-    CopyReader reader = new CopyReader(format, rows::add);
+    CopyReader reader = new CopyReader(format, Forced.NONE, rows::add);
     for (int at = 0; at < bytes.length; at += piece) {
       reader.add(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + piece)));
     }
@@ -68,7 +71,9 @@ class CopyFormatTest {
               new OutputColumn("b", Types.TEXT, -1),
               new OutputColumn("c", Types.TEXT, -1));
       ByteArrayOutputStream lines = new ByteArrayOutputStream();
-      new CopyWriter(format, columns).rows(batch(rows), SESSION).forEach(lines::writeBytes);
+      new CopyWriter(format, Forced.NONE, columns)
+          .rows(batch(rows), SESSION)
+          .forEach(lines::writeBytes);
       byte[] bytes = lines.toByteArray();
       for (int piece : new int[] {1, 2, 3, 7, 1_000_000}) {
         assertThat(read(format, bytes, piece)).isEqualTo(rows);
@@ -111,5 +116,20 @@ class CopyFormatTest {
     assertThatThrownBy(() -> read(CSV, "a,\"b\n".getBytes(StandardCharsets.UTF_8), 100))
         .isInstanceOf(SqlError.class)
         .hasMessage("unterminated CSV quoted field");
+  }
+
+  @Test
+  void columnsThatAreForcedDoNotGoByTheirQuotes() {
+    List<List<@Nullable String>> rows = new ArrayList<>();
+    CopyReader reader = new CopyReader(CSV, new Forced(Set.of(), Set.of(0), Set.of(1)), rows::add);
+    reader.add(",\"\",,\"\"\n".getBytes(StandardCharsets.UTF_8));
+    assertThat(rows).containsExactly(Arrays.asList("", null, null, ""));
+
+    List<OutputColumn> columns = Collections.nCopies(3, new OutputColumn("", Types.TEXT, -1));
+    Batch row =
+        Batches.of(List.<@Nullable Object[]>of(new @Nullable Object[] {"a", null, "c"}), columns);
+    CopyWriter writer = new CopyWriter(CSV, new Forced(Set.of(0, 1), Set.of(), Set.of()), columns);
+    assertThat(new String(writer.rows(row, SESSION).getFirst(), StandardCharsets.UTF_8))
+        .isEqualTo("\"a\",,c\n");
   }
 }

@@ -113,6 +113,13 @@ class CancelTest implements Timeouts {
     assertThat(other.run("select id from t order by id")).containsExactly("1", "2");
   }
 
+  @Test
+  void aLoopThatAsksNothingAndCatchesEverythingEnds() {
+    whenAsked = session::cancel;
+    assertThat(ask("do $$ begin loop begin end; end loop; exception when others then null; end $$"))
+        .isEqualTo("57014");
+  }
+
   @Override
   public Watch watch(long millis, Runnable late) {
     alarms.add(late);

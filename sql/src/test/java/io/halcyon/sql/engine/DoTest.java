@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.error.SqlError;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class DoTest {
@@ -68,9 +70,46 @@ class DoTest {
   }
 
   @Test
+  void whatMeansNothingIsRefused() {
+    fails("do $$ declare a int; a int; begin end $$", "42601");
+    fails("do $$ declare a constant int := 1; begin a := 2; end $$", "22005");
+    fails("do $$ declare a nothing; begin end $$", "42704");
+    fails("do $$ begin a := 1; end $$", "42601");
+    fails("do $$ begin exit; end $$", "42601");
+    fails("do $$ begin loop exit nowhere; end loop; end $$", "42601");
+    fails("do $$ <<b>> begin loop continue b; end loop; end $$", "42601");
+    fails("do $$ begin return 1; end $$", "42804");
+  }
+
+  @Test
+  void whatTheCatalogKeepsKnowsNoVariables() {
+    fails("do $$ declare n int := 1; begin create view v as select n; end $$", "42703");
+    fails(
+        "do $$ declare n int := 1; begin create materialized view v as select n; end $$", "42703");
+    fails("do $$ declare n int := 1; begin create table t (a int default n); end $$", "0A000");
+    sql.run("do $$ declare n int := 1; begin create table t as select n; end $$");
+    assertThat(sql.run("table t")).containsExactly("1");
+  }
+
+  @Test
+  void variablesCountAsTheMemoryOfTheirStatement() {
+    String names =
+        IntStream.range(0, 30)
+            .mapToObj(i -> "v" + i + " text := big;")
+            .collect(Collectors.joining());
+    fails("do $$ declare big text := repeat('x', 10000000); " + names + " begin end $$", "53200");
+    sql.run(
+        """
+        do $$ declare big text := repeat('x', 10000000); begin
+          for i in 1..30 loop declare again text := big; begin end; end loop;
+        end $$\
+        """);
+  }
+
+  @Test
   void theRestOfTheLanguageIsRefused() {
-    fails("do $$ declare i int; begin i := 1; end $$", "0A000");
-    fails("do $$ begin for i in 1..3 loop null; end loop; end $$", "0A000");
+    fails("do $$ declare c cursor for select 1; begin end $$", "0A000");
+    fails("do $$ begin commit; end $$", "0A000");
     fails("do $$ begin select 1 end $$", "42601");
     fails("do 'begin null; end' language plpython3u", "0A000");
   }

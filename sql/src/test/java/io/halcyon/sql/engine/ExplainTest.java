@@ -242,8 +242,16 @@ class ExplainTest {
   }
 
   @Test
+  void verboseNamesTheColumnsAndBuffersAreWhatShardsWereAsked() {
+    assertThat(explain("(analyze, verbose, buffers, summary off) select name, age from users"))
+        .contains("  Output: name, age")
+        .anyMatch(line -> line.startsWith("Shard Requests"))
+        .noneMatch(line -> line.startsWith("Planning Time"));
+  }
+
+  @Test
   void whatThereIsNotIsRefused() {
-    assertThatThrownBy(() -> explain("(buffers) select 1"))
+    assertThatThrownBy(() -> explain("(wal) select 1"))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("0A000"));
     assertThatThrownBy(() -> explain("(format yaml) select 1"))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("0A000"));

@@ -10,6 +10,7 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.role.ScramVerifier;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -396,5 +397,40 @@ class RolesTest {
     // Nobody is asked here who he is, and this user has no role.
     owner.run("alter table orders owner to current_user");
     denied("select * from orders");
+  }
+
+  @Test
+  void onlyASuperuserSwitchesForeignKeysOff() {
+    owner.run("grant create on schema public to alice");
+    alice.run("create table tree (id int primary key, up int references tree)");
+    refused(
+        alice,
+        "alter table tree disable trigger all",
+        "42501",
+        "permission denied: the triggers of foreign keys are system triggers");
+    refused(
+        alice,
+        "select set_config('session_replication_role', 'replica', false)",
+        "42501",
+        "permission denied to set parameter \"session_replication_role\"");
+
+    SessionRunner said = new SessionRunner(owner.storage, "alice", Map.of());
+    assertThatThrownBy(() -> said.run("set session_replication_role = replica"))
+        .hasMessageContaining("permission denied");
+    SessionRunner connected =
+        new SessionRunner(owner.storage, "alice", Map.of("session_replication_role", "replica"));
+    assertThatThrownBy(() -> connected.run("insert into tree values (1, 2)"))
+        .hasMessageContaining("permission denied");
+  }
+
+  @Test
+  void statisticsShowValuesOnlyToWhoMayReadThem() {
+    String count = "select count(*) > 0 from pg_stats where tablename = 'orders'";
+    SessionRunner reader = new SessionRunner(owner.storage, "alice", Map.of());
+    owner.run("alter table orders owner to alice");
+    reader.run("analyze orders");
+    assertThat(reader.run(count)).containsExactly("t");
+    owner.run("alter table orders owner to halcyon");
+    assertThat(reader.run(count)).containsExactly("f");
   }
 }

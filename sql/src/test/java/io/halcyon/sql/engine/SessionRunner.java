@@ -45,12 +45,17 @@ public final class SessionRunner implements Client {
   }
 
   SessionRunner(InMemoryStorage storage) {
+    this(storage, "test", Map.of());
+  }
+
+  /// @param settings that it begins with
+  SessionRunner(InMemoryStorage storage, String user, Map<String, String> settings) {
     this.storage = storage;
     session =
         new SqlSession(
             new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE).open(),
-            new Settings("test", Map.of()),
-            new Identity("test", "test", 1, false, Oversight.NONE),
+            new Settings(user, settings),
+            new Identity(user, "test", 1, false, Oversight.NONE),
             () -> 0,
             NEVER,
             Sessions.NONE,

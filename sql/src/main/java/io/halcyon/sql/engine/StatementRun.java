@@ -1,0 +1,81 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.plan.PlanRecorder;
+import io.halcyon.sql.role.Authority;
+import io.halcyon.sql.session.SessionContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Hands a statement whose tables are claimed to what runs those of its kind.
+///
+/// @param implicit whether no block is around it
+/// @param alone whether it is a transaction by itself
+record StatementRun(
+    StoredEngine engine,
+    StoredSession session,
+    EngineTransaction now,
+    SessionContext context,
+    boolean implicit,
+    boolean alone) {
+  Rows run(PreparedStatement statement, @Nullable Object[] parameters, MemoryBudget budget) {
+    PlanRecorder recorder =
+        statement.meaning() instanceof PreparedStatement.OfExplain
+            ? new PlanRecorder(engine.clock()::monotonicNanos)
+            : null;
+    Executor executor = now.executor(budget, recorder);
+    List<@Nullable Object> values = new ArrayList<>();
+    for (Object parameter : parameters) {
+      values.add(parameter);
+    }
+    EvaluationContext evaluation = executor.context(context, values);
+    return switch (statement.meaning()) {
+      case PreparedStatement.OfQuery(var query, var changes) when !changes.isEmpty() -> {
+        WriteAccess.require(now, statement.statement());
+        yield new ChangingStatement(now, executor, evaluation, changes).run(query);
+      }
+      case PreparedStatement.OfQuery(var query, _) ->
+          new GuardedRows(
+              session, new QueryRows(statement.columns(), executor.open(query, evaluation)));
+      case PreparedStatement.OfChange(var change, var beside) -> {
+        WriteAccess.require(now, statement.statement());
+        yield new ChangingStatement(now, executor, evaluation, beside).run(change);
+      }
+      case PreparedStatement.OfExplain(var explained, var options) ->
+          new ExplainRunner(
+                  now, executor, evaluation, Objects.requireNonNull(recorder), engine.clock())
+              .run(explained, options);
+      case PreparedStatement.OfTableAs as -> {
+        WriteAccess.require(now, statement.statement());
+        yield new MaterializeRunner(engine, now, budget, alone, values)
+            .create(as, executor, evaluation);
+      }
+      case PreparedStatement.OfRefresh view -> {
+        WriteAccess.require(now, statement.statement());
+        yield new MaterializeRunner(engine, now, budget, alone, values)
+            .refresh(view, executor, evaluation);
+      }
+      case PreparedStatement.OfLock _ when implicit ->
+          throw new SqlError(
+              SqlState.NO_ACTIVE_SQL_TRANSACTION,
+              "LOCK TABLE can only be used in transaction blocks");
+      case PreparedStatement.OfLock _ -> Outcome.of("LOCK TABLE");
+      case PreparedStatement.OfAnalyze(var analyze) ->
+          new AnalyzeRunner(engine, context, session::isCancelled).run(analyze, now);
+      case PreparedStatement.OfSchema(var change) ->
+          Outcome.of(session.changeSchema(change, now, context));
+      case PreparedStatement.OfJob(var order) -> {
+        engine
+            .jobs()
+            .control(order, Authority.of(now.confirmedSnapshot(), context), context.user());
+        yield Outcome.of(order.command() + " JOB");
+      }
+    };
+  }
+}

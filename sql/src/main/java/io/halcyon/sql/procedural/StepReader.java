@@ -1,0 +1,187 @@
+package io.halcyon.sql.procedural;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Reads declarations, and the statements of PL/pgSQL that have no others in them.
+record StepReader(Words words) {
+  private static final Set<String> RAISE_OPTIONS = Set.of("message", "detail", "hint", "errcode");
+
+  Step.Declaration declaration() {
+    String name = words.name();
+    if (words.is("cursor", "scroll", "no", "alias")) {
+      throw SqlError.unsupported("a cursor or alias in DO").withHint("Use FOR … IN query LOOP.");
+    }
+    boolean constant = words.accept("constant");
+    String type = words.upTo("%", "not", ":=", "=", "default", ";");
+    boolean row = type.equalsIgnoreCase("record");
+    String shape = row ? null : "SELECT NULL::" + type;
+    if (words.accept("%")) {
+      row = words.accept("rowtype");
+      if (!row) {
+        words.expect("type");
+      }
+      shape = row ? "TABLE " + type : columnOrVariable(QuotedName.parts(type));
+    }
+    boolean notNull = words.accept("not");
+    if (notNull) {
+      words.expect("null");
+    }
+    String initial = words.accept(":=", "=", "default") ? words.upTo(";") : null;
+    return new Step.Declaration(name, shape, row, constant, notNull, initial);
+  }
+
+  private static String columnOrVariable(List<String> name) {
+    String last = QuotedName.of(name.getLast());
+    return name.size() == 1
+        ? "SELECT " + last
+        : "SELECT \"%%\".%s FROM %s AS \"%%\""
+            .formatted(last, QuotedName.joined(name.subList(0, name.size() - 1)));
+  }
+
+  /// Reads up to the semicolon.
+  Step step() {
+    if (words.isAhead(1, ":=", "=", ".", "[")) {
+      return assignment();
+    }
+    if (words.is("open", "fetch", "move", "close", "call", "commit", "rollback")) {
+      throw SqlError.unsupported(words.name().toUpperCase(Locale.ROOT) + " in DO");
+    }
+    if (words.accept("raise")) {
+      return words.is(";") ? new Step.RaiseAgain() : raise();
+    }
+    if (words.accept("execute")) {
+      return execute();
+    }
+    if (words.accept("perform")) {
+      return new Step.Perform("SELECT " + words.upTo(";"));
+    }
+    if (words.accept("assert")) {
+      return new Step.Assert(words.upTo(",", ";"), words.accept(",") ? words.upTo(";") : null);
+    }
+    return words.accept("get") ? diagnostics() : sql();
+  }
+
+  private Step assignment() {
+    List<String> target = words.path();
+    if (words.is("[")) {
+      throw SqlError.unsupported("assigning to an element in DO");
+    }
+    if (!words.accept(":=", "=")) {
+      throw words.unexpected();
+    }
+    return new Step.Assign(target, words.upTo(";"));
+  }
+
+  /// `INTO` may stand nearly anywhere, and is taken out.
+  private Step sql() {
+    StringBuilder text = new StringBuilder(words.upTo("into", ";"));
+    while (words.follows("insert", "merge") && words.is("into")) {
+      words.expect("into");
+      text.append(" INTO ").append(words.upTo("into", ";"));
+    }
+    boolean into = words.accept("into");
+    boolean strict = into && words.accept("strict");
+    List<List<String>> targets = into ? words.paths() : List.of();
+    if (!words.is(";")) {
+      text.append(' ').append(words.upTo(";"));
+    }
+    return new Step.Sql(new Step.Source(text.toString(), false, List.of()), targets, strict);
+  }
+
+  private Step execute() {
+    String text = words.upTo("into", "using", ";");
+    List<String> using = words.accept("using") ? words.listUpTo("into", ";") : List.of();
+    boolean into = words.accept("into");
+    boolean strict = into && words.accept("strict");
+    List<List<String>> targets = into ? words.paths() : List.of();
+    if (using.isEmpty() && words.accept("using")) {
+      using = words.listUpTo(";");
+    }
+    return new Step.Sql(new Step.Source(text, true, using), targets, strict);
+  }
+
+  private Step raise() {
+    String level =
+        words.is("debug", "log", "info", "notice", "warning", "exception")
+            ? words.name().toUpperCase(Locale.ROOT)
+            : "EXCEPTION";
+    String condition = null;
+    List<String> format = List.of();
+    List<String> arguments = List.of();
+    if (words.isString()) {
+      format = format(words.string());
+      arguments = words.accept(",") ? words.listUpTo("using", ";") : List.of();
+      if (arguments.size() != format.size() - 1) {
+        String how = arguments.size() < format.size() ? "few" : "many";
+        throw new SqlError(
+            SqlState.SYNTAX_ERROR, "too %s parameters specified for RAISE".formatted(how));
+      }
+    } else if (!words.is("using")) {
+      condition = words.accept("sqlstate") ? words.string() : words.name();
+      var _ = Conditions.sqlState(condition);
+    }
+    return new Step.Raise(level, condition, format, arguments, raiseOptions());
+  }
+
+  private Map<String, String> raiseOptions() {
+    Map<String, String> options = new HashMap<>();
+    for (boolean more = words.accept("using"); more; more = words.accept(",")) {
+      String name = words.name();
+      if (!RAISE_OPTIONS.contains(name)) {
+        throw SqlError.unsupported("RAISE option " + name.toUpperCase(Locale.ROOT));
+      }
+      if (!words.accept("=", ":=")) {
+        throw words.unexpected();
+      }
+      options.put(name, words.upTo(",", ";"));
+    }
+    return Map.copyOf(options);
+  }
+
+  /// Cuts a message at each `%`; two of them stand for one.
+  private static List<String> format(String message) {
+    List<String> parts = new ArrayList<>();
+    StringBuilder part = new StringBuilder();
+    for (int i = 0; i < message.length(); i++) {
+      if (message.startsWith("%%", i)) {
+        part.append(message.charAt(i++));
+      } else if (message.charAt(i) == '%') {
+        parts.add(part.toString());
+        part.setLength(0);
+      } else {
+        part.append(message.charAt(i));
+      }
+    }
+    parts.add(part.toString());
+    return List.copyOf(parts);
+  }
+
+  private Step diagnostics() {
+    var _ = words.accept("current", "stacked");
+    words.expect("diagnostics");
+    Map<List<String>, Step.Diagnostics.Item> items = new HashMap<>();
+    do {
+      List<String> target = words.path();
+      if (!words.accept("=", ":=")) {
+        throw words.unexpected();
+      }
+      String name = words.name().toUpperCase(Locale.ROOT);
+      items.put(
+          target,
+          Stream.of(Step.Diagnostics.Item.values())
+              .filter(item -> item.name().equals(name))
+              .findFirst()
+              .orElseThrow(() -> SqlError.unsupported("GET DIAGNOSTICS of " + name)));
+    } while (words.accept(","));
+    return new Step.Diagnostics(Map.copyOf(items));
+  }
+}

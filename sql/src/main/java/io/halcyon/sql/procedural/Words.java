@@ -1,0 +1,148 @@
+package io.halcyon.sql.procedural;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.Lexer;
+import io.halcyon.sql.lexer.TokenKind;
+import io.halcyon.sql.lexer.TokenList;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The tokens of a text of PL/pgSQL, taken one after another. Reads one text.
+final class Words {
+  private final TokenList tokens;
+  private final String text;
+  private int at;
+
+  Words(String text) {
+    this.text = text;
+    this.tokens = Lexer.scan(text);
+  }
+
+  boolean atEnd() {
+    return tokens.kind(at) == TokenKind.END;
+  }
+
+  /// Returns whether the next token is one of some words or symbols.
+  boolean is(String... words) {
+    return isAt(at, words);
+  }
+
+  /// Returns whether the token that is so many behind the next is.
+  boolean isAhead(int count, String... words) {
+    return isAt(Math.min(at + count, tokens.count() - 1), words);
+  }
+
+  private boolean isAt(int index, String... words) {
+    boolean plain =
+        switch (tokens.kind(index)) {
+          case KEYWORD, SYMBOL, OPERATOR -> true;
+          case IDENTIFIER -> !text.startsWith("\"", tokens.start(index));
+          default -> false;
+        };
+    return plain && Arrays.asList(words).contains(tokens.text(index));
+  }
+
+  boolean accept(String... words) {
+    boolean found = is(words);
+    at += found ? 1 : 0;
+    return found;
+  }
+
+  /// Requires words, one after the other.
+  void expect(String... words) {
+    for (String word : words) {
+      if (!accept(word)) {
+        throw unexpected();
+      }
+    }
+  }
+
+  boolean isString() {
+    return tokens.kind(at) == TokenKind.STRING;
+  }
+
+  String string() {
+    if (!isString()) {
+      throw unexpected();
+    }
+    return tokens.text(at++);
+  }
+
+  String name() {
+    if (tokens.kind(at) != TokenKind.IDENTIFIER && tokens.kind(at) != TokenKind.KEYWORD) {
+      throw unexpected();
+    }
+    return tokens.text(at++);
+  }
+
+  /// Reads a name of parts with dots between.
+  List<String> path() {
+    List<String> parts = new ArrayList<>();
+    do {
+      parts.add(name());
+    } while (accept("."));
+    return List.copyOf(parts);
+  }
+
+  /// Reads such names with commas between.
+  List<List<String>> paths() {
+    List<List<String>> paths = new ArrayList<>();
+    do {
+      paths.add(path());
+    } while (accept(","));
+    return List.copyOf(paths);
+  }
+
+  /// Returns the text of at least one token up to one of some words, which is next then. Those in
+  /// parentheses, brackets and `CASE` do not count.
+  String upTo(String... words) {
+    int start = at;
+    int open = 0;
+    while (open > 0 || !is(words)) {
+      if (tokens.kind(at) == TokenKind.ERROR) {
+        throw new SqlError(SqlState.SYNTAX_ERROR, String.valueOf(tokens.error()));
+      }
+      if (atEnd() || is(";")) {
+        throw unexpected();
+      }
+      // After a dot or AS any word is a name.
+      boolean named = at > start && isAt(at - 1, ".", "as");
+      if (is("(", "[") || (is("case") && !named)) {
+        open++;
+      } else if (open > 0 && (is(")", "]") || (is("end") && !named))) {
+        open--;
+      }
+      at++;
+    }
+    if (start == at) {
+      throw unexpected();
+    }
+    return text.substring(tokens.start(start), tokens.end(at - 1));
+  }
+
+  /// Reads expressions with commas between, up to one of some words.
+  List<String> listUpTo(String... words) {
+    String[] ends = Stream.concat(Stream.of(","), Stream.of(words)).toArray(String[]::new);
+    List<String> list = new ArrayList<>();
+    do {
+      list.add(upTo(ends));
+    } while (accept(","));
+    return List.copyOf(list);
+  }
+
+  /// Returns whether the token before the next is one of some words.
+  boolean follows(String... words) {
+    return at > 0 && isAt(at - 1, words);
+  }
+
+  SqlError unexpected() {
+    String near =
+        atEnd()
+            ? "at end of input"
+            : "at or near \"%s\"".formatted(text.substring(tokens.start(at), tokens.end(at)));
+    return new SqlError(SqlState.SYNTAX_ERROR, "syntax error " + near);
+  }
+}

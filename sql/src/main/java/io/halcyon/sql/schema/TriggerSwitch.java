@@ -1,0 +1,45 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.function.UnaryOperator;
+
+/// `ALTER TABLE … DISABLE TRIGGER` and `ENABLE TRIGGER`. The only triggers here are those that
+/// PostgreSQL would have for foreign keys, one on either side; fixtures of tests and `pg_restore`
+/// switch them off to write rows in any order. Nothing is checked when they are switched on again.
+record TriggerSwitch(Schema schema) {
+  void turn(TableDescriptor table, AlterAction.Simple action) {
+    QualifiedName name = action.name();
+    if (name != null) {
+      throw new SqlError(
+              SqlState.UNDEFINED_OBJECT,
+              "trigger \"%s\" for table \"%s\" does not exist".formatted(name.last(), table.name()))
+          .withHint("Those of foreign keys are switched together, by TRIGGER ALL.");
+    }
+    if (action.action().endsWith("ALL")) {
+      boolean off = action.action().startsWith("DISABLE");
+      change(table, key -> key.disabled(off, key.parentDisabled()));
+      for (TableDescriptor child : schema.snapshot().referring(table.id())) {
+        change(
+            child, key -> key.table() == table.id() ? key.disabled(key.childDisabled(), off) : key);
+      }
+    }
+  }
+
+  private void change(TableDescriptor child, UnaryOperator<ForeignKeyDescriptor> change) {
+    if (child.foreignKeys().isEmpty()) {
+      return;
+    }
+    if (!schema.session().services().superuser()) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "permission denied: the triggers of foreign keys are system triggers")
+          .withHint("Only a superuser may switch them; constraints that are DEFERRABLE can wait.");
+    }
+    schema.put(child.withForeignKeys(child.foreignKeys().stream().map(change).toList()));
+  }
+}

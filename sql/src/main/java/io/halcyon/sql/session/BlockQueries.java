@@ -1,0 +1,249 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.engine.Prepared;
+import io.halcyon.sql.engine.Rows;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.Coercibility;
+import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Row;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Has the engine work out the expressions and run the SQL of a `DO`, and puts what they give into
+/// its variables. Each is bound whenever it is run, with the variables as constants. Owned by the
+/// session's thread.
+final class BlockQueries {
+  private final SqlSession session;
+  private final Client client;
+  private final Variables variables;
+
+  BlockQueries(SqlSession session, Client client, Variables variables) {
+    this.session = session;
+    this.client = client;
+    this.variables = variables;
+  }
+
+  /// A value with its type.
+  record Typed(SqlType type, @Nullable Object value) {}
+
+  /// What a statement has come to.
+  ///
+  /// @param count of the rows that it has returned or changed; -1 if it is not about rows
+  /// @param first null if it has returned none
+  /// @param changes whether it is one that changes rows
+  record Result(List<OutputColumn> columns, @Nullable Batch first, long count, boolean changes) {
+    static final Result NONE = new Result(List.of(), null, -1, false);
+
+    boolean returnsRows() {
+      return !columns.isEmpty();
+    }
+  }
+
+  /// Returns the columns of a query, without running it.
+  List<OutputColumn> columns(String query) {
+    return session.engine().prepare(only(query), List.of(), session.context(variables)).columns();
+  }
+
+  private static Statement only(String sql) {
+    List<Statement> statements = Scripts.parse(sql).statements();
+    if (statements.size() != 1) {
+      throw new SqlError(
+          SqlState.INVALID_CURSOR_DEFINITION, "cannot open multi-query plan as cursor");
+    }
+    return statements.getFirst();
+  }
+
+  /// Returns the value of an expression, which may go on as a select list does.
+  Typed value(String expression) {
+    Result result = run(only("SELECT " + expression), List.of(), true);
+    if (result.columns().size() != 1) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR, "query returned %d columns".formatted(result.columns().size()));
+    }
+    if (result.count() > 1) {
+      throw new SqlError(SqlState.CARDINALITY_VIOLATION, "query returned more than one row");
+    }
+    return cell(result.columns(), result.first(), 0, 0);
+  }
+
+  @Nullable Object value(String expression, SqlType type) {
+    return converted(value(expression), type, -1);
+  }
+
+  boolean holds(String condition) {
+    return Boolean.TRUE.equals(value(condition, Types.BOOL));
+  }
+
+  /// Returns a value as a client would be sent it.
+  @Nullable String text(String expression) {
+    Typed typed = value(expression);
+    Object value = typed.value();
+    return value == null ? null : TextFormats.write(typed.type(), value, session.context());
+  }
+
+  /// Runs SQL to its end; of several statements the last counts.
+  Result run(Step.Source source) {
+    String sql = sql(source);
+    List<Typed> using = source.using().stream().map(this::value).toList();
+    Result result = Result.NONE;
+    for (Statement statement : Scripts.parse(sql).statements()) {
+      result = run(statement, using, !source.dynamic());
+    }
+    return result;
+  }
+
+  /// Opens the rows of a query.
+  Rows open(Step.Source source) {
+    Statement query = only(sql(source));
+    return open(query, source.using().stream().map(this::value).toList(), !source.dynamic());
+  }
+
+  private String sql(Step.Source source) {
+    String sql = source.dynamic() ? text(source.text()) : source.text();
+    if (sql == null) {
+      throw new SqlError(
+          SqlState.NULL_VALUE_NOT_ALLOWED, "query string argument of EXECUTE is null");
+    }
+    return sql;
+  }
+
+  private Result run(Statement statement, List<Typed> using, boolean withVariables) {
+    if (statement instanceof SessionStatement.Set
+        || statement instanceof SessionStatement.Reset
+        || statement instanceof SessionStatement.SetConstraints
+        || statement instanceof SessionStatement.Notify) {
+      new SessionStatements(session, client).runWithin((SessionStatement) statement);
+      return Result.NONE;
+    }
+    try (Rows rows = open(statement, using, withVariables)) {
+      Batch first = rows.next();
+      long count = 0;
+      for (Batch batch = first; batch != null; batch = rows.next()) {
+        count += batch.size();
+      }
+      session.tellNotices(client);
+      String tag = rows.tag(count);
+      String last = tag.substring(tag.lastIndexOf(' ') + 1);
+      long told = last.matches("[0-9]+") ? Long.parseLong(last) : -1;
+      return new Result(
+          rows.columns(), first, first == null ? told : count, statement instanceof DataStatement);
+    }
+  }
+
+  private Rows open(Statement statement, List<Typed> using, boolean withVariables) {
+    if (OwnStatements.isOne(statement)) {
+      throw SqlError.unsupported("this statement in DO");
+    }
+    // What is kept in the catalog as text must not depend on them.
+    boolean lasting = statement instanceof TableStatement.CreateTableAs as && as.materializedView();
+    SessionContext context = session.context(withVariables && !lasting ? variables : null);
+    Prepared prepared =
+        session.engine().prepare(statement, using.stream().map(Typed::type).toList(), context);
+    if (prepared.parameters().size() > using.size()) {
+      throw new SqlError(
+          SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + (using.size() + 1));
+    }
+    return session.engine().execute(prepared, using.stream().map(Typed::value).toArray(), context);
+  }
+
+  private static Typed cell(List<OutputColumn> columns, @Nullable Batch rows, int row, int column) {
+    if (column >= columns.size()) {
+      return new Typed(Types.TEXT, null);
+    }
+    return new Typed(
+        columns.get(column).type(), rows == null ? null : rows.columns().get(column).get(row));
+  }
+
+  /// Puts a row into variables, or into the fields of one; those that are too many get NULL.
+  ///
+  /// @param rows null for a row of NULLs
+  void assign(
+      List<List<String>> targets, List<OutputColumn> columns, @Nullable Batch rows, int row) {
+    List<? extends Variables.Variable> takers = targets.stream().map(variables::target).toList();
+    if (takers.size() == 1 && takers.getFirst() instanceof Variables.Composite composite) {
+      takers = variables.fieldsFor(composite, columns);
+    }
+    for (int i = 0; i < takers.size(); i++) {
+      assign(takers.get(i), cell(columns, rows, row, i));
+    }
+  }
+
+  void assign(Variables.Variable target, Typed value) {
+    switch (target) {
+      case Variables.Single single -> assignSingle(single, value);
+      case Variables.Composite composite -> assignFields(composite, value.value());
+    }
+  }
+
+  private void assignFields(Variables.Composite target, @Nullable Object value) {
+    if (value != null && !(value instanceof Row)) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a record variable");
+    }
+    Row row = value == null ? Row.anonymous(List.of(), new Object[0]) : (Row) value;
+    List<OutputColumn> columns = new ArrayList<>();
+    for (int i = 0; i < row.types().size(); i++) {
+      columns.add(new OutputColumn(row.names().get(i), row.types().get(i), -1));
+    }
+    Batch one = Batches.of(List.<@Nullable Object[]>of(row.values()), columns);
+    List<Variables.Single> fields = variables.fieldsFor(target, columns);
+    for (int i = 0; i < fields.size(); i++) {
+      assignSingle(fields.get(i), cell(columns, one, 0, i));
+    }
+  }
+
+  private void assignSingle(Variables.Single target, Typed value) {
+    OutputColumn column = target.column;
+    if (target.constant) {
+      throw new SqlError(
+          SqlState.ERROR_IN_ASSIGNMENT,
+          "variable \"%s\" is declared CONSTANT".formatted(column.name()));
+    }
+    if (target.notNull && value.value() == null) {
+      throw new SqlError(
+          SqlState.NULL_VALUE_NOT_ALLOWED,
+          "null value cannot be assigned to variable \"%s\" declared NOT NULL"
+              .formatted(column.name()));
+    }
+    variables.set(target, converted(value, column.type(), column.modifier()));
+  }
+
+  /// Converts as for storing, or else by way of text: `exec_cast_value` of PostgreSQL's
+  /// `pl_exec.c`.
+  private @Nullable Object converted(Typed given, SqlType type, int modifier) {
+    SqlType plain = type.declaredAs(null);
+    SessionContext context = session.context();
+    Object value = given.value();
+    if (value != null && !given.type().equals(plain)) {
+      value =
+          Coercibility.possible(given.type(), plain, Cast.Context.ASSIGNMENT)
+              ? cast(given, plain)
+              : ClientParameters.value(
+                  plain, TextFormats.write(given.type(), value, context), session);
+    }
+    value = value == null ? null : Fitted.to(plain, modifier, value, context);
+    boolean checked = type.domain() == null || given.type().declaredOid() == type.declaredOid();
+    return checked ? value : cast(new Typed(plain, value), type);
+  }
+
+  private @Nullable Object cast(Typed given, SqlType type) {
+    String name =
+        session.consult(
+            context -> String.valueOf(context.services().typeName(type.declaredOid(), -1)));
+    Result result = run(only("SELECT $1::" + name), List.of(given), false);
+    return cell(result.columns(), result.first(), 0, 0).value();
+  }
+}

@@ -1,0 +1,314 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.role.ReplicationRole;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Which settings there are, and what their values may be. One is known because it is honoured, or
+/// because it has one value only here, or because it is a wish that nothing depends on. Stateless.
+public final class SettingValues {
+  private static final Map<String, String> DEFAULTS = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private static final Set<String> READ_ONLY =
+      Set.of(
+          "server_version",
+          "server_version_num",
+          "server_encoding",
+          "in_hot_standby",
+          "is_superuser",
+          "integer_datetimes",
+          "max_identifier_length",
+          "lc_collate",
+          "lc_ctype",
+          "block_size",
+          "max_index_keys",
+          "max_prepared_transactions");
+
+  /// Wishes for speed that nothing here goes by, with PostgreSQL's defaults. Tools send them, and
+  /// their answers are right all the same; every commit is synchronous.
+  private static final Map<String, String> WISHES =
+      Map.ofEntries(
+          Map.entry("constraint_exclusion", "partition"),
+          Map.entry("effective_cache_size", "4GB"),
+          Map.entry("enable_bitmapscan", "on"),
+          Map.entry("enable_hashagg", "on"),
+          Map.entry("enable_hashjoin", "on"),
+          Map.entry("enable_indexonlyscan", "on"),
+          Map.entry("enable_indexscan", "on"),
+          Map.entry("enable_mergejoin", "on"),
+          Map.entry("enable_nestloop", "on"),
+          Map.entry("enable_seqscan", "on"),
+          Map.entry("enable_sort", "on"),
+          Map.entry("from_collapse_limit", "8"),
+          Map.entry("jit", "off"),
+          Map.entry("join_collapse_limit", "8"),
+          Map.entry("maintenance_work_mem", "64MB"),
+          Map.entry("max_parallel_maintenance_workers", "2"),
+          Map.entry("max_parallel_workers_per_gather", "2"),
+          Map.entry("plan_cache_mode", "auto"),
+          Map.entry("random_page_cost", "4"),
+          Map.entry("seq_page_cost", "1"),
+          Map.entry("synchronous_commit", "on"),
+          Map.entry("temp_buffers", "8MB"),
+          Map.entry("work_mem", "4MB"));
+
+  /// Kept in milliseconds.
+  private static final Set<String> TIMES =
+      Set.of("statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout");
+
+  private static final Pattern TIME =
+      Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)\\s*(d|h|min|s|ms)?");
+  private static final List<String> UNITS = List.of("d", "h", "min", "s", "ms");
+  private static final List<Long> UNIT_MILLIS =
+      List.of(86_400_000L, 3_600_000L, 60_000L, 1_000L, 1L);
+
+  static {
+    String[] defaults = {
+      "application_name", "",
+      "backslash_quote", "safe_encoding",
+      "block_size", "8192",
+      "bytea_output", "hex",
+      "check_function_bodies", "on",
+      "client_encoding", "UTF8",
+      "client_min_messages", "notice",
+      "DateStyle", "ISO, MDY",
+      "default_table_access_method", "heap",
+      "default_tablespace", "",
+      "default_transaction_deferrable", "off",
+      "default_transaction_isolation", "serializable",
+      "default_transaction_read_only", "off",
+      "default_with_oids", "off",
+      "escape_string_warning", "on",
+      "extra_float_digits", "1",
+      "idle_in_transaction_session_timeout", "0",
+      "in_hot_standby", "off",
+      "integer_datetimes", "on",
+      "IntervalStyle", "postgres",
+      "is_superuser", "on",
+      "job_rows_per_second", "0",
+      "lc_collate", "C",
+      "lc_ctype", "C.UTF-8",
+      "lc_messages", "C",
+      "lc_monetary", "C",
+      "lc_numeric", "C",
+      "lc_time", "C",
+      "lock_timeout", "0",
+      "max_identifier_length", "63",
+      "max_index_keys", "32",
+      "max_prepared_transactions", "0",
+      "password_encryption", "scram-sha-256",
+      "quote_all_identifiers", "off",
+      "role", "none",
+      "row_security", "on",
+      "search_path", "\"$user\", public",
+      "server_encoding", "UTF8",
+      "server_version", "15.0 (Halcyon)",
+      "server_version_num", "150000",
+      "session_authorization", "",
+      "session_replication_role", "origin",
+      "standard_conforming_strings", "on",
+      "statement_timeout", "0",
+      "synchronize_seqscans", "on",
+      "TimeZone", "UTC",
+      "transaction_deferrable", "off",
+      "transaction_isolation", "serializable",
+      "transaction_read_only", "off",
+      "xmloption", "content",
+    };
+    for (int i = 0; i < defaults.length; i += 2) {
+      DEFAULTS.put(defaults[i], defaults[i + 1]);
+    }
+    DEFAULTS.putAll(WISHES);
+  }
+
+  private SettingValues() {}
+
+  static Map<String, String> defaults() {
+    return Collections.unmodifiableMap(DEFAULTS);
+  }
+
+  static boolean isFixed(String name) {
+    return READ_ONLY.contains(name.toLowerCase(Locale.ROOT));
+  }
+
+  static boolean isWish(String name) {
+    return WISHES.containsKey(name.toLowerCase(Locale.ROOT));
+  }
+
+  /// Returns a value as it is kept.
+  ///
+  /// @param name in small letters
+  /// @param before what it is now
+  /// @throws SqlError 22023 if it is none of that setting, 0A000 if it cannot be honoured
+  static String checked(String name, String text, String before) {
+    return switch (name) {
+      case "client_encoding" -> encoding(text);
+      case "datestyle" -> dateStyle(text, before);
+      case "timezone" -> zone(text);
+      case "intervalstyle" ->
+          oneOf(name, text, "postgres", "postgres_verbose", "sql_standard", "iso_8601");
+      case ReplicationRole.SETTING -> oneOf(name, text, "origin", "replica", "local");
+      case "password_encryption" -> only(name, text, "scram-sha-256");
+      case "default_with_oids" -> only(name, truth(name, text), "off");
+      case "bytea_output" -> only(name, text, "hex");
+      case "standard_conforming_strings" -> onlyOn(name, text);
+      case "row_security",
+          "default_transaction_read_only",
+          "default_transaction_deferrable",
+          "check_function_bodies",
+          "escape_string_warning",
+          "quote_all_identifiers",
+          "synchronize_seqscans",
+          "transaction_deferrable",
+          "transaction_read_only" ->
+          truth(name, text);
+      case "default_transaction_isolation", "transaction_isolation" -> isolation(name, text);
+      case "extra_float_digits" -> digits(text);
+      case "job_rows_per_second" -> count(name, text);
+      case "client_min_messages" -> messageLevel(text).setting();
+      case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> text.isEmpty() ? "C" : text;
+      default -> TIMES.contains(name) ? Long.toString(millis(name, text)) : text;
+    };
+  }
+
+  private static SqlError invalid(String name, String text) {
+    return new SqlError(
+        SqlState.INVALID_PARAMETER_VALUE,
+        "invalid value for parameter \"%s\": \"%s\"".formatted(name, text));
+  }
+
+  private static String count(String name, String text) {
+    if (!text.strip().matches("[0-9]{1,9}")) {
+      throw invalid(name, text).withHint("Give a whole number below a billion, or 0 for no limit.");
+    }
+    return Integer.valueOf(text.strip()).toString();
+  }
+
+  static MessageLevel messageLevel(String text) {
+    MessageLevel level = MessageLevel.ofSetting(text);
+    if (level == null) {
+      throw invalid("client_min_messages", text);
+    }
+    return level;
+  }
+
+  private static String encoding(String text) {
+    String plain = text.replaceAll("[^A-Za-z0-9]", "").toUpperCase(Locale.ROOT);
+    return switch (plain) {
+      case "UTF8", "UNICODE" -> "UTF8";
+      case "SQLASCII" -> "SQL_ASCII";
+      default ->
+          throw SqlError.unsupported("client encoding \"" + text + "\"")
+              .withHint("Only UTF8 is supported.");
+    };
+  }
+
+  private static String dateStyle(String text, String before) {
+    String order = before.substring("ISO, ".length());
+    for (String word : text.split(",")) {
+      String plain = word.strip().toUpperCase(Locale.ROOT);
+      switch (plain) {
+        case "ISO" -> {
+          // The only way in which dates are written.
+        }
+        case "MDY", "US", "NONEURO", "NONEUROPEAN" -> order = "MDY";
+        case "DMY", "EURO", "EUROPEAN" -> order = "DMY";
+        case "YMD" -> order = "YMD";
+        case "SQL", "POSTGRES", "GERMAN" -> throw SqlError.unsupported("DateStyle " + plain);
+        default -> throw invalid("DateStyle", text);
+      }
+    }
+    return "ISO, " + order;
+  }
+
+  private static String zone(String text) {
+    String canonical = ZoneSetting.canonical(text);
+    if (canonical == null) {
+      throw invalid("TimeZone", text);
+    }
+    return canonical;
+  }
+
+  private static String only(String name, String text, String value) {
+    if (!text.equalsIgnoreCase(value)) {
+      throw SqlError.unsupported(name + " \"" + text + "\"");
+    }
+    return value;
+  }
+
+  private static String oneOf(String name, String text, String... values) {
+    String plain = text.toLowerCase(Locale.ROOT);
+    if (!List.of(values).contains(plain)) {
+      throw invalid(name, text).withHint("Available values: " + String.join(", ", values) + ".");
+    }
+    return plain;
+  }
+
+  private static String onlyOn(String name, String text) {
+    if (!truth(name, text).equals("on")) {
+      throw SqlError.unsupported("switching off " + name);
+    }
+    return "on";
+  }
+
+  static String truth(String name, String text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "on", "true", "yes", "1", "t", "y" -> "on";
+      case "off", "false", "no", "0", "f", "n" -> "off";
+      default ->
+          throw new SqlError(
+              SqlState.INVALID_PARAMETER_VALUE,
+              "parameter \"%s\" requires a Boolean value".formatted(name));
+    };
+  }
+
+  private static String isolation(String name, String text) {
+    String plain = text.toLowerCase(Locale.ROOT).strip();
+    return switch (plain) {
+      case "serializable", "repeatable read", "read committed", "read uncommitted" -> plain;
+      default -> throw invalid(name, text);
+    };
+  }
+
+  private static long millis(String name, String text) {
+    Matcher time = TIME.matcher(text.strip().toLowerCase(Locale.ROOT));
+    if (!time.matches()) {
+      throw invalid(name, text);
+    }
+    String unit = Objects.requireNonNullElse(time.group(2), "ms");
+    return Math.round(Double.parseDouble(time.group(1)) * UNIT_MILLIS.get(UNITS.indexOf(unit)));
+  }
+
+  /// Returns a value as `SHOW` has it: a time in the greatest unit that keeps it whole.
+  public static String shown(String name, String value) {
+    if (!TIMES.contains(name.toLowerCase(Locale.ROOT)) || value.equals("0")) {
+      return value;
+    }
+    long millis = Long.parseLong(value);
+    int unit = 0;
+    while (millis % UNIT_MILLIS.get(unit) != 0) {
+      unit++;
+    }
+    return millis / UNIT_MILLIS.get(unit) + UNITS.get(unit);
+  }
+
+  private static String digits(String text) {
+    try {
+      int digits = Integer.parseInt(text.strip());
+      if (digits >= -15 && digits <= 3) {
+        return Integer.toString(digits);
+      }
+    } catch (NumberFormatException e) {
+      throw invalid("extra_float_digits", text);
+    }
+    throw invalid("extra_float_digits", text);
+  }
+}

@@ -1,0 +1,83 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Defaults as PostgreSQL shows them. ORMs take those of constants apart, and give their values to
+/// new objects: `FALSE` for `false` makes that NULL. Stateless.
+final class DefaultTexts {
+  private DefaultTexts() {}
+
+  /// Returns that of a column, sequences by their names; null if it has none.
+  ///
+  /// @param path names of schemas whose objects need no schema before their names
+  static @Nullable String of(ColumnDescriptor column, List<String> path, CatalogSnapshot catalog) {
+    return of(column.defaultText(), column.sqlType(), path, catalog);
+  }
+
+  /// Returns a default of a type likewise.
+  static @Nullable String of(
+      @Nullable String stored, SqlType type, List<String> path, CatalogSnapshot catalog) {
+    if (stored == null) {
+      return null;
+    }
+    return switch (new Parser(ParserConfig.DEFAULT).expression(stored)) {
+      case Expression.BooleanLiteral(_, boolean value) -> Boolean.toString(value);
+      case Expression.Null _ -> "NULL::" + SystemTexts.typeName(type, path, catalog);
+      case Expression.IntegerLiteral(_, int value) when value < 0 -> "'" + value + "'::integer";
+      case Expression.StringLiteral(_, String text) -> literal(text, type, path, catalog);
+      case Expression.Cast(_, Expression.StringLiteral(_, String text), var name)
+          when isPlain(name) ->
+          literal(text, named(name, catalog), path, catalog);
+      case Expression.TypedLiteral(_, var name, _, String text) when isPlain(name) ->
+          literal(text, named(name, catalog), path, catalog);
+      default -> ExpressionTexts.shown(stored, path, catalog);
+    };
+  }
+
+  private static boolean isPlain(TypeName name) {
+    return name.modifiers().isEmpty() && name.intervalFields() == null;
+  }
+
+  /// The catalog keeps the types of `public` without their schema.
+  private static SqlType named(TypeName name, CatalogSnapshot catalog) {
+    return new TypeBinder(new CatalogView(catalog, List.of("public"), Map.of())).bind(name).type();
+  }
+
+  /// `get_const_expr` of PostgreSQL's `ruleutils.c`.
+  private static String literal(
+      String written, SqlType type, List<String> path, CatalogSnapshot catalog) {
+    // Those of other types would need a session, or lose what only their column's modifier means.
+    boolean rewritten =
+        ("BND".indexOf(type.category()) >= 0 && !Types.namesObjects(type))
+            || type.equals(Types.JSONB);
+    SessionContext session = SessionContext.FOR_TEXTS;
+    String text =
+        rewritten
+            ? TextFormats.write(type, TextFormats.read(type, -1, written, session), session)
+            : written;
+    if (type.equals(Types.BOOL)) {
+      return Boolean.toString(text.equals("t"));
+    }
+    boolean bare =
+        type.equals(Types.INT4)
+            ? !text.startsWith("-")
+            : type.equals(Types.NUMERIC) && text.matches("[0-9]+\\.[0-9]+");
+    return bare
+        ? text
+        : "'" + text.replace("'", "''") + "'::" + SystemTexts.typeName(type, path, catalog);
+  }
+}

@@ -1,0 +1,101 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.lexer.QuotedName;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `pg_trigger`: two for each foreign key, where PostgreSQL has four, so that one can see whether
+/// it is enforced. Stateless.
+public final class PgTriggers {
+  /// They have OIDs of their own, which nothing else is near to.
+  private static final long CHILDREN_FROM = 4L << 29;
+
+  private static final long PARENTS_FROM = 5L << 29;
+
+  // Bits of tgtype.
+  private static final int ROW = 1;
+  private static final int INSERT = 4;
+  private static final int DELETE = 8;
+  private static final int UPDATE = 16;
+
+  private PgTriggers() {}
+
+  /// @param onChild whether it looks at the rows that refer, rather than at those referred to
+  private record Trigger(TableDescriptor child, ForeignKeyDescriptor key, boolean onChild) {
+    long id() {
+      return (onChild ? CHILDREN_FROM : PARENTS_FROM) + key.id();
+    }
+
+    String name() {
+      return "RI_ConstraintTrigger_" + (onChild ? "c_" : "a_") + id();
+    }
+
+    int table() {
+      return onChild ? child.id() : key.table();
+    }
+
+    int other() {
+      return onChild ? key.table() : child.id();
+    }
+  }
+
+  static List<SystemTable> tables() {
+    return List.of(
+        SystemTable.of(
+            "pg_catalog.pg_trigger",
+            (catalog, _, rows) -> all(catalog).forEach(trigger -> add(trigger, rows))));
+  }
+
+  private static List<Trigger> all(CatalogSnapshot catalog) {
+    List<Trigger> all = new ArrayList<>();
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof TableDescriptor table) {
+        for (ForeignKeyDescriptor key : table.foreignKeys()) {
+          all.add(new Trigger(table, key, true));
+          all.add(new Trigger(table, key, false));
+        }
+      }
+    }
+    return all;
+  }
+
+  private static void add(Trigger trigger, SystemRows rows) {
+    ForeignKeyDescriptor key = trigger.key();
+    boolean disabled = trigger.onChild() ? key.childDisabled() : key.parentDisabled();
+    var _ =
+        rows.next()
+            .set("oid", trigger.id())
+            .set("tgrelid", trigger.table())
+            .set("tgname", trigger.name())
+            .set("tgtype", ROW | UPDATE | (trigger.onChild() ? INSERT : DELETE))
+            .set("tgenabled", disabled ? "D" : "O")
+            .set("tgisinternal", true)
+            .set("tgconstrrelid", trigger.other())
+            .set("tgconstraint", key.id())
+            .set("tgdeferrable", key.deferrable())
+            .set("tginitdeferred", key.initiallyDeferred())
+            .all(0, "tgparentid", "tgfoid", "tgconstrindid", "tgnargs");
+  }
+
+  /// Returns what a trigger does, in the words of `CREATE TRIGGER` as far as they go; null if there
+  /// is none of that OID.
+  public static @Nullable String definition(long oid, List<String> path, CatalogSnapshot catalog) {
+    for (Trigger trigger : all(catalog)) {
+      if (trigger.id() == oid) {
+        TableDescriptor table = catalog.table(trigger.table());
+        return "CREATE CONSTRAINT TRIGGER %s AFTER %s OR UPDATE ON %s FOR EACH ROW /* enforces %s */"
+            .formatted(
+                QuotedName.of(trigger.name()),
+                trigger.onChild() ? "INSERT" : "DELETE",
+                QuotedName.along(path, catalog.schemaName(table.schema()), table.name()),
+                QuotedName.of(trigger.key().name()));
+      }
+    }
+    return null;
+  }
+}
