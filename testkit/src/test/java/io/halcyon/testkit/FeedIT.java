@@ -120,6 +120,8 @@ class FeedIT {
   @Test
   void aTransactionOfAnySizeIsToldOnceToClientsThatLeaveInItsMidst() {
     sql.update("CREATE TABLE big (id int PRIMARY KEY, filling text)");
+    // Into an empty table so many rows would be loaded, and told as the table's new content.
+    sql.update("INSERT INTO big VALUES (0, '')");
     client.put("big/x", "1");
     FeedSpec spec =
         FeedSpec.of(

@@ -348,28 +348,28 @@ class SessionsIT {
   void aSnapshotIsSharedWithOtherSessions() throws Exception {
     try (Connection one = connect();
         Connection other = connect()) {
-      run(one, "create table shared (id int primary key, n int)");
-      run(one, "insert into shared values (1, 1)");
+      run(one, "create table dumped (id int primary key, n int)");
+      run(one, "insert into dumped values (1, 1)");
       run(one, "begin isolation level repeatable read");
       String take = "set transaction snapshot '" + ask(one, "select pg_export_snapshot()") + "'";
-      run(other, "update shared set n = 2");
-      assertThat(ask(one, "select n from shared")).isEqualTo("1");
+      run(other, "update dumped set n = 2");
+      assertThat(ask(one, "select n from dumped")).isEqualTo("1");
 
-      run(other, "begin; " + take + "; lock table shared in access share mode nowait");
-      assertThat(ask(other, "select n from shared")).isEqualTo("1");
-      fails(other, "update shared set n = 3", "25006");
+      run(other, "begin; " + take + "; lock table dumped in access share mode nowait");
+      assertThat(ask(other, "select n from dumped")).isEqualTo("1");
+      fails(other, "update dumped set n = 3", "25006");
       run(other, "rollback");
 
       run(one, "commit");
-      fails(other, "begin; table shared; " + take, "25001");
+      fails(other, "begin; table dumped; " + take, "25001");
       fails(other, "rollback; begin isolation level read committed; " + take, "0A000");
       fails(other, "rollback; begin; set transaction snapshot '0000000000000000'", "22023");
       fails(
           other,
-          "rollback; begin; set transaction snapshot '7FFFFFFFFFFFFFFF'; table shared",
+          "rollback; begin; set transaction snapshot '7FFFFFFFFFFFFFFF'; table dumped",
           "22023");
       run(other, "rollback");
-      assertThat(ask(other, "select n from shared")).isEqualTo("2");
+      assertThat(ask(other, "select n from dumped")).isEqualTo("2");
     }
   }
 
