@@ -16,8 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each client of `src/test/node` and `src/test/python`; skipped, with the reason, where Node or
-/// Python or what they need is not installed.
+/// Each client of `src/test/node`, `python` and `ruby`; skipped, with the reason, where what it
+/// needs is not installed.
 class ScriptsIT {
   @RegisterExtension static final ClusterOfSuites CLUSTER = new ClusterOfSuites();
 
@@ -34,7 +34,7 @@ class ScriptsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"psycopg2", "sqlalchemy", "django"})
+  @ValueSource(strings = {"psycopg2", "psycopg", "asyncpg", "sqlalchemy", "django"})
   void python(String client) {
     // Debian's own, which has Debian's modules, whatever else is on the path.
     Path debian = Path.of("/usr/bin/python3");
@@ -45,6 +45,16 @@ class ScriptsIT {
             .succeeded();
     assumeTrue(there, "no " + client + " for " + python + ": install python3-" + client);
     run(directory, python, client + "_suite.py");
+  }
+
+  @Test
+  void activeRecord() {
+    Path directory = SCRIPTS.resolve("ruby");
+    List<String> load = List.of("ruby", "-e", "require 'active_record'; require 'pg'");
+    assumeTrue(
+        Command.run(directory, Map.of(), load).succeeded(),
+        "install ruby-activerecord and ruby-pg");
+    run(directory, "ruby", "active_record_suite.rb");
   }
 
   @ParameterizedTest
