@@ -155,9 +155,7 @@ final class OperatorBinder {
     SqlType elementType;
     if (array.type().equals(Types.UNKNOWN)) {
       elementType = Types.UNKNOWN;
-    } else if (array.type().isArray()
-        || array.type().equals(Types.INT2VECTOR)
-        || array.type().equals(Types.OIDVECTOR)) {
+    } else if (array.type().isArray() || Types.isVector(array.type())) {
       elementType = Types.elementOf(array.type());
     } else {
       throw new SqlError(

@@ -19,8 +19,6 @@ import java.util.stream.IntStream;
 /// @param notNull are never read as NULL
 /// @param nullable are read as NULL also if its text is in quotes
 public record Forced(Set<Integer> quote, Set<Integer> notNull, Set<Integer> nullable) {
-  public static final Forced NONE = new Forced(Set.of(), Set.of(), Set.of());
-
   /// Returns what options say.
   ///
   /// @param in whether rows are read, rather than written

@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.session.SessionServices.Measured;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.system.SystemTexts;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,17 +29,14 @@ record RelationSizes(Storage storage, CatalogSnapshot catalog) {
     if (found instanceof Relation || SystemTables.find(oid) != null) {
       return 0L;
     }
-    for (Descriptor object : catalog.all()) {
-      if (object instanceof TableDescriptor table) {
-        for (IndexDescriptor index : table.indexes()) {
-          if (index.id() == oid) {
-            return of(
-                table, Stream.of(index).filter(_ -> !index.primary() && what != Measured.INDEXES));
-          }
-        }
-      }
+    TableDescriptor table = SystemTexts.tableOfIndex(oid, catalog);
+    if (table == null) {
+      return null;
     }
-    return null;
+    return of(
+        table,
+        table.indexes().stream()
+            .filter(index -> index.id() == oid && !index.primary() && what != Measured.INDEXES));
   }
 
   private @Nullable Long of(TableDescriptor table, Stream<IndexDescriptor> indexes) {

@@ -78,8 +78,7 @@ public final class Casts {
     if (cast != null) {
       return context.compareTo(cast.context()) >= 0 ? of(cast) : null;
     }
-    boolean toVector = target.equals(Types.INT2VECTOR) || target.equals(Types.OIDVECTOR);
-    if (target.isArray() && source.isArray() && !toVector) {
+    if (target.isArray() && source.isArray() && !Types.isVector(target)) {
       @Nullable Pathway element =
           pathway(Types.elementOf(source), Types.elementOf(target), context);
       if (element != null) {

@@ -75,9 +75,7 @@ record StepReader(Words words) {
     if (words.is("[")) {
       throw SqlError.unsupported("assigning to an element in DO");
     }
-    if (!words.accept(":=", "=")) {
-      throw words.unexpected();
-    }
+    words.expectAssignment();
     return new Step.Assign(target, words.upTo(";"));
   }
 
@@ -139,9 +137,7 @@ record StepReader(Words words) {
       if (!RAISE_OPTIONS.contains(name)) {
         throw SqlError.unsupported("RAISE option " + name.toUpperCase(Locale.ROOT));
       }
-      if (!words.accept("=", ":=")) {
-        throw words.unexpected();
-      }
+      words.expectAssignment();
       options.put(name, words.upTo(",", ";"));
     }
     return Map.copyOf(options);
@@ -171,9 +167,7 @@ record StepReader(Words words) {
     Map<List<String>, Step.Diagnostics.Item> items = new HashMap<>();
     do {
       List<String> target = words.path();
-      if (!words.accept("=", ":=")) {
-        throw words.unexpected();
-      }
+      words.expectAssignment();
       String name = words.name().toUpperCase(Locale.ROOT);
       items.put(
           target,

@@ -60,6 +60,13 @@ final class Words {
     }
   }
 
+  /// Requires `:=`, or `=` for it.
+  void expectAssignment() {
+    if (!accept(":=", "=")) {
+      throw unexpected();
+    }
+  }
+
   boolean isString() {
     return tokens.kind(at) == TokenKind.STRING;
   }

@@ -17,8 +17,9 @@ final class OwnQuery {
   /// The first value of the first row; null if there is none.
   record Answer(@Nullable SqlType type, @Nullable Object value) {}
 
-  /// Runs a statement to its end.
-  static Answer run(SqlSession session, Statement statement) {
+  /// Runs a query to its end.
+  static Answer run(SqlSession session, String sql) {
+    Statement statement = Scripts.parse(sql).statements().getFirst();
     Prepared prepared = session.engine().prepare(statement, List.of(), session.context());
     if (!prepared.parameters().isEmpty()) {
       throw new SqlError(SqlState.UNDEFINED_PARAMETER, "there is no parameter $1");
@@ -34,10 +35,5 @@ final class OwnQuery {
       SqlType type = prepared.columns().isEmpty() ? null : prepared.columns().getFirst().type();
       return new Answer(type, value);
     }
-  }
-
-  /// Runs a query.
-  static Answer run(SqlSession session, String sql) {
-    return run(session, Scripts.parse(sql).statements().getFirst());
   }
 }

@@ -4,7 +4,6 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.text.TimeZones;
-import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.SqlArray;
@@ -14,12 +13,10 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 
 /// The views of `pg_catalog` about the session that reads them, and the time zones as of its
 /// transaction. Stateless.
 final class PgSession {
-  private static final SqlType REGTYPE = Objects.requireNonNull(Types.find("regtype"));
   private static final DateTimeFormatter ABBREVIATION =
       DateTimeFormatter.ofPattern("zzz", Locale.ENGLISH);
 
@@ -54,7 +51,7 @@ final class PgSession {
               .set("name", statement.name())
               .set("statement", statement.text())
               .set("prepare_time", statement.micros())
-              .set("parameter_types", SqlArray.of(REGTYPE, types))
+              .set("parameter_types", SqlArray.of(Types.REGTYPE, types))
               .set("from_sql", statement.fromSql());
     }
   }

@@ -29,8 +29,8 @@ public final class Rights {
   /// Returns the OID of a role; null if there is none of that name.
   public static @Nullable Long roleId(
       String name, CatalogSnapshot catalog, SessionContext session) {
-    return catalog.roles().stream()
-        .filter(role -> !isEverybody(role) && name(role, catalog, session).equals(name))
+    return RoleRows.all(catalog).stream()
+        .filter(role -> name(role, catalog, session).equals(name))
         .map(role -> (long) role.id())
         .findFirst()
         .orElse(null);

@@ -83,7 +83,8 @@ public final class SystemTexts {
         .toList();
   }
 
-  private static @Nullable TableDescriptor tableOfIndex(long oid, CatalogSnapshot catalog) {
+  /// Returns the table that has an index of an OID; null if none has.
+  public static @Nullable TableDescriptor tableOfIndex(long oid, CatalogSnapshot catalog) {
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof TableDescriptor table
           && table.indexes().stream().anyMatch(index -> index.id() == oid)) {

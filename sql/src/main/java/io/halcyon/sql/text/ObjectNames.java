@@ -10,7 +10,6 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class ObjectNames {
   private static final long ARRAY_IN = 750;
   private static final List<Long> ARRAY_IN_ARGUMENTS = List.of(2275L, 26L, 23L);
-  private static final SqlType REGTYPE = Objects.requireNonNull(Types.find("regtype"));
   private static final Pattern SIGNATURE = Pattern.compile("(?s)([^(]*+)\\((.*)\\)\\s*");
 
   private ObjectNames() {}
@@ -98,7 +96,7 @@ final class ObjectNames {
     List<Long> arguments = new ArrayList<>();
     if (!parts.group(2).isBlank()) {
       for (String argument : parts.group(2).split(",", -1)) {
-        arguments.add(read(REGTYPE, argument.strip(), session));
+        arguments.add(read(Types.REGTYPE, argument.strip(), session));
       }
     }
     String name = QuotedName.parts(parts.group(1).strip()).getLast();

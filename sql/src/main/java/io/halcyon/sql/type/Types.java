@@ -83,6 +83,7 @@ public final class Types {
   public static final SqlType ANYCOMPATIBLEMULTIRANGE = named("anycompatiblemultirange");
   public static final SqlType INT2VECTOR = named("int2vector");
   public static final SqlType OIDVECTOR = named("oidvector");
+  public static final SqlType REGTYPE = named("regtype");
 
   private Types() {}
 

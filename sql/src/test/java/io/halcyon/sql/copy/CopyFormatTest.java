@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyFormatTest {
+  private static final Forced UNFORCED = new Forced(Set.of(), Set.of(), Set.of());
   private static final CopyFormat TEXT = CopyFormat.of(List.of());
   private static final CopyFormat CSV = new CopyFormat(false, true, ',', "", false, '"', '"');
   private static final CopyFormat ODD = new CopyFormat(false, true, ';', "nil", false, '\'', '\\');
@@ -44,7 +45,7 @@ class CopyFormatTest {
 
   private static List<List<@Nullable String>> read(CopyFormat format, byte[] bytes, int piece) {
     List<List<@Nullable String>> rows = new ArrayList<>();
-    CopyReader reader = new CopyReader(format, Forced.NONE, rows::add);
+    CopyReader reader = new CopyReader(format, UNFORCED, rows::add);
     for (int at = 0; at < bytes.length; at += piece) {
       reader.add(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + piece)));
     }
@@ -71,7 +72,7 @@ class CopyFormatTest {
               new OutputColumn("b", Types.TEXT, -1),
               new OutputColumn("c", Types.TEXT, -1));
       ByteArrayOutputStream lines = new ByteArrayOutputStream();
-      new CopyWriter(format, Forced.NONE, columns)
+      new CopyWriter(format, UNFORCED, columns)
           .rows(batch(rows), SESSION)
           .forEach(lines::writeBytes);
       byte[] bytes = lines.toByteArray();
