@@ -30,17 +30,11 @@ import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import io.halcyon.txn.record.Write;
-import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The parts of requests and responses from checked messages; each method throws `Invalid`.
 final class PartDecoder {
   private PartDecoder() {}
-
-  static <M, T> List<T> list(List<M> messages, Function<M, T> decoder) {
-    return messages.stream().map(decoder).toList();
-  }
 
   static Key key(ByteString bytes) {
     return new Key(Bounds.key(bytes));

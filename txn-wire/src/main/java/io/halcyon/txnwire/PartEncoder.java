@@ -31,16 +31,10 @@ import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
-import java.util.List;
-import java.util.function.Function;
 
 /// The parts of requests and responses as messages.
 final class PartEncoder {
   private PartEncoder() {}
-
-  static <T, M> List<M> list(List<T> parts, Function<T, M> encoder) {
-    return parts.stream().map(encoder).toList();
-  }
 
   // Keys and values never change once made, so their arrays are lent to the message, not copied.
 

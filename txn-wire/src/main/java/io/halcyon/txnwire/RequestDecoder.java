@@ -1,5 +1,6 @@
 package io.halcyon.txnwire;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.TxnCall;
 import io.halcyon.proto.internal.v1.TxnCommit;
 import io.halcyon.proto.internal.v1.TxnCommitOnePhase;
@@ -31,7 +32,7 @@ final class RequestDecoder {
       case HEARTBEAT ->
           new Request.Heartbeat(
               PartDecoder.ref(call.getHeartbeat().hasTxn(), call.getHeartbeat().getTxn()),
-              PartDecoder.list(call.getHeartbeat().getWaitsForList(), PartDecoder::ref));
+              Lists.map(call.getHeartbeat().getWaitsForList(), PartDecoder::ref));
       case TOUCH ->
           new Request.Touch(PartDecoder.ref(call.getTouch().hasTxn(), call.getTouch().getTxn()));
       case STATUS ->
@@ -50,17 +51,17 @@ final class RequestDecoder {
     return new Request.Read(
         read.hasReader() ? PartDecoder.id(read.getReader()) : null,
         PartDecoder.timestamp(read.getReadAt()),
-        PartDecoder.list(read.getSpansList(), PartDecoder::span),
+        Lists.map(read.getSpansList(), PartDecoder::span),
         Bounds.natural(read.getLimit(), "limit"),
         read.getReverse(),
-        PartDecoder.list(read.getKnownList(), PartDecoder::verdict),
+        Lists.map(read.getKnownList(), PartDecoder::verdict),
         Bounds.natural(read.getLimitEach(), "limit of each range"));
   }
 
   private static Request.Lock lock(TxnLock lock) {
     return new Request.Lock(
         PartDecoder.ref(lock.hasTxn(), lock.getTxn()),
-        PartDecoder.list(lock.getKeysList(), PartDecoder::key),
+        Lists.map(lock.getKeysList(), PartDecoder::key),
         PartDecoder.mode(lock.getMode()),
         PartDecoder.policy(lock.getPolicy()),
         PartDecoder.timestamp(lock.getReadAt()));
@@ -69,27 +70,27 @@ final class RequestDecoder {
   private static Request.Refresh refresh(TxnRefresh refresh) {
     return new Request.Refresh(
         PartDecoder.id(refresh.hasTxn(), refresh.getTxn()),
-        PartDecoder.list(refresh.getChecksList(), PartDecoder::check),
+        Lists.map(refresh.getChecksList(), PartDecoder::check),
         PartDecoder.timestamp(refresh.getUpTo()),
-        PartDecoder.list(refresh.getKnownList(), PartDecoder::verdict));
+        Lists.map(refresh.getKnownList(), PartDecoder::verdict));
   }
 
   private static Request.Prepare prepare(TxnPrepare prepare) {
     return new Request.Prepare(
         PartDecoder.ref(prepare.hasTxn(), prepare.getTxn()),
-        PartDecoder.list(prepare.getWritesList(), PartDecoder::write),
+        Lists.map(prepare.getWritesList(), PartDecoder::write),
         PartDecoder.timestamp(prepare.getAtLeast()));
   }
 
   private static Request.CommitOnePhase commitOnePhase(TxnCommitOnePhase commit) {
     return new Request.CommitOnePhase(
         PartDecoder.ref(commit.hasTxn(), commit.getTxn()),
-        PartDecoder.list(commit.getWritesList(), PartDecoder::write),
-        PartDecoder.list(commit.getChecksList(), PartDecoder::check),
+        Lists.map(commit.getWritesList(), PartDecoder::write),
+        Lists.map(commit.getChecksList(), PartDecoder::check),
         PartDecoder.timestamp(commit.getAtLeast()),
         commit.getMayMove(),
         PartDecoder.answer(commit.hasAnswer(), commit.getAnswer()),
-        PartDecoder.list(commit.getKnownList(), PartDecoder::verdict),
+        Lists.map(commit.getKnownList(), PartDecoder::verdict),
         commit.hasNotAfter() ? PartDecoder.timestamp(commit.getNotAfter()) : Long.MAX_VALUE);
   }
 
@@ -100,7 +101,7 @@ final class RequestDecoder {
         at,
         commit.hasNotAfter() ? PartDecoder.timestamp(commit.getNotAfter()) : at,
         PartDecoder.answer(commit.hasAnswer(), commit.getAnswer()),
-        PartDecoder.list(commit.getWritesList(), PartDecoder::write));
+        Lists.map(commit.getWritesList(), PartDecoder::write));
   }
 
   private static Request.Push push(TxnPush push) {
@@ -113,7 +114,7 @@ final class RequestDecoder {
   private static Request.Resolve resolve(TxnResolve resolve) {
     return new Request.Resolve(
         PartDecoder.ref(resolve.hasTxn(), resolve.getTxn()),
-        PartDecoder.list(resolve.getKeysList(), PartDecoder::key),
+        Lists.map(resolve.getKeysList(), PartDecoder::key),
         PartDecoder.outcome(resolve.hasOutcome(), resolve.getOutcome()),
         resolve.getOver());
   }

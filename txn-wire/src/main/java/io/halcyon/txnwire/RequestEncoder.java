@@ -1,5 +1,6 @@
 package io.halcyon.txnwire;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.TxnAbort;
 import io.halcyon.proto.internal.v1.TxnCall;
 import io.halcyon.proto.internal.v1.TxnCommit;
@@ -54,10 +55,10 @@ final class RequestEncoder {
     TxnRead.Builder message =
         TxnRead.newBuilder()
             .setReadAt(read.readAt())
-            .addAllSpans(PartEncoder.list(read.spans(), PartEncoder::span))
+            .addAllSpans(Lists.map(read.spans(), PartEncoder::span))
             .setLimit(read.limit())
             .setReverse(read.reverse())
-            .addAllKnown(PartEncoder.list(read.known(), PartEncoder::verdict))
+            .addAllKnown(Lists.map(read.known(), PartEncoder::verdict))
             .setLimitEach(read.limitEach());
     TxnId reader = read.reader();
     if (reader != null) {
@@ -69,7 +70,7 @@ final class RequestEncoder {
   private static TxnLock lock(Request.Lock lock) {
     return TxnLock.newBuilder()
         .setTxn(PartEncoder.ref(lock.txn()))
-        .addAllKeys(PartEncoder.list(lock.keys(), PartEncoder::key))
+        .addAllKeys(Lists.map(lock.keys(), PartEncoder::key))
         .setMode(PartEncoder.mode(lock.mode()))
         .setPolicy(PartEncoder.policy(lock.policy()))
         .setReadAt(lock.readAt())
@@ -79,16 +80,16 @@ final class RequestEncoder {
   private static TxnRefresh refresh(Request.Refresh refresh) {
     return TxnRefresh.newBuilder()
         .setTxn(PartEncoder.id(refresh.txn()))
-        .addAllChecks(PartEncoder.list(refresh.checks(), PartEncoder::check))
+        .addAllChecks(Lists.map(refresh.checks(), PartEncoder::check))
         .setUpTo(refresh.upTo())
-        .addAllKnown(PartEncoder.list(refresh.known(), PartEncoder::verdict))
+        .addAllKnown(Lists.map(refresh.known(), PartEncoder::verdict))
         .build();
   }
 
   private static TxnPrepare prepare(Request.Prepare prepare) {
     return TxnPrepare.newBuilder()
         .setTxn(PartEncoder.ref(prepare.txn()))
-        .addAllWrites(PartEncoder.list(prepare.writes(), PartEncoder::write))
+        .addAllWrites(Lists.map(prepare.writes(), PartEncoder::write))
         .setAtLeast(prepare.atLeast())
         .build();
   }
@@ -97,12 +98,12 @@ final class RequestEncoder {
     TxnCommitOnePhase.Builder encoded =
         TxnCommitOnePhase.newBuilder()
             .setTxn(PartEncoder.ref(commit.txn()))
-            .addAllWrites(PartEncoder.list(commit.writes(), PartEncoder::write))
-            .addAllChecks(PartEncoder.list(commit.checks(), PartEncoder::check))
+            .addAllWrites(Lists.map(commit.writes(), PartEncoder::write))
+            .addAllChecks(Lists.map(commit.checks(), PartEncoder::check))
             .setAtLeast(commit.atLeast())
             .setMayMove(commit.mayMove())
             .setAnswer(PartEncoder.value(commit.answer()))
-            .addAllKnown(PartEncoder.list(commit.known(), PartEncoder::verdict));
+            .addAllKnown(Lists.map(commit.known(), PartEncoder::verdict));
     if (commit.notAfter() != Long.MAX_VALUE) {
       encoded.setNotAfter(commit.notAfter());
     }
@@ -115,7 +116,7 @@ final class RequestEncoder {
             .setTxn(PartEncoder.ref(commit.txn()))
             .setAt(commit.at())
             .setAnswer(PartEncoder.value(commit.answer()))
-            .addAllWrites(PartEncoder.list(commit.writes(), PartEncoder::write));
+            .addAllWrites(Lists.map(commit.writes(), PartEncoder::write));
     if (commit.notAfter() != commit.at()) {
       encoded.setNotAfter(commit.notAfter());
     }
@@ -140,14 +141,14 @@ final class RequestEncoder {
   private static TxnHeartbeat heartbeat(Request.Heartbeat heartbeat) {
     return TxnHeartbeat.newBuilder()
         .setTxn(PartEncoder.ref(heartbeat.txn()))
-        .addAllWaitsFor(PartEncoder.list(heartbeat.waitsFor(), PartEncoder::ref))
+        .addAllWaitsFor(Lists.map(heartbeat.waitsFor(), PartEncoder::ref))
         .build();
   }
 
   private static TxnResolve resolve(Request.Resolve resolve) {
     return TxnResolve.newBuilder()
         .setTxn(PartEncoder.ref(resolve.txn()))
-        .addAllKeys(PartEncoder.list(resolve.keys(), PartEncoder::key))
+        .addAllKeys(Lists.map(resolve.keys(), PartEncoder::key))
         .setOutcome(PartEncoder.outcome(resolve.outcome()))
         .setOver(resolve.over())
         .build();

@@ -1,5 +1,6 @@
 package io.halcyon.txnwire;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.TxnBlocked;
 import io.halcyon.proto.internal.v1.TxnCallResult;
 import io.halcyon.proto.internal.v1.TxnChanged;
@@ -42,15 +43,15 @@ final class ResponseDecoder {
   private static Response.Rows rows(TxnRows rows) {
     return new Response.Rows(
         PartDecoder.timestamp(rows.getReadAt()),
-        PartDecoder.list(rows.getRowsList(), PartDecoder::row),
-        PartDecoder.list(rows.getRestList(), PartDecoder::span));
+        Lists.map(rows.getRowsList(), PartDecoder::row),
+        Lists.map(rows.getRestList(), PartDecoder::span));
   }
 
   private static Response.Locked locked(TxnLocked locked) {
     return new Response.Locked(
         PartDecoder.timestamp(locked.getAt()),
-        PartDecoder.list(locked.getRowsList(), PartDecoder::row),
-        PartDecoder.list(locked.getSkippedList(), PartDecoder::key));
+        Lists.map(locked.getRowsList(), PartDecoder::row),
+        Lists.map(locked.getSkippedList(), PartDecoder::key));
   }
 
   private static Response.Ended ended(TxnEnded ended) {
@@ -64,26 +65,26 @@ final class ResponseDecoder {
     return new Response.Pending(
         PartDecoder.timestamp(pending.getPushedTo()),
         PartDecoder.millis(pending.getSilentMillis()),
-        PartDecoder.list(pending.getWaitsForList(), PartDecoder::ref));
+        Lists.map(pending.getWaitsForList(), PartDecoder::ref));
   }
 
   private static Response.Blocked blocked(TxnBlocked blocked) {
     return new Response.Blocked(
         PartDecoder.timestamp(blocked.getReadAt()),
-        PartDecoder.list(blocked.getByList(), PartDecoder::obstacle));
+        Lists.map(blocked.getByList(), PartDecoder::obstacle));
   }
 
   private static Response.Waiting waiting(TxnWaiting waiting) {
     return new Response.Waiting(
         PartDecoder.key(waiting.getKey()),
-        PartDecoder.list(waiting.getBlockersList(), PartDecoder::blocker),
+        Lists.map(waiting.getBlockersList(), PartDecoder::blocker),
         PartDecoder.millis(waiting.getWaitedMillis()));
   }
 
   private static Response.LockRefused lockRefused(TxnLockRefused refused) {
     return new Response.LockRefused(
         PartDecoder.key(refused.getKey()),
-        PartDecoder.list(refused.getBlockersList(), PartDecoder::blocker));
+        Lists.map(refused.getBlockersList(), PartDecoder::blocker));
   }
 
   private static Response.Changed changed(TxnChanged changed) {

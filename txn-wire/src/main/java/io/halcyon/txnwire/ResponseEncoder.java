@@ -1,5 +1,6 @@
 package io.halcyon.txnwire;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.internal.v1.TxnBlocked;
 import io.halcyon.proto.internal.v1.TxnCallResult;
 import io.halcyon.proto.internal.v1.TxnChanged;
@@ -51,16 +52,16 @@ final class ResponseEncoder {
   private static TxnRows rows(Response.Rows rows) {
     return TxnRows.newBuilder()
         .setReadAt(rows.readAt())
-        .addAllRows(PartEncoder.list(rows.rows(), PartEncoder::row))
-        .addAllRest(PartEncoder.list(rows.rest(), PartEncoder::span))
+        .addAllRows(Lists.map(rows.rows(), PartEncoder::row))
+        .addAllRest(Lists.map(rows.rest(), PartEncoder::span))
         .build();
   }
 
   private static TxnLocked locked(Response.Locked locked) {
     return TxnLocked.newBuilder()
         .setAt(locked.at())
-        .addAllRows(PartEncoder.list(locked.rows(), PartEncoder::row))
-        .addAllSkipped(PartEncoder.list(locked.skipped(), PartEncoder::key))
+        .addAllRows(Lists.map(locked.rows(), PartEncoder::row))
+        .addAllSkipped(Lists.map(locked.skipped(), PartEncoder::key))
         .build();
   }
 
@@ -80,21 +81,21 @@ final class ResponseEncoder {
     return TxnPending.newBuilder()
         .setPushedTo(pending.pushedTo())
         .setSilentMillis(pending.silentMillis())
-        .addAllWaitsFor(PartEncoder.list(pending.waitsFor(), PartEncoder::ref))
+        .addAllWaitsFor(Lists.map(pending.waitsFor(), PartEncoder::ref))
         .build();
   }
 
   private static TxnBlocked blocked(Response.Blocked blocked) {
     return TxnBlocked.newBuilder()
         .setReadAt(blocked.readAt())
-        .addAllBy(PartEncoder.list(blocked.by(), PartEncoder::obstacle))
+        .addAllBy(Lists.map(blocked.by(), PartEncoder::obstacle))
         .build();
   }
 
   private static TxnWaiting waiting(Response.Waiting waiting) {
     return TxnWaiting.newBuilder()
         .setKey(PartEncoder.key(waiting.key()))
-        .addAllBlockers(PartEncoder.list(waiting.blockers(), PartEncoder::blocker))
+        .addAllBlockers(Lists.map(waiting.blockers(), PartEncoder::blocker))
         .setWaitedMillis(waiting.waitedMillis())
         .build();
   }
@@ -102,7 +103,7 @@ final class ResponseEncoder {
   private static TxnLockRefused lockRefused(Response.LockRefused refused) {
     return TxnLockRefused.newBuilder()
         .setKey(PartEncoder.key(refused.key()))
-        .addAllBlockers(PartEncoder.list(refused.blockers(), PartEncoder::blocker))
+        .addAllBlockers(Lists.map(refused.blockers(), PartEncoder::blocker))
         .build();
   }
 

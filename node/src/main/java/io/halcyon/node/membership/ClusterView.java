@@ -2,6 +2,7 @@ package io.halcyon.node.membership;
 
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardRecord;
@@ -50,7 +51,12 @@ public final class ClusterView {
   }
 
   public Optional<ShardRecord> shard(ShardId id) {
-    return current.getShardsList().stream().filter(s -> s.getId() == id.value()).findFirst();
+    for (ShardRecord shard : current.getShardsList()) {
+      if (shard.getId() == id.value()) {
+        return Optional.of(shard);
+      }
+    }
+    return Optional.empty();
   }
 
   /// Returns where a node listens for its peers; null while unknown. Not resolved.
@@ -93,9 +99,9 @@ public final class ClusterView {
   /// Returns whether a node's replica of a shard is one that counts; it is not while it is on its
   /// way there.
   public boolean hosts(NodeId node, ShardId shard) {
-    return shard(shard).map(ShardRecord::getReplicasList).stream()
-        .flatMap(List::stream)
-        .anyMatch(replica -> replica.getNode() == node.value());
+    return Lists.any(
+        shard(shard).map(ShardRecord::getReplicasList).orElse(List.of()),
+        replica -> replica.getNode() == node.value());
   }
 
   /// Parses `host:port` without resolving the host.

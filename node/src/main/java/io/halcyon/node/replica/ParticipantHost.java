@@ -285,9 +285,11 @@ final class ParticipantHost {
   }
 
   boolean hasProposals() {
-    // Who waits inside may wait for just that.
-    boolean due = participant.waiting() > 0 || serving.nowNanos() - patientNanos >= 0;
-    return !ready.isEmpty() || !housekeeping.isEmpty() || (!patient.isEmpty() && due);
+    return !ready.isEmpty() || !housekeeping.isEmpty() || (!patient.isEmpty() && patienceIsOver());
+  }
+
+  private boolean patienceIsOver() {
+    return serving.nowNanos() - patientNanos >= 0 || participant.awaitsLanding();
   }
 
   /// Returns how many proposals somebody waits for.
@@ -340,7 +342,7 @@ final class ParticipantHost {
 
   /// Returns for how long nothing happens unless somebody asks.
   long quietMillis() {
-    if (participant.waiting() > 0) {
+    if (participant.hasWaiters()) {
       return participants.tickMillis();
     }
     long left = (patientNanos - serving.nowNanos()) / 1_000_000;

@@ -37,6 +37,7 @@ final class LogSegments {
   private static final int ZEROS_BEFORE_CUT = 64;
   private static final int ENTRY_BYTES_MIN = 8;
   private static final String OPEN = "log_inprogress_";
+  private static final Pattern ANY = Pattern.compile("log_(inprogress_)?[0-9]+(-[0-9]+)?");
   private static final Pattern CLOSED = Pattern.compile("log_([0-9]+)-([0-9]+)");
 
   /// How a file reads.
@@ -162,8 +163,7 @@ final class LogSegments {
       return List.of();
     }
     try (var all = Files.list(current)) {
-      return all.filter(
-              p -> p.getFileName().toString().matches("log_(inprogress_)?[0-9]+(-[0-9]+)?"))
+      return all.filter(file -> ANY.matcher(file.getFileName().toString()).matches())
           .sorted()
           .toList();
     }

@@ -2,6 +2,7 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
@@ -166,7 +167,7 @@ final class Attempt {
 
   /// Returns the keys on which there may be intents.
   List<Key> mayHaveLaid() {
-    return writes.keys().stream().filter(key -> !bare.contains(key)).toList();
+    return Lists.filter(writes.keys(), key -> !bare.contains(key));
   }
 
   /// Takes note that a commit is being asked for: from now on it may happen.
@@ -247,7 +248,7 @@ final class Attempt {
 
   /// Returns the keys that are written only if nobody else has since they were read.
   List<Key> basedWrites() {
-    return writes.keys().stream().filter(key -> basis(key) != Write.BLIND).toList();
+    return Lists.filter(writes.keys(), key -> basis(key) != Write.BLIND);
   }
 
   /// Returns whether it may hold locks, between statements. One that has prepared and lost has let

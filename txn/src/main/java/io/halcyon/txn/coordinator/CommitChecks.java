@@ -1,6 +1,7 @@
 package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.participant.Request.Check;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,9 +48,8 @@ final class CommitChecks {
     List<Check> there = elsewhere.remove(anchor);
     long snapshot = desk.attempt().readAt();
     return (there == null || Pieces.size(there) <= desk.config().pieceBytesMax())
-        && elsewhere.values().stream()
-            .flatMap(List::stream)
-            .allMatch(check -> check.from() >= snapshot);
+        && !Lists.any(
+            elsewhere.values(), checks -> Lists.any(checks, check -> check.from() < snapshot));
   }
 
   /// The commit is to be at a timestamp: what was relied on for less is from now on checked, too.

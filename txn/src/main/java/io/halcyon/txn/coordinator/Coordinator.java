@@ -2,6 +2,7 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Key;
@@ -386,12 +387,12 @@ public final class Coordinator {
     newSnapshot();
     Attempt attempt = desk.attempt();
     List<Key> fought =
-        get.keys().stream()
-            .filter(attempt::contended)
-            .filter(key -> attempt.writes().get(key) == null)
-            .filter(key -> attempt.reads().lockedAt(key) == null)
-            .distinct()
-            .toList();
+        Lists.filter(
+            get.keys(),
+            key ->
+                attempt.contended(key)
+                    && attempt.writes().get(key) == null
+                    && attempt.reads().lockedAt(key) == null);
     if (fought.isEmpty()
         || attempt.superseded()
         || attempt.isolation() == Isolation.READ_COMMITTED) {

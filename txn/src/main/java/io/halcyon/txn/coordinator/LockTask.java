@@ -117,7 +117,7 @@ final class LockTask {
       pusher.waitsNoMore(turn);
     }
     if (response instanceof Response.Locked locked) {
-      bytes += locked.rows().stream().mapToLong(ReadTask::size).sum();
+      bytes += ReadTask.size(locked.rows());
     }
     if (response instanceof Response.TooLarge || bytes > 2L * Request.Lock.BYTES_MAX) {
       // As after a refusal, what is locked stays so until the transaction ends.

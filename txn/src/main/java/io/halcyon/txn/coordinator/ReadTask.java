@@ -386,7 +386,7 @@ final class ReadTask {
     } else if (!rows.rest().isEmpty()) {
       rests.put(piece.shard(), rows.rest().getFirst());
     }
-    bytes += keys ? rows.rows().stream().mapToLong(ReadTask::size).sum() : 0;
+    bytes += keys ? size(rows.rows()) : 0;
     if (bytes > bytesMax) {
       desk.tell(
           turn,
@@ -421,5 +421,13 @@ final class ReadTask {
     } else {
       throw Unexpected.answer(Request.Read.class, response);
     }
+  }
+
+  static long size(List<Row> rows) {
+    long bytes = 0;
+    for (Row row : rows) {
+      bytes += size(row);
+    }
+    return bytes;
   }
 }

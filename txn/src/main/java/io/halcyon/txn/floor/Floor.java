@@ -3,6 +3,8 @@ package io.halcyon.txn.floor;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -114,10 +116,13 @@ public final class Floor {
   /// Returns the other members that have not been heard of with a clock at or above `ts`: whom to
   /// ping, and whom to name when an answer is held back for long.
   public Set<Incarnation> lagging(long ts) {
-    return Arrays.stream(others)
-        .filter(slot -> slot.heard.get() < ts)
-        .map(slot -> slot.member)
-        .collect(Collectors.toUnmodifiableSet());
+    Set<Incarnation> lagging = new HashSet<>();
+    for (Slot slot : others) {
+      if (slot.heard.get() < ts) {
+        lagging.add(slot.member);
+      }
+    }
+    return Collections.unmodifiableSet(lagging);
   }
 
   public Incarnation self() {

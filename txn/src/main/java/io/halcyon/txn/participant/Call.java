@@ -22,6 +22,9 @@ final class Call {
   /// The lock it waits for.
   @Nullable Key lock;
 
+  /// When it was evaluated last: so its lock has changed hands, if it waits for one.
+  long triedMillis;
+
   Call(Input.Asked asked, long sinceMillis) {
     this.id = asked.call();
     this.request = asked.request();

@@ -1,9 +1,11 @@
 package io.halcyon.txn.participant;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,6 +48,7 @@ final class Flights {
   private final Map<Long, Flight> flights = new HashMap<>();
   private final NavigableMap<Key, Long> keys = new TreeMap<>();
   private final Set<RequestId> decisions = new HashSet<>();
+  private final Map<Key, Version> resolving = new HashMap<>();
   private long proposals;
 
   /// Proposes changes.
@@ -77,12 +80,24 @@ final class Flights {
     Flight landed = flights.remove(proposal);
     if (landed != null) {
       landed.keys().forEach(keys::remove);
+      landed.keys().forEach(resolving::remove);
       RequestId decision = landed.decision();
       if (decision != null) {
         decisions.remove(decision);
       }
     }
     return landed;
+  }
+
+  /// Takes note that what is in flight on a key turns an intent into this version.
+  void resolves(Key key, Version version) {
+    resolving.put(key, version);
+  }
+
+  /// Returns the newest version of a key if it is still an intent, in flight to being resolved. It
+  /// is committed whatever becomes of that flight.
+  @Nullable Version resolving(Key key) {
+    return resolving.get(key);
   }
 
   boolean busy(Key key) {
@@ -115,9 +130,9 @@ final class Flights {
   /// Returns whether these changes put something new at a timestamp. Resolving does not: an intent
   /// was there before.
   private static boolean lays(List<Change> changes) {
-    return changes.stream()
-        .anyMatch(change ->
-            change instanceof Change.PutIntent || change instanceof Change.RememberRequest);
+    return Lists.any(
+        changes,
+        change -> change instanceof Change.PutIntent || change instanceof Change.RememberRequest);
   }
 
   /// Returns the least timestamp of what is new in flight; `Long.MAX_VALUE` if there is nothing.

@@ -1,6 +1,7 @@
 package io.halcyon.txn.participant;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.record.Key;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -99,14 +100,19 @@ final class Parking {
     return taken;
   }
 
-  /// Returns how many calls wait.
-  int size() {
-    int count = forBound.size();
-    for (Map<?, List<Call>> waiting : List.of(forKey, forDecision, forOutcome, forLock)) {
-      for (List<Call> calls : waiting.values()) {
-        count += calls.size();
-      }
-    }
-    return count;
+  /// Returns whether no call waits.
+  boolean isEmpty() {
+    return forBound.isEmpty()
+        && forKey.isEmpty()
+        && forDecision.isEmpty()
+        && forOutcome.isEmpty()
+        && forLock.isEmpty();
+  }
+
+  /// Returns whether a call waits for changes to land.
+  ///
+  /// @param heldUp whether the lock of a key does not go before some have
+  boolean awaitsLanding(Predicate<Key> heldUp) {
+    return !forKey.isEmpty() || !forDecision.isEmpty() || Lists.any(forLock.keySet(), heldUp);
   }
 }

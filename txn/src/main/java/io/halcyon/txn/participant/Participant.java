@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// | intent of another, prepared above r | sees the newest version ≤ r | waits in the queue |
 /// | intent of another, prepared ≤ r | `Blocked`: its coordinator pushes the owner | waits in the queue |
 /// | changes in flight | waits until they have landed, if they are ≤ r | waits likewise |
+/// | the resolving of a commit in flight | waits likewise | `Lock` goes on, the others wait |
 ///
 /// And what an attempt goes through at its anchor:
 ///
@@ -103,9 +104,14 @@ public final class Participant {
     writer.closed(timestamp);
   }
 
-  /// Returns how many calls wait inside.
-  public int waiting() {
-    return parking.size();
+  /// Returns whether any call waits inside.
+  public boolean hasWaiters() {
+    return !parking.isEmpty();
+  }
+
+  /// Returns whether a call waits for changes to land, so that none should be put off.
+  public boolean awaitsLanding() {
+    return parking.awaitsLanding(key -> flights.busy(key) && flights.resolving(key) == null);
   }
 
   /// Returns the transactions that hold locks here, for `txn list`.
@@ -119,6 +125,7 @@ public final class Participant {
 
   private void evaluate(Turn turn, Call call) {
     call.lock = null;
+    call.triedMillis = turn.millis();
     Wait wait;
     try {
       wait = attempt(turn, call);
@@ -250,7 +257,8 @@ public final class Participant {
   }
 
   /// Tells a coordinator for whom it waits, less often the longer it does, as it asks all of them
-  /// each time how they are; its place in the queue stays.
+  /// each time how they are; its place in the queue stays. A queue that moves is no deadlock, and
+  /// is told of as seldom as may be.
   private void report(Turn turn, Call call) {
     Key key = call.lock;
     Wanted wanted = wanted(call.request);
@@ -259,7 +267,9 @@ public final class Participant {
     }
     long since = locks.waitingSince(wanted.owner(), key, call.sinceMillis);
     long least = config.reportWaitMillis();
-    long pause = Math.clamp(2 * (call.sinceMillis - since), least, REPORT_STEPS * least);
+    boolean moves = turn.millis() - call.triedMillis < least;
+    long most = REPORT_STEPS * least;
+    long pause = moves ? most : Math.clamp(2 * (call.sinceMillis - since), least, most);
     if (turn.millis() - call.sinceMillis < pause) {
       parking.park(call, new Wait.ForLock(key));
       return;

@@ -1,5 +1,6 @@
 package io.halcyon.txn.participant;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
@@ -112,8 +113,9 @@ final class Reader {
     return scene.bound().covers(readAt) ? Turn.SETTLED : new Wait.ForBound(readAt);
   }
 
-  private void note(List<Span> spans, long readAt, @Nullable Owner by) {
-    List<Span> ranges = spans.stream().filter(span -> !span.isPoint()).toList();
+  /// Keeps later writes of others above a read.
+  void note(List<Span> spans, long readAt, @Nullable Owner by) {
+    List<Span> ranges = Lists.filter(spans, span -> !span.isPoint());
     if (ranges.size() <= NOTED_APART_MAX) {
       spans.forEach(span -> scene.cache().note(span, readAt, by));
       return;

@@ -6,6 +6,7 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.Value;
+import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -60,7 +61,25 @@ final class Resolver {
                 }
               });
     }
+    if (resolve.over() && at > 0) {
+      handOn(turn, resolve, parts);
+    }
     return Turn.SETTLED;
+  }
+
+  /// Lets the locks of a committed transaction go before its versions have landed: the next holder
+  /// is told them meanwhile, and only its own write waits (docs/adr/0068).
+  private void handOn(Turn turn, Request.Resolve resolve, List<Part> parts) {
+    for (Part part : parts) {
+      for (Change change : part.changes()) {
+        // Whether a value has expired is for the store to say.
+        if (change instanceof Change.PutVersion(Key key, long at, Value value)
+            && (value == null || value.expiresAtMillis() == 0)) {
+          scene.flights().resolves(key, new Version(at, value));
+        }
+      }
+    }
+    unlocked.unlocked(turn, over(resolve));
   }
 
   /// What is proposed at once.

@@ -1,6 +1,7 @@
 package io.halcyon.txn.participant;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
@@ -75,7 +76,7 @@ final class Writer {
       }
     }
     for (Key key : locked) {
-      if (scene.flights().busy(key)) {
+      if (scene.flights().busy(key) && scene.flights().resolving(key) == null) {
         return new Wait.ForKey(key);
       }
     }
@@ -85,7 +86,7 @@ final class Writer {
   /// Takes a lock; returns who is in the way.
   private List<Blocker> take(
       Turn turn, Call call, TxnRef txn, Key key, LockMode mode, boolean mayQueue) {
-    Intent intent = scene.state().intent(key);
+    Intent intent = scene.flights().resolving(key) == null ? scene.state().intent(key) : null;
     boolean foreign = intent != null && !intent.txn().id().equals(txn.id());
     if (intent != null && foreign) {
       scene.locks().adopt(intent.txn(), key, turn.millis());
@@ -102,21 +103,22 @@ final class Writer {
     long base = lock.readAt() == 0 ? turn.hlc() : lock.readAt();
     long at = Math.max(call.readAt, base);
     for (Key key : locked) {
-      at = Math.max(at, scene.state().lastWriteAfter(key, at));
+      Version resolving = scene.flights().resolving(key);
+      long last = resolving == null ? scene.state().lastWriteAfter(key, at) : resolving.timestamp();
+      at = Math.max(at, last);
     }
     // Other keys may be locked than at the last evaluation (SKIP LOCKED), so all are noted anew.
-    call.noted = false;
+    reader.note(Lists.map(locked, Span::point), at, lock.txn().id().owner());
     call.readAt = at;
-    List<Span> spans = locked.stream().map(Span::point).toList();
-    Wait wait = reader.admit(call, spans, at, lock.txn().id().owner());
-    if (!wait.settled()) {
-      return wait;
+    if (!scene.bound().covers(at)) {
+      return new Wait.ForBound(at);
     }
     long shown = 0;
     long bytes = 0;
     List<Row> rows = new ArrayList<>();
     for (Key key : locked) {
-      Version version = scene.state().at(key, at);
+      Version resolving = scene.flights().resolving(key);
+      Version version = resolving == null ? scene.state().at(key, at) : resolving;
       shown = Math.max(shown, version.timestamp());
       Value value = version.value();
       bytes += value == null ? 0 : value.bytes().length;
@@ -256,7 +258,7 @@ final class Writer {
   }
 
   /// Returns the least timestamp at which these writes may be; `Long.MAX_VALUE` if the term is
-  /// over.
+  /// over. They have no {@link #conflict}: nothing is written above their bases.
   private long timestamp(Turn turn, Owner writer, List<Write> writes, long atLeast) {
     long lowWater = scene.bound().lowWater();
     if (lowWater == Long.MAX_VALUE) {
@@ -265,8 +267,9 @@ final class Writer {
     long at = Math.max(atLeast == 0 ? turn.hlc() : atLeast, Math.max(lowWater, closed) + 1);
     for (Write write : writes) {
       at = scene.cache().latest(write.key(), writer, at - 1) + 1;
-      long last = scene.state().lastWriteAfter(write.key(), at - 1);
-      at = Math.max(at, last + 1);
+      if (write.basis() == Write.BLIND || write.basis() >= at) {
+        at = Math.max(at, scene.state().lastWriteAfter(write.key(), at - 1) + 1);
+      }
     }
     return at;
   }
@@ -299,7 +302,7 @@ final class Writer {
     if (!wait.settled()) {
       return wait;
     }
-    if (commit.writes().stream().anyMatch(write -> scene.state().intent(write.key()) != null)) {
+    if (Lists.any(commit.writes(), write -> scene.state().intent(write.key()) != null)) {
       // The attempt has gone on to two phases; this is a late copy.
       return turn.drop(call);
     }
@@ -329,7 +332,7 @@ final class Writer {
     }
     call.noted = call.noted && at == call.readAt;
     call.readAt = at;
-    List<Span> spans = commit.checks().stream().map(Check::span).toList();
+    List<Span> spans = Lists.map(commit.checks(), Check::span);
     Wait wait = reader.admit(call, spans, at, owner);
     if (!wait.settled()) {
       return wait;
@@ -444,6 +447,6 @@ final class Writer {
   }
 
   private static List<Key> keys(List<Write> writes) {
-    return writes.stream().map(Write::key).toList();
+    return Lists.map(writes, Write::key);
   }
 }

@@ -48,7 +48,7 @@ class GivingUpTest {
     shard.ask(new Request.Release(txn(2, 0)));
 
     assertThat(shard.participant().lockHolders()).containsExactly(txn(1, 0));
-    assertThat(shard.participant().waiting()).isZero();
+    assertThat(shard.participant().hasWaiters()).isFalse();
   }
 
   @Test

@@ -1,0 +1,47 @@
+package io.halcyon.core.runtime;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// What streams do, for the short lists on the way of every request. To set a stream up costs more
+/// than a few elements do: an eighth of a router's time, as measured in December 2026. Elsewhere
+/// use streams. Stateless.
+public final class Lists {
+  private Lists() {}
+
+  /// Returns what a function makes of each element, in an immutable list.
+  public static <T, R> List<R> map(List<T> list, Function<? super T, ? extends R> function) {
+    if (list.size() <= 1) {
+      return list.isEmpty() ? List.of() : List.of(function.apply(list.getFirst()));
+    }
+    List<R> mapped = new ArrayList<>(list.size());
+    for (T element : list) {
+      mapped.add(function.apply(element));
+    }
+    return List.copyOf(mapped);
+  }
+
+  /// Returns the elements of some kind, in an immutable list.
+  public static <T> List<T> filter(Collection<T> elements, Predicate<? super T> kind) {
+    List<T> kept = new ArrayList<>();
+    for (T element : elements) {
+      if (kind.test(element)) {
+        kept.add(element);
+      }
+    }
+    return List.copyOf(kept);
+  }
+
+  /// Returns whether one of the elements is of some kind.
+  public static <T> boolean any(Collection<T> elements, Predicate<? super T> kind) {
+    for (T element : elements) {
+      if (kind.test(element)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
