@@ -2,7 +2,6 @@ package io.halcyon.bench.micro;
 
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.printer.Normalizer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -34,8 +33,6 @@ public class SqlParserBenchmark {
       LIMIT 20
       """;
 
-  private final Statement select = Parser.parse(SELECT).getFirst();
-
   @Benchmark
   public List<Statement> primaryKeySelect() {
     return Parser.parse(SELECT);
@@ -49,17 +46,5 @@ public class SqlParserBenchmark {
   @Benchmark
   public List<Statement> joinOfFourTables() {
     return Parser.parse(JOIN);
-  }
-
-  /// The fingerprint alone, of a statement that has been parsed.
-  @Benchmark
-  public Normalizer.Fingerprint fingerprint() {
-    return Normalizer.fingerprint(select);
-  }
-
-  /// What a look into the plan cache costs with literals in the statement.
-  @Benchmark
-  public Normalizer.Fingerprint parseAndFingerprint() {
-    return Normalizer.fingerprint(Parser.parse(SELECT).getFirst());
   }
 }

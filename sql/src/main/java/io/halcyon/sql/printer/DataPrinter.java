@@ -5,7 +5,6 @@ import io.halcyon.sql.ast.DataStatement.Assignment;
 import io.halcyon.sql.ast.DataStatement.MergeAction;
 import io.halcyon.sql.ast.DataStatement.Overriding;
 import io.halcyon.sql.ast.DataStatement.Target;
-import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.Statement;
 import java.util.List;
 import java.util.function.Consumer;
@@ -73,7 +72,7 @@ final class DataPrinter {
     }
     DataStatement.OnConflict conflict = insert.onConflict();
     if (conflict != null) {
-      out.raw(" ON CONFLICT").listIn(" (", conflict.elements(), this::element);
+      out.raw(" ON CONFLICT").listIn(" (", conflict.elements(), elements::print);
       expressions.optional(" WHERE ", conflict.elementsWhere());
       out.name(" ON CONSTRAINT ", conflict.constraint());
       if (conflict.assignments().isEmpty()) {
@@ -85,10 +84,6 @@ final class DataPrinter {
       }
     }
     queries.returning(insert.returning());
-  }
-
-  private void element(IndexElement element) {
-    out.unlifted(() -> elements.print(element));
   }
 
   private void overriding(Overriding overriding) {

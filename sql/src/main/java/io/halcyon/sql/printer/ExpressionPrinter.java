@@ -48,8 +48,8 @@ final class ExpressionPrinter {
 
   private boolean standsAlone(Expression expression) {
     return switch (expression) {
-      case Expression.IntegerLiteral literal -> literal.value() >= 0 || out.lifts();
-      case Expression.NumericLiteral literal -> !literal.text().startsWith("-") || out.lifts();
+      case Expression.IntegerLiteral literal -> literal.value() >= 0;
+      case Expression.NumericLiteral literal -> !literal.text().startsWith("-");
       case Expression.TypedLiteral _ -> false;
       case Expression.Constant _ -> true;
       case Expression.Exists _ -> true;
@@ -73,26 +73,12 @@ final class ExpressionPrinter {
       case Expression.Null _ -> out.raw("NULL");
       case Expression.BooleanLiteral literal -> out.raw(literal.value() ? "TRUE" : "FALSE");
       case Expression.TypedLiteral literal -> typedLiteral(literal);
-      case Expression.IntegerLiteral literal -> {
-        if (!out.lift(literal)) {
-          out.raw(Integer.toString(literal.value()));
-        }
-      }
-      case Expression.NumericLiteral literal -> {
-        if (!out.lift(literal)) {
-          out.raw(literal.text());
-        }
-      }
-      case Expression.StringLiteral literal -> {
-        if (!out.lift(literal)) {
+      case Expression.IntegerLiteral literal -> out.raw(Integer.toString(literal.value()));
+      case Expression.NumericLiteral literal -> out.raw(literal.text());
+      case Expression.StringLiteral literal ->
           out.string(out.spelling().literal(literal.at(), literal.value()));
-        }
-      }
-      case Expression.BitLiteral literal -> {
-        if (!out.lift(literal)) {
+      case Expression.BitLiteral literal ->
           out.raw(literal.hex() ? "X" : "B").string(literal.digits());
-        }
-      }
     }
   }
 
@@ -200,7 +186,7 @@ final class ExpressionPrinter {
 
   private void term(Expression.Term term) {
     switch (term) {
-      case Expression.Parameter parameter -> out.parameter(parameter.number());
+      case Expression.Parameter parameter -> out.raw("$" + parameter.number());
       case Expression.ColumnRef column -> {
         out.list(out.spelling().column(column.parts()), ".", out::name);
         out.when(column.star(), column.parts().isEmpty() ? "*" : ".*");
@@ -308,8 +294,7 @@ final class ExpressionPrinter {
     out.raw(" END");
   }
 
-  /// Both sides of some separators are restricted expressions, so operands are printed. The field
-  /// of EXTRACT is no literal but part of the function's name.
+  /// Both sides of some separators are restricted expressions, so operands are printed.
   private void special(Expression.SpecialCall call) {
     SpecialForm form = call.form();
     List<Expression> arguments = call.arguments();
@@ -317,9 +302,7 @@ final class ExpressionPrinter {
     for (int i = 0; i < arguments.size(); i++) {
       out.raw(i == 0 ? "" : form.separator(i));
       Expression argument = arguments.get(i);
-      if (form == SpecialForm.EXTRACT && i == 0) {
-        out.unlifted(() -> print(argument));
-      } else if (form == SpecialForm.POSITION) {
+      if (form == SpecialForm.POSITION) {
         operand(argument);
       } else {
         print(argument);
@@ -417,22 +400,12 @@ final class ExpressionPrinter {
   }
 
   private void sortItem(SortItem item) {
-    position(item.expression());
+    print(item.expression());
     direction(item.direction());
     if (item.using() != null) {
       out.raw(" USING ").operator(item.using());
     }
     nulls(item.nulls());
-  }
-
-  /// Prints an expression of `ORDER BY`, `GROUP BY` or `DISTINCT ON`, where a number is no value
-  /// but says which column.
-  void position(Expression expression) {
-    if (expression instanceof Expression.IntegerLiteral) {
-      out.unlifted(() -> print(expression));
-    } else {
-      print(expression);
-    }
   }
 
   void direction(SortItem.Direction direction) {
@@ -459,7 +432,7 @@ final class ExpressionPrinter {
   }
 
   private void modifiers(List<Expression> modifiers) {
-    out.unlifted(() -> out.listIn("(", modifiers, this::print));
+    out.listIn("(", modifiers, this::print);
   }
 
   void type(TypeName type) {

@@ -64,7 +64,7 @@ final class QueryPrinter {
       Expression count = limit.count();
       if (count instanceof Expression.IntegerLiteral
           || count instanceof Expression.NumericLiteral) {
-        out.unlifted(() -> expressions.print(count));
+        expressions.print(count);
       } else {
         expressions.operand(count);
       }
@@ -103,10 +103,8 @@ final class QueryPrinter {
     Query.Cycle cycle = table.cycle();
     if (cycle != null) {
       out.raw(" CYCLE ").list(cycle.columns(), out::name).name(" SET ", cycle.markColumn());
-      out.unlifted(() -> {
-        expressions.optional(" TO ", cycle.mark());
-        expressions.optional(" DEFAULT ", cycle.other());
-      });
+      expressions.optional(" TO ", cycle.mark());
+      expressions.optional(" DEFAULT ", cycle.other());
       out.name(" USING ", cycle.pathColumn());
     }
   }
@@ -151,7 +149,7 @@ final class QueryPrinter {
   private void select(Query.Select select) {
     out.raw("SELECT");
     if (select.distinct().distinct()) {
-      out.raw(" DISTINCT").listIn(" ON (", select.distinct().on(), expressions::position);
+      out.raw(" DISTINCT").listIn(" ON (", select.distinct().on(), expressions::print);
     }
     out.when(!select.items().isEmpty(), " ").list(select.items(), this::item);
     if (select.into() != null) {
@@ -203,7 +201,7 @@ final class QueryPrinter {
 
   private void groupingItem(Query.GroupingItem item) {
     switch (item) {
-      case Query.GroupingKey(Expression key) -> expressions.position(key);
+      case Query.GroupingKey(Expression key) -> expressions.print(key);
       case Query.EmptyGrouping _ -> out.raw("()");
       case Query.GroupingCube cube ->
           out.listIn(cube.rollup() ? "ROLLUP (" : "CUBE (", cube.keys(), expressions::print);

@@ -1,32 +1,20 @@
 package io.halcyon.sql.printer;
 
-import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.lexer.Keywords;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The text that is being printed, and the literals that have been lifted out of it.
+/// The text that is being printed.
 final class SqlText {
   private final StringBuilder text = new StringBuilder(128);
-  private final List<Expression> lifted = new ArrayList<>();
-  private boolean lifting;
-  private int parameterMax;
-  private Spelling spelling = Spelling.AS_WRITTEN;
+  private final Spelling spelling;
 
   SqlText(Spelling spelling) {
-    this(false, 0);
     this.spelling = spelling;
-  }
-
-  /// @param lifting whether parameters are printed for literals, from the one after `parameterMax`
-  SqlText(boolean lifting, int parameterMax) {
-    this.lifting = lifting;
-    this.parameterMax = parameterMax;
   }
 
   @Override
@@ -36,14 +24,6 @@ final class SqlText {
 
   Spelling spelling() {
     return spelling;
-  }
-
-  List<Expression> lifted() {
-    return List.copyOf(lifted);
-  }
-
-  int parameterMax() {
-    return parameterMax;
   }
 
   /// Appends as it is.
@@ -58,36 +38,6 @@ final class SqlText {
       text.append(part);
     }
     return this;
-  }
-
-  /// Prints what `body` prints with literals as they are.
-  void unlifted(Runnable body) {
-    boolean before = lifting;
-    lifting = false;
-    body.run();
-    lifting = before;
-  }
-
-  /// Returns whether literals are being lifted here.
-  boolean lifts() {
-    return lifting;
-  }
-
-  /// Prints a parameter in the place of a literal, if literals are lifted; returns whether it has.
-  boolean lift(Expression literal) {
-    if (!lifting) {
-      return false;
-    }
-    lifted.add(literal);
-    text.append('$').append(++parameterMax);
-    return true;
-  }
-
-  void parameter(int number) {
-    text.append('$').append(number);
-    if (!lifting) {
-      parameterMax = Math.max(parameterMax, number);
-    }
   }
 
   <T> SqlText list(List<T> items, String separator, Consumer<? super T> item) {

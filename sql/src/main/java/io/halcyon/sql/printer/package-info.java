@@ -1,6 +1,6 @@
-/// From syntax trees back to SQL, and to the fingerprints under which plans are kept.
+/// From syntax trees back to SQL.
 ///
-/// What is printed is parsed to the same tree again. Start with `Printer` and `Normalizer`.
+/// What is printed is parsed to the same tree again. Start with `Printer`.
 @NullMarked
 package io.halcyon.sql.printer;
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.corpus.Corpus.Entry;
 import io.halcyon.sql.parser.Parser;
-import io.halcyon.sql.printer.Normalizer;
 import io.halcyon.sql.printer.Printer;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,17 +101,6 @@ class CorpusTest {
     }
     assertThat(wrong).isEmpty();
     assertThat(printed).isGreaterThan(3_500);
-  }
-
-  @Test
-  void fingerprintsAreStatementsThatHaveNothingLeftToLift() {
-    for (String sql : everythingParsed()) {
-      for (Statement statement : Parser.parse(sql)) {
-        Normalizer.Fingerprint fingerprint = Normalizer.fingerprint(statement);
-        Statement normalized = Parser.parse(fingerprint.text()).getFirst();
-        assertThat(Normalizer.fingerprint(normalized).literals()).as(sql).isEmpty();
-      }
-    }
   }
 
   private static List<String> everythingParsed() {
