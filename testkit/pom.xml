@@ -23,4 +23,9 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 
+  <properties>
+    <!-- Its tests spend much of their time waiting for elections and leases. -->
+    <halcyon.forks>3</halcyon.forks>
+  </properties>
+
 </project>

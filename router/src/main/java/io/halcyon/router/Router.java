@@ -58,6 +58,7 @@ import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
 import io.halcyon.sql.engine.EngineConfig;
+import io.halcyon.sql.engine.SqlEngine;
 import io.halcyon.sql.engine.StoredEngine;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.memory.ProcessMemory;
@@ -94,6 +95,7 @@ public final class Router implements AutoCloseable {
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private @Nullable ClusterAdmin admin;
+  private @Nullable SqlEngine sqlEngine;
   private volatile int grpcPort;
   private int httpPort;
   private int postgresPort;
@@ -187,6 +189,7 @@ public final class Router implements AutoCloseable {
             storage,
             clock,
             new ClusterNotifications(watches, () -> NotificationStore.now(storage)));
+    sqlEngine = engine;
     Access access = new Access(engine::catalog, clock, tls == null, config.auditAccess());
     if (!access.isOpen()) {
       closers.push(access.begin(loops.next()));
@@ -453,6 +456,11 @@ public final class Router implements AutoCloseable {
   /// Returns what an operator can have done.
   public ClusterAdmin admin() {
     return Objects.requireNonNull(admin);
+  }
+
+  /// Returns what runs SQL, without a protocol or a check of users before it.
+  public SqlEngine sqlEngine() {
+    return Objects.requireNonNull(sqlEngine);
   }
 
   public ClusterView view() {

@@ -164,12 +164,19 @@ public final class EmbeddedCluster implements AutoCloseable {
   /// Returns what an operator can have done, as `halcyon admin` does through the router.
   ///
   /// @throws IllegalStateException while the router is stopped
-  public synchronized ClusterAdmin admin() {
+  public ClusterAdmin admin() {
+    return router().admin();
+  }
+
+  /// Returns the router, to look into it.
+  ///
+  /// @throws IllegalStateException while it is stopped
+  public synchronized Router router() {
     Router running = router;
     if (running == null) {
       throw new IllegalStateException("the router is stopped");
     }
-    return running.admin();
+    return running;
   }
 
   /// Starts the router again after {@link #stopRouter}; without effect while it runs.

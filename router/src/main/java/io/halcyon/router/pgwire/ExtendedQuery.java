@@ -4,6 +4,7 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.engine.Prepared;
+import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
@@ -15,8 +16,6 @@ import io.halcyon.sql.session.OwnStatements;
 import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.session.SqlSession;
-import io.halcyon.sql.text.BinaryFormats;
-import io.halcyon.sql.text.ClientText;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.io.IOException;
@@ -39,6 +38,7 @@ final class ExtendedQuery {
   private final OpenSession open;
   private final KeptByName<Parsed> statements;
   private final KeptByName<Portal> portals;
+  private final BatchRuns runs;
   private String text = "";
 
   /// The unnamed statement, from its Parse until a transaction ends or its client is told about it.
@@ -88,6 +88,7 @@ final class ExtendedQuery {
     this.open = open;
     this.statements = session.named().ofProtocol(Parsed::named);
     this.portals = session.named().portals();
+    this.runs = new BatchRuns(session, reader);
     session.own().fetchAlsoFrom(this::rowsOf);
   }
 
@@ -144,27 +145,8 @@ final class ExtendedQuery {
     String portal = message.text();
     String name = message.text();
     Parsed parsed = statement(name);
-    int[] given = formats(message);
-    int count = message.int16();
-    if (given.length > 1 && given.length != count) {
-      throw new SqlError(
-          SqlState.PROTOCOL_VIOLATION,
-          "bind message has %d parameter formats but %d parameters".formatted(given.length, count));
-    }
-    List<SqlType> types = parsed.parameters();
-    if (count != types.size()) {
-      throw new SqlError(
-          SqlState.PROTOCOL_VIOLATION,
-          "bind message supplies %d parameters, but prepared statement \"%s\" requires %d"
-              .formatted(count, name, types.size()));
-    }
-    @Nullable Object[] parameters = new @Nullable Object[count];
-    for (int i = 0; i < count; i++) {
-      byte[] bytes = message.value();
-      int format = given.length == 0 ? 0 : given.length == 1 ? given[0] : given[i];
-      parameters[i] = bytes == null ? null : parameter(types.get(i), bytes, format);
-    }
-    int[] results = formats(message);
+    @Nullable Object[] parameters = Binding.parameters(message, parsed.named(), session);
+    int[] results = Binding.formats(message);
     Prepared prepared = parsed.prepared();
     if (results.length > 1 && prepared != null && results.length != prepared.columns().size()) {
       throw new SqlError(
@@ -176,24 +158,6 @@ final class ExtendedQuery {
     long bytes = portal.isEmpty() ? 0 : PORTAL_BYTES + 2L * message.size();
     portals.put(portal, new Portal(parsed, parameters, results), bytes);
     client.plain('2');
-  }
-
-  private static int[] formats(Message message) {
-    int[] formats = new int[message.int16()];
-    for (int i = 0; i < formats.length; i++) {
-      formats[i] = message.int16();
-      if (formats[i] > 1) {
-        throw new SqlError(
-            SqlState.INVALID_PARAMETER_VALUE, "unsupported format code: " + formats[i]);
-      }
-    }
-    return formats;
-  }
-
-  private Object parameter(SqlType type, byte[] bytes, int format) {
-    return format == 1
-        ? BinaryFormats.read(type, bytes)
-        : ClientParameters.value(type, ClientText.of(bytes), session);
   }
 
   private Parsed statement(String name) {
@@ -308,13 +272,15 @@ final class ExtendedQuery {
     client.use(portal.formats, !described);
     Prepared prepared = portal.parsed.prepared();
     if (prepared == null) {
+      runs.end();
       session.own().run(statement, portal.parsed.parameters(), portal.parameters, client);
     } else if (portal.cursor == null
         && !portal.over
-        && most <= 0
+        && (most <= 0 || !prepared.onlyReads())
         && session.state() == SqlSession.State.IDLE
         && reader.isNext('S')) {
       // Nothing else belongs to its transaction, so that it may be run again.
+      client.suspendAfter(most);
       session.runAlone(prepared, portal.parameters, described, client);
     } else {
       try (var _ = session.watch()) {
@@ -334,6 +300,10 @@ final class ExtendedQuery {
       return;
     }
     boolean first = portal.cursor == null;
+    Rows made = first ? runs.run(portal.parsed.named(), prepared, portal.parameters) : null;
+    if (made != null) {
+      portal.cursor = new Cursor(described ? prepared.asDescribed(made) : made);
+    }
     Cursor cursor = opened(portal, prepared, described);
     if (first) {
       client.columns(cursor.columns());
@@ -391,6 +361,11 @@ final class ExtendedQuery {
     client.plain('3');
   }
 
+  /// The client has sent a Sync.
+  void synced() {
+    runs.end();
+  }
+
   /// A transaction has ended: its portals have ended with it.
   void transactionEnded() {
     untold = null;
@@ -411,6 +386,7 @@ final class ExtendedQuery {
 
   /// A simple query takes the place of the unnamed statement and portal.
   void simpleQueryBegins() {
+    runs.end();
     close(portals.remove(""));
     var _ = statements.remove("");
   }

@@ -6,11 +6,16 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Reads messages, whose lengths are checked, and room is waited for, before anything is made of
 /// them. Owned by the connection's thread.
 final class MessageReader {
   private static final int LENGTH_BYTES = 4;
+  private static final int HEADER_BYTES = 1 + LENGTH_BYTES;
   private static final int STARTUP_BYTES_MAX = 10_000;
   private static final int BUFFER_BYTES = 16 * 1024;
 
@@ -22,6 +27,19 @@ final class MessageReader {
   private static final class Buffer extends BufferedInputStream {
     Buffer(InputStream in) {
       super(in, BUFFER_BYTES);
+    }
+
+    /// Returns the message that begins so many bytes ahead; null unless all of it is here.
+    @Nullable Message peek(int ahead) {
+      int body = pos + ahead + HEADER_BYTES;
+      if (body > count) {
+        return null;
+      }
+      int length = ByteBuffer.wrap(buf).getInt(body - LENGTH_BYTES);
+      return length < LENGTH_BYTES || length - LENGTH_BYTES > count - body
+          ? null
+          : new Message(
+              (char) buf[pos + ahead], Arrays.copyOfRange(buf, body, body + length - LENGTH_BYTES));
     }
 
     /// Unlike `available`, asks the socket only if the buffer has nothing: that is a system call.
@@ -48,15 +66,13 @@ final class MessageReader {
   }
 
   /// Reads a message of a client who has not proved who he is; null if he has closed his end.
-  @org.jspecify.annotations.Nullable
-  Message startupAnswer() throws IOException {
+  @Nullable Message startupAnswer() throws IOException {
     int type = in.read();
     return type < 0 ? null : body((char) type, STARTUP_BYTES_MAX);
   }
 
   /// Reads a message; null if the client has closed its end.
-  @org.jspecify.annotations.Nullable
-  Message next() throws IOException {
+  @Nullable Message next() throws IOException {
     int type = in.read();
     return type < 0 ? null : body((char) type, bytesMax);
   }
@@ -86,5 +102,16 @@ final class MessageReader {
     int next = buffered.read();
     buffered.reset();
     return next == type;
+  }
+
+  /// Returns what gives the messages that are here already, one after the other and then null. They
+  /// are still to be read, and nothing may be meanwhile.
+  Supplier<@Nullable Message> ahead() {
+    int[] passed = {0};
+    return () -> {
+      Message message = buffered.peek(passed[0]);
+      passed[0] += message == null ? 0 : HEADER_BYTES + message.size();
+      return message;
+    };
   }
 }

@@ -406,6 +406,7 @@ final class PostgresConnection implements OpenSession.Control {
     }
 
     private void sync() {
+      extended.synced();
       client.skipToSync(false);
       if (session.state() == SqlSession.State.IMPLICIT) {
         try (var _ = open.commit()) {

@@ -26,6 +26,7 @@ final class WireClient implements Client {
   private final Supplier<SessionContext> context;
   private boolean describes = true;
   private int[] formats = new int[0];
+  private long rowsLeft = Long.MAX_VALUE;
   private boolean skipsToSync;
 
   WireClient(MessageReader reader, MessageWriter writer, Supplier<SessionContext> context) {
@@ -40,6 +41,15 @@ final class WireClient implements Client {
   void use(int[] columnFormats, boolean describesRows) {
     formats = columnFormats;
     describes = describesRows;
+    rowsLeft = Long.MAX_VALUE;
+  }
+
+  /// Has no more than so many rows of the next statement sent, whose portal nobody can ask for the
+  /// rest.
+  ///
+  /// @param rows 0 or less for all
+  void suspendAfter(int rows) {
+    rowsLeft = rows > 0 ? rows : Long.MAX_VALUE;
   }
 
   @Override
@@ -78,7 +88,7 @@ final class WireClient implements Client {
   @Override
   public void rows(List<OutputColumn> columns, Batch rows) {
     SessionContext session = context.get();
-    for (int row = 0; row < rows.size(); row++) {
+    for (int row = 0; row < rows.size() && rowsLeft > 0; row++, rowsLeft--) {
       writer.begin('D').int16(columns.size());
       for (int i = 0; i < columns.size(); i++) {
         Vector column = rows.columns().get(i);
@@ -100,7 +110,11 @@ final class WireClient implements Client {
 
   @Override
   public void done(String tag) {
-    writer.begin('C').text(tag).end();
+    if (rowsLeft == 0) {
+      plain('s');
+    } else {
+      writer.begin('C').text(tag).end();
+    }
   }
 
   @Override

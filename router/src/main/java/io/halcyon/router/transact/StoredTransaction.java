@@ -6,6 +6,7 @@ import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Tokens;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
@@ -103,7 +104,7 @@ final class StoredTransaction implements StorageTransaction {
 
   /// Returns null if the values are too many bytes for one statement.
   private @Nullable List<byte @Nullable []> get(List<byte[]> keys, Validation validation) {
-    List<Key> wanted = keys.stream().map(Key::new).toList();
+    List<Key> wanted = Lists.map(keys, Key::new);
     Answer answer = asker.ask(new Statement.Get(wanted, Statements.READ_BYTES_MAX, validation));
     if (tooLarge(answer, keys)) {
       return null;
@@ -238,7 +239,7 @@ final class StoredTransaction implements StorageTransaction {
   /// Returns null if the values are too many bytes for one statement.
   private @Nullable List<byte @Nullable []> lock(
       List<byte[]> keys, LockStrength strength, LockWait wait, Set<Key> skipped) {
-    List<Key> wanted = keys.stream().map(Key::new).toList();
+    List<Key> wanted = Lists.map(keys, Key::new);
     LockMode mode = strength == LockStrength.SHARE ? LockMode.SHARED : LockMode.EXCLUSIVE;
     WaitPolicy policy =
         switch (wait) {

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// in {@link #awaitEnd}.
 public final class Transactions {
   /// Writes may take one part of so many of the heap.
+  private static final AtomicLong COORDINATORS = new AtomicLong(Randomness.identity());
+
   private static final int HEAP_PART = 4;
 
   /// A transaction keeps its name, and so its place among others, for one part of so many of a
@@ -192,7 +194,7 @@ public final class Transactions {
 
   /// Returns a name for a coordinator, that no other has.
   static long nextCoordinator() {
-    return Randomness.identity();
+    return COORDINATORS.incrementAndGet();
   }
 
   @Nullable TransactionDriver find(Owner owner) {

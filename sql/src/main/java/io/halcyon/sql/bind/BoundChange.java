@@ -2,6 +2,7 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,29 @@ public sealed interface BoundChange {
   Target target();
 
   Returning returning();
+
+  /// Returns what it sets and returns, for each row of its source; of a `MERGE`, nothing.
+  default List<BoundExpression> computed() {
+    List<@Nullable BoundExpression> all = new ArrayList<>(returning().expressions());
+    switch (this) {
+      case Insert insert -> {
+        all.addAll(insert.values());
+        if (insert.conflict() != null && insert.conflict().update() != null) {
+          all.addAll(insert.conflict().update().assignments().values());
+          all.add(insert.conflict().update().where());
+        }
+      }
+      case Update update -> all.addAll(update.assignments().values());
+      case Delete _, Merge _ -> {}
+    }
+    List<BoundExpression> present = new ArrayList<>(all.size());
+    for (BoundExpression each : all) {
+      if (each != null) {
+        present.add(each);
+      }
+    }
+    return present;
+  }
 
   /// The table that is changed.
   ///

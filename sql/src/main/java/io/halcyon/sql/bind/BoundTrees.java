@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +45,7 @@ public final class BoundTrees {
     if (expression instanceof BoundExpression.Column column) {
       return column.levelsUp() == 0;
     }
-    return children(expression).stream().anyMatch(BoundTrees::hasColumns);
+    return anyChild(expression, BoundTrees::hasColumns);
   }
 
   /// Returns whether an aggregate occurs, or what else there is only where rows are grouped.
@@ -53,7 +54,7 @@ public final class BoundTrees {
         || expression instanceof BoundExpression.GroupingCall
         || (expression instanceof BoundExpression.Subquery subquery
             && InnerRewriting.aggregateOfOuter(subquery.query()) != null)
-        || children(expression).stream().anyMatch(BoundTrees::hasAggregates);
+        || anyChild(expression, BoundTrees::hasAggregates);
   }
 
   /// Returns the first expression of a kind that occurs in another; null if there is none.
@@ -381,5 +382,15 @@ public final class BoundTrees {
           column.name());
     }
     return expression;
+  }
+
+  /// Returns whether one of the operands is of some kind.
+  public static boolean anyChild(BoundExpression expression, Predicate<BoundExpression> kind) {
+    return Lists.any(children(expression), kind);
+  }
+
+  /// Returns whether all operands are of some kind.
+  public static boolean allChildren(BoundExpression expression, Predicate<BoundExpression> kind) {
+    return !anyChild(expression, kind.negate());
   }
 }

@@ -16,7 +16,7 @@ public final class OuterReferences {
       case BoundExpression.Column column -> column.levelsUp() > level;
       case BoundExpression.OuterAggregate aggregate -> aggregate.levelsUp() > level;
       case BoundExpression.Subquery subquery -> in(subquery.query(), level + 1);
-      default -> BoundTrees.children(expression).stream().anyMatch(child -> in(child, level));
+      default -> BoundTrees.anyChild(expression, child -> in(child, level));
     };
   }
 

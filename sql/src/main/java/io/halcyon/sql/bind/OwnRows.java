@@ -1,8 +1,6 @@
 package io.halcyon.sql.bind;
 
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.halcyon.core.runtime.Lists;
 
 /// Tells whether a change looks at its own table. Stateless.
 public final class OwnRows {
@@ -10,20 +8,8 @@ public final class OwnRows {
 
   /// Returns whether a query within what a change sets or returns reads the table that is changed.
   public static boolean areReadBy(BoundChange change) {
-    List<@Nullable BoundExpression> made = new ArrayList<>(change.returning().expressions());
-    switch (change) {
-      case BoundChange.Insert insert -> {
-        made.addAll(insert.values());
-        if (insert.conflict() != null && insert.conflict().update() != null) {
-          made.addAll(insert.conflict().update().assignments().values());
-          made.add(insert.conflict().update().where());
-        }
-      }
-      case BoundChange.Update update -> made.addAll(update.assignments().values());
-      case BoundChange.Delete _, BoundChange.Merge _ -> {}
-    }
     long table = change.target().relation().id();
-    return made.stream().anyMatch(each -> each != null && reads(each, table));
+    return Lists.any(change.computed(), each -> reads(each, table));
   }
 
   /// Returns whether the rows that a change goes by come from the table that is changed.
@@ -34,7 +20,7 @@ public final class OwnRows {
   private static boolean reads(BoundExpression expression, long table) {
     return expression instanceof BoundExpression.Subquery subquery
         ? reads(subquery.query(), table)
-        : BoundTrees.children(expression).stream().anyMatch(child -> reads(child, table));
+        : BoundTrees.anyChild(expression, child -> reads(child, table));
   }
 
   private static boolean reads(BoundQuery query, long table) {

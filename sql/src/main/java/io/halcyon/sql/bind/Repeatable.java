@@ -23,7 +23,7 @@ public final class Repeatable {
       case BoundExpression.Call call
           when call.function().volatility() == Function.Volatility.VOLATILE ->
           false;
-      default -> BoundTrees.children(expression).stream().allMatch(Repeatable::is);
+      default -> BoundTrees.allChildren(expression, Repeatable::is);
     };
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
@@ -37,8 +38,8 @@ public final class CatalogEdit {
 
   /// Returns whether anything is changed that others know of.
   public boolean changed() {
-    return written.values().stream().anyMatch(object -> !SchemaDescriptor.isTemporary(object))
-        || removed.stream().anyMatch(id -> !SchemaDescriptor.isTemporary(base.find(id)));
+    return Lists.any(written.values(), object -> !SchemaDescriptor.isTemporary(object))
+        || Lists.any(removed, id -> !SchemaDescriptor.isTemporary(base.find(id)));
   }
 
   /// Puts an object, new or in place of the one of its id.

@@ -48,7 +48,7 @@ final class ChangeRunner {
     return switch (change) {
       case BoundChange.Insert insert -> {
         insert(insert);
-        yield "INSERT 0 " + count;
+        yield insertTag(count);
       }
       case BoundChange.Update update -> {
         update(update);
@@ -61,6 +61,10 @@ final class ChangeRunner {
       case BoundChange.Merge merge ->
           "MERGE " + new MergeRunner(transaction, executor, context, merge).run();
     };
+  }
+
+  static String insertTag(long rows) {
+    return "INSERT 0 " + rows;
   }
 
   /// Returns what the change returns.

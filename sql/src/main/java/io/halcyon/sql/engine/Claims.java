@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.TableUses;
@@ -34,7 +35,7 @@ final class Claims implements AutoCloseable {
 
   /// Takes note of tables; returns whether there are any that are not locked.
   synchronized boolean want(Collection<Integer> tables) {
-    newest = tables.stream().filter(table -> !wanted.contains(table)).toList();
+    newest = Lists.filter(tables, table -> !wanted.contains(table));
     if (wanted.addAll(newest)) {
       shown.note(this, TableUses.Kind.USES, wanted);
     }

@@ -33,6 +33,15 @@ public interface EngineSession extends AutoCloseable {
   /// @param parameters values in the carriers of their types
   Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext context);
 
+  /// Runs a statement several times more in the transaction in which it has just been run, and asks
+  /// the shards once for all (docs/adr/0067).
+  ///
+  /// @param parameters of each run
+  /// @return the outcome of each; empty if nothing was done, and they are to be run one by one:
+  ///   then the one that fails tells why
+  List<Rows> executeEach(
+      Prepared prepared, List<@Nullable Object[]> parameters, SessionContext context);
+
   /// Returns whether a prepared statement means in the transaction under way what it did when it
   /// was prepared.
   boolean isCurrent(Prepared prepared, SessionContext context);

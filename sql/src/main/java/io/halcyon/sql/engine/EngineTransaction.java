@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import static io.halcyon.sql.engine.SchemaBoundTransaction.isShared;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
@@ -200,7 +201,7 @@ public final class EngineTransaction {
   /// @throws io.halcyon.sql.error.SqlError 40001, if it cannot
   boolean claim(Collection<Integer> ids) {
     CatalogSnapshot seen = committed.snapshot();
-    List<Integer> shared = ids.stream().filter(id -> isShared(seen, id)).toList();
+    List<Integer> shared = Lists.filter(ids, id -> isShared(seen, id));
     // Who has closed gates, or will, must not wait at its own, nor at those of one who may be
     // waiting there.
     if (mode.readOnly() || changing || precedes() || !storage.claim(shared, patience())) {

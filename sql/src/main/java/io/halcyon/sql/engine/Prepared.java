@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
@@ -25,6 +26,13 @@ public interface Prepared {
   /// Returns whether it returns rows, perhaps without columns.
   boolean returnsRows();
 
+  /// Returns whether it is a query that changes nothing. Any other statement is done when its first
+  /// row is asked for.
+  boolean onlyReads();
+
+  /// Returns whether {@link EngineSession#executeEach} may do better than one run after the other.
+  boolean runsInSeries();
+
   /// Returns the rows of a run if they have the types of {@link #columns}, which a client has been
   /// told and will decode them by; the tables may have changed since.
   ///
@@ -38,6 +46,6 @@ public interface Prepared {
   }
 
   private static List<SqlType> types(List<OutputColumn> columns) {
-    return columns.stream().map(OutputColumn::type).toList();
+    return Lists.map(columns, OutputColumn::type);
   }
 }

@@ -1,8 +1,6 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.MaintenanceStatement;
-import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundChange;
@@ -13,7 +11,6 @@ import io.halcyon.sql.role.TableUse;
 import io.halcyon.sql.schema.Uses;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// A statement whose meaning is decided for one version of the catalog.
 ///
@@ -30,8 +27,7 @@ record PreparedStatement(
     boolean returnsRows,
     Meaning meaning,
     List<TableUse> uses,
-    List<Integer> tables)
-    implements Prepared {
+    List<Integer> tables) {
   /// What is to be done.
   sealed interface Meaning {}
 
@@ -60,11 +56,6 @@ record PreparedStatement(
 
   record OfExplain(PreparedStatement explained, Explainer.Options options) implements Meaning {}
 
-  @Override
-  public @Nullable Expression asOf() {
-    return statement instanceof Query query ? query.asOf() : null;
-  }
-
   /// A change of the schema, or the like.
   static PreparedStatement ofSchema(
       Statement statement, List<SqlType> declared, CatalogSnapshot catalog) {
@@ -76,6 +67,20 @@ record PreparedStatement(
     return new PreparedStatement(
         statement, declared, catalog, List.of(), List.of(), List.of(), false, meaning, List.of(),
         List.of());
+  }
+
+  PreparedStatement meaning(Meaning other) {
+    return new PreparedStatement(
+        statement,
+        declared,
+        catalog,
+        searchPath,
+        parameters,
+        columns,
+        returnsRows,
+        other,
+        uses,
+        tables);
   }
 
   /// Returns whether it reads and changes no table.

@@ -50,9 +50,12 @@ final class StoredSession implements EngineSession {
 
   @Override
   public Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context) {
-    PreparedStatement prepared = looking(within -> prepare(statement, declared, context, within));
+    CachedStatement prepared =
+        new CachedStatement(looking(within -> prepare(statement, declared, context, within)));
     // What the client is told of it must still hold when it is run.
-    return begun && !blank ? guarded(() -> claimed(prepared, transaction(), context)) : prepared;
+    return begun && !blank
+        ? new CachedStatement(guarded(() -> claimed(prepared, transaction(), context)))
+        : prepared;
   }
 
   @Override
@@ -114,11 +117,28 @@ final class StoredSession implements EngineSession {
 
   @Override
   public Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext above) {
+    return execute((CachedStatement) prepared, parameters, 1, above);
+  }
+
+  @Override
+  public List<Rows> executeEach(
+      Prepared prepared, List<@Nullable Object[]> parameters, SessionContext above) {
+    CachedStatement cached = (CachedStatement) prepared;
+    return new InsertSeries(this, cached.latest(), parameters)
+        .run(mode.isolation(), all -> execute(cached, all, parameters.size(), above));
+  }
+
+  /// @param parameters of all runs, one behind the other
+  private Rows execute(
+      CachedStatement cached, @Nullable Object[] parameters, int runs, SessionContext above) {
     return guarded(() -> {
       services.requireNotCancelled();
-      above.services().oversight().begins();
+      Oversight oversight = above.services().oversight();
+      for (int i = 0; i < runs; i++) {
+        oversight.begins();
+      }
       services.locks().requireHeld();
-      PreparedStatement given = (PreparedStatement) prepared;
+      PreparedStatement given = cached.latest();
       beginAnewIfBlank();
       mode = mode.heeding(above.services());
       // What a change of the schema reads is validated in any case, and only so can it load rows.
@@ -133,7 +153,7 @@ final class StoredSession implements EngineSession {
       } else {
         losses.takePrecedence(now, above);
       }
-      PreparedStatement statement = claimed(given, now, above);
+      PreparedStatement statement = claimed(cached, now, above);
       SessionContext context = served(above, now);
       last = context;
       if (parameters.length < statement.parameters().size()) {
@@ -142,24 +162,29 @@ final class StoredSession implements EngineSession {
             "bind message supplies %d parameters, but prepared statement requires %d"
                 .formatted(parameters.length, statement.parameters().size()));
       }
-      Oversight log = above.services().oversight();
-      statement.uses().forEach(use -> log.used(use.privilege().name(), use.relation(), true));
+      for (int i = 0; i < runs; i++) {
+        statement
+            .uses()
+            .forEach(use -> oversight.used(use.privilege().name(), use.relation(), true));
+      }
       boolean tableless = statement.isAlone();
       blank &= tableless;
       MemoryBudget budget = memory();
       StatementRun run = new StatementRun(engine, this, now, context, implicit, alone);
-      return open.open(budget, !tableless, () -> run.run(statement, parameters, budget));
+      PreparedStatement all = runs == 1 ? statement : InsertSeries.repeated(statement, runs);
+      return open.open(budget, !tableless, () -> run.run(all, parameters, budget));
     });
   }
 
   /// Returns a statement as it is to be run, with its tables claimed.
   private PreparedStatement claimed(
-      PreparedStatement given, EngineTransaction now, SessionContext above) {
+      CachedStatement cached, EngineTransaction now, SessionContext above) {
     while (true) {
       PreparedStatement statement =
-          given.fits(now.snapshot(), above.searchPath())
-              ? given
-              : prepare(given.statement(), given.parameters(), above, now);
+          cached.in(
+              now.snapshot(),
+              above.searchPath(),
+              (tree, types) -> prepare(tree, types, above, now));
       // What only reads, and that once, has nothing to lose.
       if ((implicit && statement.onlyReads()) || now.claim(statement.tables())) {
         return statement;
@@ -179,8 +204,8 @@ final class StoredSession implements EngineSession {
 
   @Override
   public boolean isCurrent(Prepared prepared, SessionContext context) {
-    return guarded(
-        () -> ((PreparedStatement) prepared).fits(transaction().snapshot(), context.searchPath()));
+    return guarded(() ->
+        ((CachedStatement) prepared).isCurrent(transaction().snapshot(), context.searchPath()));
   }
 
   @Override

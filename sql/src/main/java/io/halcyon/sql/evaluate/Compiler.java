@@ -1,5 +1,6 @@
 package io.halcyon.sql.evaluate;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operators;
@@ -206,7 +207,7 @@ final class Compiler {
   }
 
   private Node call(BoundExpression.Call call) {
-    List<SqlType> types = call.arguments().stream().map(BoundExpression::type).toList();
+    List<SqlType> types = Lists.map(call.arguments(), BoundExpression::type);
     Kernel kernel =
         Kernels.of(call.function(), new CallTypes(types, call.type(), call.variadicArray()));
     return new CallNode(kernel, compileAll(call.arguments()));

@@ -163,8 +163,7 @@ public final class Folding {
             || !Kernels.has(call.function()))) {
       return false;
     }
-    return BoundTrees.children(expression).stream()
-        .allMatch(BoundExpression.Constant.class::isInstance);
+    return BoundTrees.allChildren(expression, BoundExpression.Constant.class::isInstance);
   }
 
   private static BoundExpression evaluated(BoundExpression expression, EvaluationContext context) {

@@ -62,7 +62,7 @@ final class Conjuncts {
           when call.function().volatility() == Function.Volatility.VOLATILE
               || call.function().returnsSet() ->
           false;
-      default -> BoundTrees.children(expression).stream().allMatch(Conjuncts::movable);
+      default -> BoundTrees.allChildren(expression, Conjuncts::movable);
     };
   }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps functions that change something (a sequence, a lock, another session) from being called
 /// for rows that nobody takes, as whole batches would. Stateless.
-final class Effects {
+public final class Effects {
   /// Volatile, but nobody can tell how often they were called, or when.
   private static final Set<String> RANDOM =
       Set.of("drandom", "gen_random_uuid", "uuid_generate_v1mc", "pg_random_bytes");
@@ -42,6 +42,11 @@ final class Effects {
     List<String> found = new ArrayList<>();
     expressions.forEach(expression -> collect(expression, found));
     return found;
+  }
+
+  /// Returns whether expressions may be evaluated for many rows at once, rather than row by row.
+  public static boolean areBlind(List<BoundExpression> expressions) {
+    return BLIND.containsAll(calls(expressions));
   }
 
   private static boolean in(BoundExpression expression) {

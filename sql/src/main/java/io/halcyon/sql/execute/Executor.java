@@ -1,5 +1,6 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.Tables;
@@ -254,11 +255,10 @@ public final class Executor implements EvaluationContext.Subqueries {
     Opened input = open(project.input(), below, context);
     subPlans(expressions, inputWidth, context);
     List<CompiledExpression> compiled =
-        expressions.stream().map(e -> CompiledExpression.folded(e, inputWidth, context)).toList();
+        Lists.map(expressions, each -> CompiledExpression.folded(each, inputWidth, context));
     UnaryOperator<Batch> computed =
         batch ->
-            new Batch(
-                batch.size(), compiled.stream().map(e -> e.evaluate(batch, context)).toList());
+            new Batch(batch.size(), Lists.map(compiled, each -> each.evaluate(batch, context)));
     UnaryOperator<BatchSource> step =
         rows -> filtered(Sources.mapped(rows, computed), kept, expressions.size(), context);
     boolean sorted = input.sorted() && order.size() == request.order().size();

@@ -115,7 +115,7 @@ record Implied(EvaluationContext context) {
       case BoundExpression.Column _, BoundExpression.Subquery _, BoundExpression.Placeholder _ ->
           false;
       case Call call when call.function().volatility() == Function.Volatility.VOLATILE -> false;
-      default -> BoundTrees.children(value).stream().allMatch(Implied::isPlain);
+      default -> BoundTrees.allChildren(value, Implied::isPlain);
     };
   }
 
@@ -124,7 +124,7 @@ record Implied(EvaluationContext context) {
         || value instanceof BoundExpression.ContextValue
         || (value instanceof Call call
             && call.function().volatility() == Function.Volatility.STABLE)
-        || BoundTrees.children(value).stream().anyMatch(Implied::isOfRun);
+        || BoundTrees.anyChild(value, Implied::isOfRun);
   }
 
   private void ofCall(Call call, List<BoundExpression> all) {

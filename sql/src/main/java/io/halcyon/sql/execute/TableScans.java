@@ -1,5 +1,6 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
@@ -58,7 +59,12 @@ record TableScans(Executor executor) {
             given.rowsEach());
     Request request = asked.with(implied, new BitSet());
     int width = scan.columns().size();
-    List<Integer> columns = request.needed().stream().filter(i -> i < width).boxed().toList();
+    List<Integer> columns = new ArrayList<>(width);
+    for (int i = 0; i < width; i++) {
+      if (request.needed().get(i)) {
+        columns.add(i);
+      }
+    }
     TableAccess all =
         new TableAccess(
             scan.relation(), columns, request.conditions(), Long.MAX_VALUE, scan.lock());
@@ -159,7 +165,7 @@ record TableScans(Executor executor) {
     }
     // What is read may depend on a subquery, which must not run for a plan alone.
     BatchSource rows =
-        plan.access().conditions().stream().anyMatch(TableScans::hasSubquery)
+        Lists.any(plan.access().conditions(), TableScans::hasSubquery)
             ? Sources.lazily(() -> read(scan, plan, groups, ranking, context))
             : read(scan, plan, groups, ranking, context);
     return Sources.mapped(rows, batch -> widened(batch, plan.access().columns(), scan));
@@ -167,7 +173,7 @@ record TableScans(Executor executor) {
 
   private static boolean hasSubquery(BoundExpression expression) {
     return expression instanceof BoundExpression.Subquery
-        || BoundTrees.children(expression).stream().anyMatch(TableScans::hasSubquery);
+        || BoundTrees.anyChild(expression, TableScans::hasSubquery);
   }
 
   private BatchSource read(

@@ -96,7 +96,7 @@ public final class ExpressionCodec {
     // Shards know no types that were made by users.
     return own
         && expression.type().details() == null
-        && BoundTrees.children(expression).stream().allMatch(child -> writes(child, width));
+        && BoundTrees.allChildren(expression, child -> writes(child, width));
   }
 
   /// Writes an expression that {@link #writes} has accepted.

@@ -203,7 +203,7 @@ public final class ReadingGuard implements Catalog {
   private static boolean looksAtRow(BoundExpression value) {
     return value instanceof BoundExpression.Column
         || (value instanceof BoundExpression.Subquery inner && OuterReferences.in(inner.query()))
-        || BoundTrees.children(value).stream().anyMatch(ReadingGuard::looksAtRow);
+        || BoundTrees.anyChild(value, ReadingGuard::looksAtRow);
   }
 
   @Override

@@ -18,7 +18,7 @@ final class Immutable {
       case BoundExpression.TextConversion conversion
           when goesBySettings(conversion.type()) || goesBySettings(conversion.operand().type()) ->
           false;
-      default -> BoundTrees.children(expression).stream().allMatch(Immutable::is);
+      default -> BoundTrees.allChildren(expression, Immutable::is);
     };
   }
 

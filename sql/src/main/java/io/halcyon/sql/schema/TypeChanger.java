@@ -175,7 +175,7 @@ final class TypeChanger {
 
   private boolean uses(BoundExpression expression) {
     return (expression instanceof BoundExpression.Column of && of.name().equals(column.name()))
-        || BoundTrees.children(expression).stream().anyMatch(this::uses);
+        || BoundTrees.anyChild(expression, this::uses);
   }
 
   private boolean isUnchanged(BoundExpression value) {

@@ -11,6 +11,6 @@ final class Volatile {
   static boolean is(BoundExpression expression) {
     return (expression instanceof BoundExpression.Call call
             && call.function().volatility() == Function.Volatility.VOLATILE)
-        || BoundTrees.children(expression).stream().anyMatch(Volatile::is);
+        || BoundTrees.anyChild(expression, Volatile::is);
   }
 }

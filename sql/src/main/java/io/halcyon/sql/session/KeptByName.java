@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.memory.PreparedMemory;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class KeptByName<T> {
 
   /// Removes all; returns them.
   public List<T> clear() {
-    List<T> all = kept.isEmpty() ? List.of() : values().toList();
+    List<T> all = Lists.map(List.copyOf(kept.values()), Kept::value);
     kept.clear();
     resize(-bytes);
     return all;
@@ -62,7 +63,7 @@ public final class KeptByName<T> {
 
   /// Returns whether there is one of some kind.
   public boolean any(Predicate<T> kind) {
-    return values().anyMatch(kind);
+    return Lists.any(kept.values(), each -> kind.test(each.value));
   }
 
   Stream<T> values() {

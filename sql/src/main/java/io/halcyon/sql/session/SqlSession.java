@@ -183,10 +183,9 @@ public final class SqlSession implements AutoCloseable {
         client.emptyQuery();
         return;
       }
-      boolean alone = script.parts().size() == 1;
-      for (int i = 0; i < script.parts().size(); i++) {
-        boolean last = i == script.parts().size() - 1;
-        run(script.parts().get(i).statement(), client, alone, last);
+      int count = script.parts().size();
+      for (int i = 0; i < count; i++) {
+        run(script.parts().get(i).statement(), client, count == 1, i == count - 1);
       }
       endImplicit();
     } catch (SqlError e) {
@@ -370,6 +369,12 @@ public final class SqlSession implements AutoCloseable {
     requireSound();
     beginImplicit();
     return open(new Runs.Filled(prepared, parameters, described));
+  }
+
+  /// See {@link EngineSession#executeEach}.
+  public List<Rows> openEach(Prepared prepared, List<@Nullable Object[]> parameters) {
+    statementBegins();
+    return engine.executeEach(prepared, parameters, context());
   }
 
   /// Runs a prepared statement of the extended protocol as a transaction by itself. When this

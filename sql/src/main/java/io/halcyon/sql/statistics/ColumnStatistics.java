@@ -60,7 +60,11 @@ public record ColumnStatistics(
 
   /// Returns the share of rows that are neither NULL nor a common value.
   private double others() {
-    return 1 - nullFraction - frequencies.stream().mapToDouble(Double::doubleValue).sum();
+    double others = 1 - nullFraction;
+    for (double frequency : frequencies) {
+      others -= frequency;
+    }
+    return others;
   }
 
   private double histogramBelow(Object value, Comparator<Object> order) {

@@ -130,7 +130,7 @@ record Comparison(
       case BoundExpression.Call call
           when call.function().volatility() == Function.Volatility.VOLATILE ->
           false;
-      default -> BoundTrees.children(expression).stream().allMatch(Comparison::isFixed);
+      default -> BoundTrees.allChildren(expression, Comparison::isFixed);
     };
   }
 

@@ -21,4 +21,10 @@ interface EntryWrites {
   /// Returns what is under keys that are about to be written, in their order; null for what is
   /// absent.
   List<byte @Nullable []> get(List<byte[]> keys);
+
+  /// Returns whether a read may be left out whose answer is known. A transaction's first may not:
+  /// it takes the snapshot, and confirms the lease of the catalog.
+  default boolean maySkipReads() {
+    return false;
+  }
 }

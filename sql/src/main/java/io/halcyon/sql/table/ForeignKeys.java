@@ -306,6 +306,9 @@ final class ForeignKeys {
   /// Makes checks on the rows that are there by now: those that were noted may be gone, and so may
   /// the constraint.
   private void make(List<Check> noted) {
+    if (noted.isEmpty()) {
+      return;
+    }
     if (noted.stream().anyMatch(Check::parentSide)) {
       changes.seeLatest();
     }

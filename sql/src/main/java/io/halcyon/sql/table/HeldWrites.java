@@ -94,4 +94,9 @@ final class HeldWrites implements EntryWrites {
     }
     return found;
   }
+
+  @Override
+  public boolean maySkipReads() {
+    return transaction.readTimestamp() != 0;
+  }
 }

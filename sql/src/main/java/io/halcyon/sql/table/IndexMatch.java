@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.type.SqlType;
@@ -113,7 +114,7 @@ record IndexMatch(
   boolean unique() {
     return layout.index().unique()
         && equal.size() == layout.parts().size()
-        && equal.stream().noneMatch(point -> point.kind() == Comparison.Kind.IS_NULL);
+        && !Lists.any(equal, point -> point.kind() == Comparison.Kind.IS_NULL);
   }
 
   /// Returns whether one shard has all the keys.

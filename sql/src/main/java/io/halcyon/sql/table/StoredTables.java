@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
@@ -155,7 +156,7 @@ public final class StoredTables implements Tables {
               + index.index().name();
     }
     int number = index.index().number();
-    boolean apart = match.equal().stream().anyMatch(c -> c.kind() == Comparison.Kind.IN);
+    boolean apart = Lists.any(match.equal(), c -> c.kind() == Comparison.Kind.IN);
     for (boolean reverse : new boolean[] {false, true}) {
       List<SortKey> ordering = ordering(index.entries(), access.relation(), reverse);
       if (!reverse || !ordering.isEmpty()) {
@@ -197,8 +198,7 @@ public final class StoredTables implements Tables {
   }
 
   static IndexMatch match(IndexLayout index, List<Comparison> comparisons) {
-    List<BoundExpression> expressions =
-        index.expressions().stream().map(Comparison::subject).toList();
+    List<BoundExpression> expressions = Lists.map(index.expressions(), Comparison::subject);
     return IndexMatch.of(index.entries(), expressions, comparisons);
   }
 
@@ -236,7 +236,7 @@ public final class StoredTables implements Tables {
       return true;
     }
     int width = entries.table().columns().size();
-    return needed.stream().allMatch(ordinal -> ordinal < width && entries.holds(ordinal));
+    return !Lists.any(needed, ordinal -> ordinal >= width || !entries.holds(ordinal));
   }
 
   private static List<SortKey> ordering(

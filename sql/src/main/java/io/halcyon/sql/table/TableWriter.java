@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor.State;
@@ -55,7 +56,7 @@ final class TableWriter {
       indexes.add(
           new Entries(
               index.entries(),
-              index.expressions().stream().map(e -> CompiledExpression.of(e, width)).toList(),
+              Lists.map(index.expressions(), each -> CompiledExpression.of(each, width)),
               predicate == null ? null : CompiledExpression.of(predicate, width)));
     }
   }
@@ -148,7 +149,12 @@ final class TableWriter {
   }
 
   private static @Nullable Keys find(List<Keys> among, Entries entries) {
-    return among.stream().filter(keys -> keys.entries().equals(entries)).findFirst().orElse(null);
+    for (Keys keys : among) {
+      if (keys.entries().layout().index().number() == entries.layout().index().number()) {
+        return keys;
+      }
+    }
+    return null;
   }
 
   private void removeMoved(Keys old, @Nullable Keys now) {
@@ -230,8 +236,7 @@ final class TableWriter {
 
   private Keys keys(Entries entries, Batch rows) {
     Batch columns = narrowed(rows);
-    List<Vector> values =
-        entries.expressions().stream().map(e -> e.evaluate(columns, context)).toList();
+    List<Vector> values = Lists.map(entries.expressions(), each -> each.evaluate(columns, context));
     Vector has =
         entries.predicate() == null ? null : entries.predicate().evaluate(columns, context);
     List<byte @Nullable []> keys = new ArrayList<>(rows.size());
@@ -263,7 +268,7 @@ final class TableWriter {
     List<Runnable> complaints = new ArrayList<>();
     for (Keys ofIndex : keys) {
       EntryLayout entries = ofIndex.entries().layout();
-      if (!entries.index().unique()) {
+      if (!entries.index().unique() || (isDrawn(entries) && writes.maySkipReads())) {
         continue;
       }
       Keys before = old == null ? null : find(old, ofIndex.entries());
@@ -294,6 +299,12 @@ final class TableWriter {
         complaints.get(i).run();
       }
     }
+  }
+
+  /// Returns whether keys are those of a table without a primary key: random UUIDs, and so free.
+  private boolean isDrawn(EntryLayout entries) {
+    return entries.index().primary()
+        && layout.table().columns().get(entries.parts().getFirst().ordinal()).hidden();
   }
 
   private SqlError duplicate(Entries entries, Batch rows, int row) {

@@ -33,7 +33,7 @@ final class EngineRunner {
   final InMemoryStorage storage;
   private final SessionContext context;
   final StoredEngine engine;
-  private final EngineSession session;
+  final EngineSession session;
 
   EngineRunner() {
     this(new InMemoryStorage());

@@ -99,6 +99,12 @@ final class RawSession implements AutoCloseable {
     return until("Z");
   }
 
+  /// The same with the tags of commands.
+  List<String> askTags(byte[]... messages) throws IOException {
+    send(messages);
+    return until("Z", true);
+  }
+
   /// Says nothing more, and returns all answers.
   List<String> hangUp() throws IOException {
     socket.shutdownOutput();
@@ -108,6 +114,10 @@ final class RawSession implements AutoCloseable {
   /// Returns the answers up to one of a type, or to the end: each as its type, with an error's
   /// SQLSTATE, a setting, or the fields of a row.
   List<String> until(String last) throws IOException {
+    return until(last, false);
+  }
+
+  private List<String> until(String last, boolean tags) throws IOException {
     List<String> answers = new ArrayList<>();
     for (int type = in.read(); type >= 0; type = in.read()) {
       int length = in.readInt() - 4;
@@ -115,7 +125,9 @@ final class RawSession implements AutoCloseable {
       if (body.length < length) {
         throw new EOFException("a message is cut off after " + answers);
       }
-      answers.add(Character.toString(type) + told(type, body));
+      String told =
+          tags && type == 'C' ? new String(body, StandardCharsets.UTF_8) : told(type, body);
+      answers.add(Character.toString(type) + told);
       if (answers.getLast().startsWith(last)) {
         break;
       }

@@ -1,0 +1,63 @@
+package io.halcyon.router.pgwire;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.ClientParameters;
+import io.halcyon.sql.session.SessionServices.NamedStatement;
+import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.text.BinaryFormats;
+import io.halcyon.sql.text.ClientText;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the parts of a Bind that follow its names. Stateless.
+final class Binding {
+  private Binding() {}
+
+  /// Reads the values of a statement's parameters.
+  ///
+  /// @throws SqlError if they are not as many, or not of their types
+  static @Nullable Object[] parameters(
+      Message message, NamedStatement statement, SqlSession session) {
+    int[] given = formats(message);
+    int count = message.int16();
+    if (given.length > 1 && given.length != count) {
+      throw new SqlError(
+          SqlState.PROTOCOL_VIOLATION,
+          "bind message has %d parameter formats but %d parameters".formatted(given.length, count));
+    }
+    List<SqlType> types = statement.parameters();
+    if (count != types.size()) {
+      throw new SqlError(
+          SqlState.PROTOCOL_VIOLATION,
+          "bind message supplies %d parameters, but prepared statement \"%s\" requires %d"
+              .formatted(count, statement.name(), types.size()));
+    }
+    @Nullable Object[] parameters = new @Nullable Object[count];
+    for (int i = 0; i < count; i++) {
+      byte[] bytes = message.value();
+      int format = given.length == 0 ? 0 : given.length == 1 ? given[0] : given[i];
+      parameters[i] = bytes == null ? null : parameter(types.get(i), bytes, format, session);
+    }
+    return parameters;
+  }
+
+  static int[] formats(Message message) {
+    int[] formats = new int[message.int16()];
+    for (int i = 0; i < formats.length; i++) {
+      formats[i] = message.int16();
+      if (formats[i] > 1) {
+        throw new SqlError(
+            SqlState.INVALID_PARAMETER_VALUE, "unsupported format code: " + formats[i]);
+      }
+    }
+    return formats;
+  }
+
+  private static Object parameter(SqlType type, byte[] bytes, int format, SqlSession session) {
+    return format == 1
+        ? BinaryFormats.read(type, bytes)
+        : ClientParameters.value(type, ClientText.of(bytes), session);
+  }
+}

@@ -1,0 +1,77 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.type.SqlType;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// A statement as a client holds it: what it was told of when it was prepared, and what it has come
+/// to mean since. So a change of the catalog costs it one binding, not one in every later run.
+/// Owned by the session's thread.
+final class CachedStatement implements Prepared {
+  private final PreparedStatement first;
+  private PreparedStatement latest;
+
+  CachedStatement(PreparedStatement first) {
+    this.first = first;
+    this.latest = first;
+  }
+
+  /// Returns whether it is still what it was prepared as.
+  boolean isCurrent(CatalogSnapshot catalog, List<String> searchPath) {
+    return first.fits(catalog, searchPath);
+  }
+
+  /// Returns what it has meant last.
+  PreparedStatement latest() {
+    return latest;
+  }
+
+  /// Returns what it means now.
+  ///
+  /// @param binder prepares a statement with the given types of parameters
+  PreparedStatement in(
+      CatalogSnapshot catalog,
+      List<String> searchPath,
+      BiFunction<Statement, List<SqlType>, PreparedStatement> binder) {
+    if (!latest.fits(catalog, searchPath)) {
+      latest = binder.apply(first.statement(), first.parameters());
+    }
+    return latest;
+  }
+
+  @Override
+  public List<SqlType> parameters() {
+    return first.parameters();
+  }
+
+  @Override
+  public List<OutputColumn> columns() {
+    return first.columns();
+  }
+
+  @Override
+  public @Nullable Expression asOf() {
+    return first.statement() instanceof Query query ? query.asOf() : null;
+  }
+
+  @Override
+  public boolean returnsRows() {
+    return first.returnsRows();
+  }
+
+  @Override
+  public boolean onlyReads() {
+    return first.onlyReads();
+  }
+
+  @Override
+  public boolean runsInSeries() {
+    return InsertSeries.insertOf(latest) != null;
+  }
+}
