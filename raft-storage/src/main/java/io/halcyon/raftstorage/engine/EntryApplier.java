@@ -117,8 +117,10 @@ final class EntryApplier {
       batch.deleteExpiry(old.expiresAtMillis(), buffer, keyOffset, keyLength);
     }
     batch.putNewest(buffer, keyOffset, keyLength, next);
-    // Rows that come by the thousand would push out those that are in use.
-    if (!inGap) {
+    if (inGap) {
+      // Rows that come by the thousand would push out those that are in use.
+      rows.forget(buffer, keyOffset, keyLength);
+    } else {
       rows.written(buffer, keyOffset, keyLength, next);
     }
     if (next.expiresAtMillis() != 0) {

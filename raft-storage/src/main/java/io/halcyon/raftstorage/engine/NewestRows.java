@@ -41,13 +41,20 @@ final class NewestRows {
     RowRing.Name name = name(key, offset, length);
     int found = cache.get(name, target);
     if (found != RowRing.MISSING && sequence.get() == before) {
-      return found;
+      return asOfRocks(found);
     }
     found = database.get(ColumnFamily.NEWEST, key, offset, length, target);
-    if (found != RocksDB.NOT_FOUND && found <= target.length) {
-      cache.put(name, new VersionSlice().setNewest(target, found), () -> sequence.get() == before);
+    if (found <= target.length) {
+      // Absence, too: a key that is inserted is looked for by its read, its commit and its entry.
+      VersionSlice row =
+          found == RocksDB.NOT_FOUND ? null : new VersionSlice().setNewest(target, found);
+      cache.put(name, row, () -> sequence.get() == before);
     }
     return found;
+  }
+
+  private static int asOfRocks(int cachedLength) {
+    return cachedLength == RowRing.ABSENT ? RocksDB.NOT_FOUND : cachedLength;
   }
 
   /// Returns a watch that knows of every change in a range which a snapshot taken next lacks.
@@ -74,7 +81,7 @@ final class NewestRows {
     int found = cache.get(name(key, offset, length), target);
     return found == RowRing.MISSING
         ? database.get(ColumnFamily.NEWEST, key, offset, length, target)
-        : found;
+        : asOfRocks(found);
   }
 
   /// Takes note that the batch makes this the key's record.

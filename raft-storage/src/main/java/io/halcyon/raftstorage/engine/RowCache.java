@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The records of `newest` that the stores of a process have read or written last. One that is
 /// found here costs a tenth of one from RocksDB, even from its memory.
@@ -49,7 +50,9 @@ final class RowCache {
   }
 
   /// Keeps a row if it is `current`, which is asked while nobody else can change that row here.
-  void put(RowRing.Name name, VersionSlice row, BooleanSupplier current) {
+  ///
+  /// @param row null if the key has none
+  void put(RowRing.Name name, @Nullable VersionSlice row, BooleanSupplier current) {
     if (rings.length > 0) {
       RowRing ring = rings[name.ring(rings.length)];
       synchronized (ring) {

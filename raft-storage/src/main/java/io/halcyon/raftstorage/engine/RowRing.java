@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.engine;
 
 import io.halcyon.core.ring.Tokens;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// One part of the {@link RowCache}: records of `newest` by owner and key.
 ///
@@ -18,6 +19,9 @@ final class RowRing {
 
   /// What {@link #get} returns for a row that is not here.
   static final int MISSING = -1;
+
+  /// The length of the record of a key that is known to have none.
+  static final int ABSENT = 0;
 
   private static final int KEY_LENGTH_AT = 4;
   private static final int ROOM_AT = 6;
@@ -92,13 +96,15 @@ final class RowRing {
   }
 
   /// Keeps a row in place of the one before; one that is too large only takes that away.
-  void put(Name name, VersionSlice row) {
+  ///
+  /// @param row null if the key has none
+  void put(Name name, @Nullable VersionSlice row) {
     int place = place(name);
-    if (name.length + row.length() > ROW_BYTES_MAX) {
+    if (name.length + (row == null ? 0 : row.length()) > ROW_BYTES_MAX) {
       forget(place);
       return;
     }
-    int length = Layout.NEWEST_HEADER + row.length();
+    int length = row == null ? ABSENT : Layout.NEWEST_HEADER + row.length();
     long position = place < 0 ? 0 : position(places[place]);
     if (place < 0
         || (short) Layout.SHORT.get(segment(position), within(position) + ROOM_AT) < length) {
@@ -108,7 +114,9 @@ final class RowRing {
     byte[] segment = segment(position);
     int at = within(position);
     Layout.SHORT.set(segment, at + RECORD_LENGTH_AT, (short) length);
-    row.writeNewest(segment, at + HEADER + name.length);
+    if (row != null) {
+      row.writeNewest(segment, at + HEADER + name.length);
+    }
   }
 
   void remove(Name name) {

@@ -89,6 +89,28 @@ class NewestRowsTest {
   }
 
   @Test
+  void aKeyThatIsNotThereIsLookedForOnceAndWhateverBringsItIsSeen() {
+    try (StoreFixture db = new StoreFixture(directory)) {
+      for (String key : new String[] {"put", "loaded", "run99", "put"}) {
+        assertThat(db.newest(key)).isNull();
+      }
+      assertThat(db.environment.rows().hits()).isOne();
+      PairWriter pairs = new PairWriter();
+      pairs.add(bytes("loaded"), bytes("b"));
+
+      db.put("put", 10, "a");
+      db.apply(entry -> entry.load(pairs.toBytes(), 20));
+      db.apply(entry -> {
+        for (int row = 10; row <= 99; row++) {
+          put(entry, "run" + row, 30, "c");
+        }
+      });
+
+      assertThat(db.newest("put") + db.newest("loaded") + db.newest("run99")).isEqualTo("abc");
+    }
+  }
+
+  @Test
   void storesThatShareTheCacheDoNotSeeEachOthersRows() {
     try (StoreFixture db = new StoreFixture(directory.resolve("one"));
         ShardStore other =

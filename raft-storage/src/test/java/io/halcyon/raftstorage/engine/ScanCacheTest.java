@@ -76,6 +76,21 @@ class ScanCacheTest {
     assertThat(db.environment.scans().hits()).isEqualTo(3 * ROWS - 2 * BATCH - 1);
   }
 
+  /// The later ones of such keys are known to be new, and not looked for.
+  @Test
+  void aRunOfNewKeysThatReachesIntoAStretchShows() {
+    walk(20);
+
+    db.apply(entry -> {
+      for (int row = 0; row < 2 * KeyGap.ABSENT_BEFORE_SEEK; row++) {
+        StoreFixture.put(entry, "j%05d".formatted(row), 21, "before the range");
+      }
+      StoreFixture.put(entry, "k0", 21, "before its first row");
+    });
+
+    assertThat(walk(22)).isPositive();
+  }
+
   @Test
   void aReadOfThePastDoesNotGetWhatWasKeptOfThePresent() {
     db.put(key(5), 30, "changed");
