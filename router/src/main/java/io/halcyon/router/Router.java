@@ -42,6 +42,7 @@ import io.halcyon.router.sql.LoopTimeouts;
 import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SqlSessions;
+import io.halcyon.router.sql.WarmUp;
 import io.halcyon.router.transact.KvPrograms;
 import io.halcyon.router.transact.Obstacles;
 import io.halcyon.router.transact.OneShots;
@@ -95,7 +96,8 @@ public final class Router implements AutoCloseable {
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private @Nullable ClusterAdmin admin;
-  private @Nullable SqlEngine sqlEngine;
+  private @Nullable SqlServices sqlServices;
+  private volatile @Nullable WarmUp warmUp;
   private volatile int grpcPort;
   private int httpPort;
   private int postgresPort;
@@ -189,7 +191,6 @@ public final class Router implements AutoCloseable {
             storage,
             clock,
             new ClusterNotifications(watches, () -> NotificationStore.now(storage)));
-    sqlEngine = engine;
     Access access = new Access(engine::catalog, clock, tls == null, config.auditAccess());
     if (!access.isOpen()) {
       closers.push(access.begin(loops.next()));
@@ -213,6 +214,7 @@ public final class Router implements AutoCloseable {
             open,
             new ClusterSessions(own, others),
             PreparedMemory.ofHeap());
+    sqlServices = services;
     metrics.gauge(
         "halcyon.router.sql.prepared.bytes",
         "Bytes of prepared statements and portals, estimated",
@@ -422,12 +424,15 @@ public final class Router implements AutoCloseable {
     if (closed.get()) {
       return Optional.of("shutting down");
     }
-    return view.problem();
+    WarmUp warming = warmUp;
+    return view.problem()
+        .or(() ->
+            warming == null || warming.isOver() ? Optional.empty() : Optional.of("warming up"));
   }
 
   /// Returns whether the router can route.
   public boolean ready() {
-    return !closed.get() && view.ready();
+    return problem().isEmpty();
   }
 
   /// Returns `host:port` of the gRPC server.
@@ -460,7 +465,16 @@ public final class Router implements AutoCloseable {
 
   /// Returns what runs SQL, without a protocol or a check of users before it.
   public SqlEngine sqlEngine() {
-    return Objects.requireNonNull(sqlEngine);
+    return Objects.requireNonNull(sqlServices).engine();
+  }
+
+  /// Has SQL [warmed up][WarmUp], and is not ready before. Worth it once in a process; does not
+  /// block.
+  public Router warmedUp() {
+    WarmUp begun = WarmUp.begin(Objects.requireNonNull(sqlServices), view);
+    warmUp = begun;
+    closers.push(begun::close);
+    return this;
   }
 
   public ClusterView view() {

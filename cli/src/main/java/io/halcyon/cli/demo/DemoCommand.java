@@ -89,6 +89,7 @@ public final class DemoCommand implements Callable<Integer> {
     try (EmbeddedCluster cluster = start()) {
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().name("halcyon-demo-end").unstarted(cluster::close));
+      var _ = cluster.router().warmedUp();
       long loaded = empty ? 0 : load(cluster.client());
       introduce(cluster, clock.elapsed(), loaded, log);
       if (noShell) {

@@ -69,7 +69,8 @@ public final class NodeCommand implements Callable<Integer> {
     Optional<Router> router =
         withRouter
             ? Optional.of(
-                Router.start(config.value().router().withContacts(List.of(node.addresses().rpc()))))
+                Router.start(config.value().router().withContacts(List.of(node.addresses().rpc())))
+                    .warmedUp())
             : Optional.empty();
     return ServerProcess.serve(
         node.whenClosed(),

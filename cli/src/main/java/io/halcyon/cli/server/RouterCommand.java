@@ -47,7 +47,7 @@ public final class RouterCommand implements Callable<Integer> {
     ServerProcess.logUncaught();
     ServerProcess.forgetNamesSoon();
     ServerProcess.logSettings(config, "router");
-    Router router = Router.start(config.value().router());
+    Router router = Router.start(config.value().router()).warmedUp();
     return ServerProcess.serve(new CompletableFuture<>(), router::close);
   }
 }

@@ -38,15 +38,18 @@ public record SqlServices(
       Identity who,
       Caller caller,
       OpenSession.Control control) {
-    SqlSession session =
-        new SqlSession(
-            opened,
-            settings,
-            who,
-            () -> Calendar.ofUnixMillis(clock.millis()),
-            timeouts,
-            everywhere,
-            prepared);
-    return open.open(session, caller.from(), control);
+    return open.open(unlisted(opened, settings, who), caller.from(), control);
+  }
+
+  /// Makes one that nobody else sees.
+  SqlSession unlisted(EngineSession opened, Settings settings, Identity who) {
+    return new SqlSession(
+        opened,
+        settings,
+        who,
+        () -> Calendar.ofUnixMillis(clock.millis()),
+        timeouts,
+        everywhere,
+        prepared);
   }
 }

@@ -1,0 +1,131 @@
+package io.halcyon.router.sql;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.engine.Prepared;
+import io.halcyon.sql.engine.Rows;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.Oversight;
+import io.halcyon.sql.session.Scripts;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.Settings;
+import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.value.Batch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a few statements on temporary tables when a router has started, so that its first client
+/// does not wait a second for classes and the built-in functions to be loaded, here and at the
+/// nodes. Nothing is stored, or shown as a session. Thread-safe.
+public final class WarmUp implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(WarmUp.class);
+
+  /// A router that cannot do this in time serves all the same.
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  /// As whom the log of changes of the schema has it.
+  private static final String USER = "(warm-up)";
+
+  private static final String SCRIPT =
+      """
+      CREATE TEMPORARY TABLE a (id bigint PRIMARY KEY, name varchar(20) NOT NULL UNIQUE,
+        price numeric(10, 2) DEFAULT 0 CHECK (price >= 0), at timestamptz DEFAULT now());
+      CREATE TEMPORARY TABLE b (id int PRIMARY KEY, a bigint REFERENCES a, note text);
+      CREATE INDEX ON b (a);
+      INSERT INTO a (id, name) VALUES (1, 'a'), (2, 'b') RETURNING *;
+      INSERT INTO b VALUES (1, 1, '') ON CONFLICT (id) DO UPDATE SET note = excluded.note;
+      UPDATE a SET price = price + 1 WHERE id = 1;
+      SELECT * FROM a WHERE id = 1;
+      SELECT a.name, count(*), sum(price) FROM a JOIN b ON b.a = a.id
+        WHERE a.id IN (1, 2) AND note LIKE '%' GROUP BY a.name ORDER BY 1 LIMIT 10;
+      DELETE FROM b WHERE a = 1;
+      SELECT version(), current_schema(), typname FROM pg_type WHERE oid = 23
+      """;
+
+  private final SqlServices services;
+  private final AtomicBoolean begun = new AtomicBoolean();
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+  private WarmUp(SqlServices services) {
+    this.services = services;
+  }
+
+  /// Begins, on a thread of its own, as soon as the router can route.
+  public static WarmUp begin(SqlServices services, ClusterView view) {
+    WarmUp warmUp = new WarmUp(services);
+    view.onChange(_ -> warmUp.beginIf(view.ready()));
+    warmUp.beginIf(view.ready());
+    return warmUp;
+  }
+
+  private void beginIf(boolean routes) {
+    if (routes && begun.compareAndSet(false, true)) {
+      var _ = over.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      Thread.ofVirtual().name("halcyon-warm-up").start(this::attempt);
+    }
+  }
+
+  /// Returns whether it is done, has failed, or has taken too long.
+  public boolean isOver() {
+    return over.isDone();
+  }
+
+  /// Waits until it is over, if it has begun; else it never will.
+  @Override
+  public void close() {
+    if (begun.getAndSet(true)) {
+      over.join();
+    }
+  }
+
+  private void attempt() {
+    try {
+      run();
+      log.atInfo().log("SQL is warmed up");
+    } catch (SqlError | HalcyonException e) {
+      log.atInfo().addKeyValue("why", e.getMessage()).log("SQL was not warmed up");
+    } finally {
+      over.complete(null);
+    }
+  }
+
+  private void run() {
+    try (SqlSession session =
+        services.unlisted(
+            services.engine().open(),
+            new Settings(USER, Map.of()),
+            new Identity(USER, USER, 0, false, Oversight.NONE))) {
+      for (Statement statement : Scripts.parse(SCRIPT).statements()) {
+        Prepared prepared = Objects.requireNonNull(session.prepare(statement, List.of()));
+        try (Rows rows = session.open(prepared, new Object[0], false)) {
+          for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+            write(rows.columns(), batch.row(0), session.context());
+          }
+        }
+        session.endImplicit();
+      }
+    }
+  }
+
+  private static void write(
+      List<OutputColumn> columns, @Nullable Object[] row, SessionContext context) {
+    for (int i = 0; i < columns.size(); i++) {
+      Object value = row[i];
+      if (value != null) {
+        var _ = TextFormats.write(columns.get(i).type(), value, context);
+      }
+    }
+  }
+}
