@@ -430,7 +430,7 @@ public final class Router implements AutoCloseable {
             warming == null || warming.isOver() ? Optional.empty() : Optional.of("warming up"));
   }
 
-  /// Returns whether the router can route.
+  /// Returns whether the router can route, and is not warming up.
   public boolean ready() {
     return problem().isEmpty();
   }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /// Runs a few statements on temporary tables when a router has started, so that its first client
 /// does not wait a second for classes and the built-in functions to be loaded, here and at the
-/// nodes. Nothing is stored, or shown as a session. Thread-safe.
+/// nodes. No table is stored, and no session shown. Thread-safe.
 public final class WarmUp implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WarmUp.class);
 

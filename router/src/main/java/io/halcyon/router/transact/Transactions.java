@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// One timer serves all; it runs only while there are transactions. Thread-safe; never blocks but
 /// in {@link #awaitEnd}.
 public final class Transactions {
-  /// Writes may take one part of so many of the heap.
   private static final AtomicLong COORDINATORS = new AtomicLong(Randomness.identity());
 
+  /// Writes may take one part of so many of the heap.
   private static final int HEAP_PART = 4;
 
   /// A transaction keeps its name, and so its place among others, for one part of so many of a

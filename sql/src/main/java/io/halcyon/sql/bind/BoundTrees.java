@@ -393,4 +393,9 @@ public final class BoundTrees {
   public static boolean allChildren(BoundExpression expression, Predicate<BoundExpression> kind) {
     return !anyChild(expression, kind.negate());
   }
+
+  /// Returns whether a node of some kind occurs, outside of the queries within.
+  public static boolean has(BoundExpression expression, Class<? extends BoundExpression> kind) {
+    return kind.isInstance(expression) || anyChild(expression, child -> has(child, kind));
+  }
 }

@@ -138,17 +138,12 @@ record InsertSeries(
     all.addAll(rows.getFirst());
     boolean apart =
         Effects.areBlind(all)
-            && !has(BoundExpression.Subquery.class, all)
-            && !has(BoundExpression.Parameter.class, shared)
+            && !Lists.any(all, each -> BoundTrees.has(each, BoundExpression.Subquery.class))
+            && !Lists.any(shared, each -> BoundTrees.has(each, BoundExpression.Parameter.class))
             // A row could refer to a later one.
             && !Lists.any(table.foreignKeys(), key -> key.table() == table.id())
             && (insert.conflict() == null || upsertsInAnyOrder(insert, insert.conflict(), table));
     return apart ? insert : null;
-  }
-
-  private static boolean has(Class<?> kind, List<BoundExpression> expressions) {
-    return Lists.any(
-        expressions, each -> kind.isInstance(each) || has(kind, BoundTrees.children(each)));
   }
 
   /// An upsert of many rows inserts first, and then updates: so it returns them in another order,

@@ -172,8 +172,7 @@ record TableScans(Executor executor) {
   }
 
   private static boolean hasSubquery(BoundExpression expression) {
-    return expression instanceof BoundExpression.Subquery
-        || BoundTrees.anyChild(expression, TableScans::hasSubquery);
+    return BoundTrees.has(expression, BoundExpression.Subquery.class);
   }
 
   private BatchSource read(

@@ -258,7 +258,7 @@ final class Writer {
   }
 
   /// Returns the least timestamp at which these writes may be; `Long.MAX_VALUE` if the term is
-  /// over. They have no {@link #conflict}: nothing is written above their bases.
+  /// over.
   private long timestamp(Turn turn, Owner writer, List<Write> writes, long atLeast) {
     long lowWater = scene.bound().lowWater();
     if (lowWater == Long.MAX_VALUE) {
@@ -267,9 +267,8 @@ final class Writer {
     long at = Math.max(atLeast == 0 ? turn.hlc() : atLeast, Math.max(lowWater, closed) + 1);
     for (Write write : writes) {
       at = scene.cache().latest(write.key(), writer, at - 1) + 1;
-      if (write.basis() == Write.BLIND || write.basis() >= at) {
-        at = Math.max(at, scene.state().lastWriteAfter(write.key(), at - 1) + 1);
-      }
+      long last = scene.state().lastWriteAfter(write.key(), at - 1);
+      at = Math.max(at, last + 1);
     }
     return at;
   }
