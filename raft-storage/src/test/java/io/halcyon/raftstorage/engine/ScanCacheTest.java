@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.wire.PairWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -227,10 +229,28 @@ class ScanCacheTest {
 
   private void write(Random random, long ts) {
     String key = key(random.nextInt(ROWS));
-    switch (random.nextInt(3)) {
+    switch (random.nextInt(5)) {
       case 0 -> db.put(key, ts, "v" + ts);
       case 1 -> db.put(key + "+", ts, "v" + ts);
-      default -> db.delete(key, ts);
+      case 2 -> db.delete(key, ts);
+      default -> writeRun(random, key, ts);
     }
+  }
+
+  /// Writes or loads new keys in order, behind a key or from before the range into it.
+  private void writeRun(Random random, String near, long ts) {
+    boolean atStart = random.nextBoolean();
+    List<String> keys = new ArrayList<>();
+    for (int row = 0; row < 2 * KeyGap.ABSENT_BEFORE_SEEK; row++) {
+      keys.add("%s-%05d-%03d".formatted(atStart ? "j" : near, ts, row));
+    }
+    keys.add("%s-%05d~".formatted(atStart ? "k" : near, 99_999 - ts));
+    if (random.nextBoolean()) {
+      db.apply(entry -> keys.forEach(key -> StoreFixture.put(entry, key, ts, "run")));
+      return;
+    }
+    PairWriter pairs = new PairWriter();
+    keys.forEach(key -> pairs.add(bytes(key), bytes("loaded")));
+    db.apply(entry -> entry.load(pairs.toBytes(), ts));
   }
 }

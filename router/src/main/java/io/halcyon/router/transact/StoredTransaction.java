@@ -28,6 +28,7 @@ import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -174,12 +175,20 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   @Override
-  public @Nullable ShardScan scanAtShards(
-      byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
+  public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
     Span span = new Span(new Key(start), new Key(end));
-    if (asker.onStrand(() -> coordinator.writesIn(span))) {
-      return null;
+    return asker.onStrand(() -> {
+      Key written = coordinator.firstWrittenIn(span);
+      return written == null ? end : written.bytes();
+    });
+  }
+
+  @Override
+  public ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
+    if (!Arrays.equals(knownToShardsUpTo(start, end), end)) {
+      throw new InvariantViolation("shards do not know what a transaction has buffered");
     }
+    Span span = new Span(new Key(start), new Key(end));
     colocated(span, part);
     // Every shard takes note that the range was read; from then on nothing is written there at or
     // below the snapshot.

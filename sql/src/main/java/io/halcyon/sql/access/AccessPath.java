@@ -10,6 +10,7 @@ import java.util.List;
 /// @param reverse whether it is read from its end
 /// @param rows how many are estimated to be returned
 /// @param cost estimated, in units of about one row read in sequence
+/// @param costInAnyOrder the same if the order is not needed: shards evaluate long ranges then
 /// @param ordering in which rows come, by columns of the relation; empty if in none
 /// @param apart whether only those are in that order for which conditions name the same values, of
 ///   several
@@ -24,6 +25,7 @@ public record AccessPath(
     boolean reverse,
     double rows,
     double cost,
+    double costInAnyOrder,
     List<SortKey> ordering,
     boolean apart,
     boolean oneShard,
@@ -36,18 +38,28 @@ public record AccessPath(
   /// Returns the same way, of which nobody minds in which order rows come.
   public AccessPath inAnyOrder() {
     return new AccessPath(
-        name, index, reverse, rows, cost, List.of(), false, oneShard, points, rowsEach);
+        name,
+        index,
+        reverse,
+        rows,
+        cost,
+        costInAnyOrder,
+        List.of(),
+        false,
+        oneShard,
+        points,
+        rowsEach);
   }
 
   /// Returns the same way to the first rows for each combination of values.
   public AccessPath firstOfEach(long count) {
     return new AccessPath(
-        name, index, reverse, rows, cost, ordering, apart, oneShard, points, count);
+        name, index, reverse, rows, cost, costInAnyOrder, ordering, apart, oneShard, points, count);
   }
 
   /// Of what is read whole.
   public AccessPath(
       String name, int index, boolean reverse, double rows, double cost, List<SortKey> ordering) {
-    this(name, index, reverse, rows, cost, ordering, false, false, false, Long.MAX_VALUE);
+    this(name, index, reverse, rows, cost, cost, ordering, false, false, false, Long.MAX_VALUE);
   }
 }

@@ -4,6 +4,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import java.util.List;
+import java.util.function.DoublePredicate;
 import java.util.function.UnaryOperator;
 
 /// Where the executor gets rows of tables: the port that the table layer implements. One instance
@@ -41,6 +42,14 @@ public interface Tables {
   ///
   /// @param path one of {@link #paths} for this access
   BatchSource open(TableAccess access, AccessPath path, EvaluationContext context);
+
+  /// Like {@link #open}, for an access that does not lock; but ends early if it is told to.
+  ///
+  /// @param goesOn is asked before each page, with the cost so far in the units of a path's
+  default BatchSource openWhile(
+      TableAccess access, AccessPath path, DoublePredicate goesOn, EvaluationContext context) {
+    return open(access, path, context);
+  }
 
   /// Reads rows that are to be grouped.
   ///

@@ -28,6 +28,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
+    return inner.knownToShardsUpTo(start, end);
+  }
+
+  @Override
   public void advance(long timestamp) {
     inner.advance(timestamp);
   }

@@ -221,8 +221,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public @Nullable ShardScan scanAtShards(
-      byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
+  public ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
     scans.note(start);
     ShardScan scan = inner.scanAtShards(start, end, part, fragment);
     keepPromise();

@@ -48,9 +48,13 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public @Nullable ShardScan scanAtShards(
-      byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
-    return TemporaryRows.has(start) ? null : inner.scanAtShards(start, end, part, fragment);
+  public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
+    return TemporaryRows.has(start) ? start : inner.knownToShardsUpTo(start, end);
+  }
+
+  @Override
+  public ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
+    return inner.scanAtShards(start, end, part, fragment);
   }
 
   @Override

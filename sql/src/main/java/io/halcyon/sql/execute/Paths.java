@@ -1,13 +1,17 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Chooses among the ways to read a table. Stateless.
 final class Paths {
   private static final double SORT_COST = 0.2;
+
+  /// More rows than this are not sorted if an index has their order: so they stream.
+  private static final int SORTED_ROWS_MAX = 200_000;
 
   private Paths() {}
 
@@ -30,22 +37,49 @@ final class Paths {
     for (AccessPath path : paths) {
       double cost;
       if (delivers(path, request)) {
-        double share = Math.min(1, (request.rowsMax() + 1.0) / Math.max(1, path.rows()));
-        cost = path.cost() * share;
+        cost = costOfFirst(path, request.rowsMax());
       } else {
         double rows = Math.max(1, path.rows());
         double read =
             deliversEach(path, request)
                 ? Math.min(rows, (double) request.rowsEach() * combinations(request.conditions()))
                 : rows;
-        cost = path.cost() * read / rows + SORT_COST * read * Math.log(read + 2);
+        cost = path.cost() * read / rows + sortCost(read);
       }
       if (cost < least) {
         least = cost;
         best = path;
       }
     }
-    return best;
+    return delivers(best, request) ? orSorted(best, paths, request) : best;
+  }
+
+  /// Returns what it costs to read the first rows of a path.
+  static double costOfFirst(AccessPath path, long rows) {
+    return path.cost() * Math.min(1, (rows + 1.0) / Math.max(1, path.rows()));
+  }
+
+  private static double sortCost(double rows) {
+    return SORT_COST * rows * Math.log(rows + 2);
+  }
+
+  /// Returns a path without order if it is cheaper that shards find few among many rows, which are
+  /// then sorted. For the first few rows no estimate decides that: see {@link FirstFound}.
+  private static AccessPath orSorted(AccessPath ordered, List<AccessPath> paths, Request request) {
+    if (request.rowsMax() < Batch.ROWS
+        || request.rowsEach() < Long.MAX_VALUE
+        || ordered.rows() > SORTED_ROWS_MAX) {
+      return ordered;
+    }
+    AccessPath other = bestInAnyOrder(Lists.filter(paths, path -> path.index() == ordered.index()));
+    return other.costInAnyOrder() + sortCost(other.rows()) < costOfFirst(ordered, request.rowsMax())
+            && other.costInAnyOrder() < other.cost()
+        ? other.inAnyOrder()
+        : ordered;
+  }
+
+  static AccessPath bestInAnyOrder(List<AccessPath> paths) {
+    return Collections.min(paths, Comparator.comparingDouble(AccessPath::costInAnyOrder));
   }
 
   /// Returns an order of a table's rows as indexes say it: without what follows the primary key,

@@ -8,6 +8,7 @@ import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.SortKey;
@@ -23,6 +24,7 @@ import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Opens the rows of tables: chooses how to read them, and lets the tables' layer group them where
@@ -36,9 +38,7 @@ record TableScans(Executor executor) {
   /// @param sorted whether rows come in the order that is welcome
   private record Plan(Request request, TableAccess access, AccessPath path, boolean sorted) {
     double cost() {
-      return sorted
-          ? path.cost() * Math.min(1, (request.rowsMax() + 1.0) / Math.max(1, path.rows()))
-          : path.cost();
+      return sorted ? Paths.costOfFirst(path, request.rowsMax()) : path.cost();
     }
   }
 
@@ -120,9 +120,47 @@ record TableScans(Executor executor) {
               alternatives.stream().map(each -> rows(scan, each, null, null, context)).toList()));
     }
     Descriptions.describe(executor.recorder(), scan, plan.access(), plan.path(), executor.tables());
+    Ranking ranking = request.ranking();
     return new Opened(
-        rows(scan, plan, groups, plan.sorted() ? null : request.ranking(), context),
+        plan.sorted() && ranking != null
+            ? first(scan, plan, ranking.count(), context)
+            : rows(scan, plan, groups, ranking, context),
         plan.sorted() || sorts);
+  }
+
+  /// Opens the first rows of a plan that has them in order; more may come.
+  private BatchSource first(BoundQuery.Scan scan, Plan plan, int count, EvaluationContext context) {
+    TableAccess access = plan.access();
+    if (access.conditions().isEmpty()
+        || scan.lock() != null
+        || scan.relation().kind() == RelationDescriptor.Kind.UNPOPULATED) {
+      return rows(scan, plan, null, null, context);
+    }
+    Tables tables = executor.tables();
+    Ranking ranking = new Ranking(plan.request().order(), count);
+    PlanRecorder to = executor.recorder();
+    Consumer<String> notes = to == null ? _ -> {} : to.notes("Given Up For");
+    TableAccess all =
+        new TableAccess(
+            access.relation(), access.columns(), access.conditions(), Long.MAX_VALUE, null);
+    return FirstFound.open(
+        count,
+        goesOn -> widened(tables.openWhile(access, plan.path(), goesOn, context), plan, scan),
+        () ->
+            access.conditions().stream().allMatch(Conjuncts::movable)
+                ? Paths.bestInAnyOrder(tables.paths(all)).inAnyOrder()
+                : null,
+        other -> {
+          notes.accept(other.name() + " and Top-N Sort");
+          BatchSource rows = widened(tables.openRanked(all, other, ranking, context), plan, scan);
+          return sorted(rows, scan, ranking.keys(), count);
+        });
+  }
+
+  private BatchSource sorted(BatchSource rows, BoundQuery.Scan scan, List<SortKey> by, long count) {
+    List<OutputColumn> columns = scan.columns();
+    return new SortSource(
+        rows, columns, by, columns.size(), count, executor.budget().operator(_ -> {}));
   }
 
   /// Returns a plan for each alternative of an `OR`, which leaves out the rows of those before it;
@@ -168,7 +206,7 @@ record TableScans(Executor executor) {
         Lists.any(plan.access().conditions(), TableScans::hasSubquery)
             ? Sources.lazily(() -> read(scan, plan, groups, ranking, context))
             : read(scan, plan, groups, ranking, context);
-    return Sources.mapped(rows, batch -> widened(batch, plan.access().columns(), scan));
+    return widened(rows, plan, scan);
   }
 
   private static boolean hasSubquery(BoundExpression expression) {
@@ -192,14 +230,7 @@ record TableScans(Executor executor) {
       return tables.openSorted(
           plan.access(),
           taken,
-          rows ->
-              new SortSource(
-                  rows,
-                  scan.columns(),
-                  request.order(),
-                  scan.columns().size(),
-                  Long.MAX_VALUE,
-                  executor.budget().operator(_ -> {})),
+          rows -> sorted(rows, scan, request.order(), Long.MAX_VALUE),
           context);
     }
     if (groups != null) {
@@ -234,7 +265,7 @@ record TableScans(Executor executor) {
         Sources.chain(
             plans.stream()
                 .<BatchSource>map(
-                    plan -> new LimitSource(rows(group.scan(), plan, null, null, context), 0, 1))
+                    plan -> new LimitSource(first(group.scan(), plan, 1, context), 0, 1))
                 .toList()));
   }
 
@@ -283,6 +314,10 @@ record TableScans(Executor executor) {
   }
 
   /// Puts the columns that were read where they belong.
+  private static BatchSource widened(BatchSource rows, Plan plan, BoundQuery.Scan scan) {
+    return Sources.mapped(rows, batch -> widened(batch, plan.access().columns(), scan));
+  }
+
   private static Batch widened(Batch rows, List<Integer> columns, BoundQuery.Scan scan) {
     List<Vector> wide = new ArrayList<>(scan.columns().size());
     int at = 0;

@@ -101,10 +101,14 @@ public final class PlanNode {
     }
   }
 
+  void note(String label, String text) {
+    details.put(label, List.of(text));
+  }
+
   /// Notes bytes that it has written to disk for want of memory.
   public void spilled(long bytes) {
     spilledBytes += bytes;
-    details.put("Disk", List.of((spilledBytes + 1023) / 1024 + "kB"));
+    note("Disk", (spilledBytes + 1023) / 1024 + "kB");
   }
 
   /// Notes that it was asked for rows.

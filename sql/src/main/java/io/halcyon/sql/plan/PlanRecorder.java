@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -78,6 +79,12 @@ public final class PlanRecorder {
   /// Returns who is to be told of the bytes that the operator that is being opened writes to disk.
   public LongConsumer spills() {
     return open.element()::spilled;
+  }
+
+  /// Returns who is to be told what the operator that is being opened has done when it ran.
+  public Consumer<String> notes(String label) {
+    PlanNode node = open.element();
+    return text -> node.note(label, text);
   }
 
   /// Names the operator that is being opened.

@@ -49,13 +49,16 @@ public interface StorageTransaction {
   /// @return for each range its part; those that there was no room for are left whole
   List<RangePart> scanAll(RangesRequest request);
 
-  /// Has the shards of a range evaluate a fragment over their rows, as the transaction sees them.
+  /// Returns the first key of a range that the transaction has written, which shards do not know;
+  /// `end` if there is none.
+  byte[] knownToShardsUpTo(byte[] start, byte[] end);
+
+  /// Has the shards evaluate a fragment over their rows of a range that is all {@linkplain
+  /// #knownToShardsUpTo known to them}.
   ///
   /// @param part as in {@link ScanRequest}
   /// @param fragment as {@link io.halcyon.sql.table.Fragment} makes it
-  /// @return null if the transaction has written in the range, which shards do not know
-  @Nullable ShardScan scanAtShards(
-      byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment);
+  ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment);
 
   /// Locks keys; what they hold is returned as by {@link #get}.
   LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy);

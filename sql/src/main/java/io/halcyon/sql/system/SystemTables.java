@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoublePredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -103,6 +104,14 @@ public final class SystemTables implements Tables {
   @Override
   public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
     return access.relation().kind().computed() ? List.of() : stored.bounding(access, path);
+  }
+
+  @Override
+  public BatchSource openWhile(
+      TableAccess access, AccessPath path, DoublePredicate goesOn, EvaluationContext context) {
+    return access.relation().kind().computed()
+        ? open(access, path, context)
+        : stored.openWhile(access, path, goesOn, context);
   }
 
   @Override

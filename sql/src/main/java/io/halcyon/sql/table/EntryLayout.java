@@ -157,7 +157,7 @@ final class EntryLayout {
     byte[] counting =
         new Fragment(table, index.number(), List.of(), List.of(), null, null, entries).toBytes();
     try (ShardScan scan = snapshot.scanAtShards(range.start(), range.toBefore(), null, counting)) {
-      return scan == null ? null : scan.stride();
+      return scan.stride();
     }
   }
 

@@ -12,6 +12,7 @@ import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class EntrySource {
   private static final int FIRST_PAGE = 128;
 
   /// A range that has had so many rows is long.
-  private static final int LONG_ROWS = 600;
+  static final int LONG_ROWS = 600;
 
   /// Entries. Those of one range are in the order of their keys or against it.
   ///
@@ -54,6 +55,8 @@ final class EntrySource {
   private int pointsMax = Batch.ROWS;
   // Of the first of those that are left.
   private int rangeRows;
+  // Just behind the first key of that one's last page, if this was of it alone.
+  private byte @Nullable [] lastPage;
   // Of all ranges.
   private long rows;
   private long finished;
@@ -86,15 +89,28 @@ final class EntrySource {
     return null;
   }
 
-  /// Returns what has not been read yet of a range that has turned out to be long; null if there is
-  /// none under way.
+  /// Returns what has not been read yet of a range that has turned out to be long, up to where the
+  /// transaction has written; null if there is no such stretch, which shards could read.
   @Nullable KeyRange longRest() {
-    return rangeRows < LONG_ROWS || manner.reverse() ? null : left.peekFirst();
+    if (rangeRows < LONG_ROWS || manner.reverse() || left.isEmpty()) {
+      return null;
+    }
+    KeyRange rest = left.getFirst();
+    // After a write in the last page the next one is probably near: too near to be worth it.
+    byte[] since = lastPage == null ? rest.start() : lastPage;
+    byte[] end = transaction.knownToShardsUpTo(since, rest.toBefore());
+    return Arrays.compareUnsigned(end, rest.start()) <= 0
+        ? null
+        : new KeyRange(rest.start(), end, rest.part());
   }
 
-  /// Somebody else reads the rest of the range.
-  void skipRest() {
-    left.removeFirst();
+  /// Somebody else reads what {@link #longRest} has returned. What is behind that has to turn out
+  /// long anew.
+  void skip(KeyRange stretch) {
+    KeyRange rest = left.removeFirst();
+    if (!Arrays.equals(stretch.end(), rest.end())) {
+      left.addFirst(new KeyRange(stretch.toBefore(), rest.end(), rest.part()));
+    }
     rangeRows = 0;
   }
 
@@ -170,6 +186,7 @@ final class EntrySource {
     if (page.more() && page.keys().size() < manner.rowsEach()) {
       left.addFirst(range.behind(page.keys().getLast(), manner.reverse()));
       rangeRows += page.keys().size();
+      lastPage = range.behind(page.keys().getFirst(), false).start();
     } else {
       finished++;
       rangeRows = 0;
@@ -196,6 +213,7 @@ final class EntrySource {
       }
     }
     rangeRows = rests.isEmpty() ? 0 : rangeRows;
+    lastPage = null;
     finished += ranges.size() - rests.size();
     rests.reversed().forEach(left::addFirst);
     return new Page(keys, values, null);

@@ -447,7 +447,7 @@ final class ForeignKeys {
   /// Reads children. That no others come before the commit is validated whatever the isolation: one
   /// may be younger than the snapshot, and who inserts one does not always lock its parent.
   private List<Batch> read(TableAccess access) {
-    AccessPath path = changes.tables().paths(access).getFirst();
+    AccessPath path = changes.tables().paths(access).getFirst().inAnyOrder();
     List<Batch> found = new ArrayList<>();
     boolean validated = changes.transaction().validateReads(true);
     try (BatchSource rows = changes.tables().open(access, path, changes.context())) {

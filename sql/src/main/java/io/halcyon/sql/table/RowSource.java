@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Turns entries of an index into the rows that are wanted: decodes the columns that are needed,
@@ -62,6 +63,7 @@ final class RowSource implements BatchSource {
   private @Nullable ShardSearch search;
   // Reads the rows that the search has found.
   private @Nullable EntrySource found;
+  private DoublePredicate goesOn = _ -> true;
   private long examined;
   private long passed;
   private int locked;
@@ -126,6 +128,12 @@ final class RowSource implements BatchSource {
     return this;
   }
 
+  /// Makes it end early when it is told to, as {@link io.halcyon.sql.access.Tables#openWhile}.
+  RowSource onlyWhile(DoublePredicate goesOn) {
+    this.goesOn = goesOn;
+    return this;
+  }
+
   /// Makes it give the rows that would be locked, as wide as the relation.
   RowSource asCandidates() {
     this.candidates = true;
@@ -154,11 +162,8 @@ final class RowSource implements BatchSource {
       if (rest == null) {
         return null;
       }
-      if (!shards().begin(rest)) {
-        shardsHelp = false;
-        return null;
-      }
-      entries.skipRest();
+      shards().begin(rest);
+      entries.skip(rest);
       atShards = true;
     }
     Batch batch = shards().next();
@@ -176,6 +181,9 @@ final class RowSource implements BatchSource {
           return projected(rows);
         }
         continue;
+      }
+      if (!goesOn.test(examined * StoredTables.entryCost(!fetches))) {
+        return null;
       }
       EntrySource.Page page = unfetched == null ? nextPage() : unfetched;
       if (page == null) {
@@ -206,7 +214,7 @@ final class RowSource implements BatchSource {
       search = ShardSearch.begin(transaction, index, access, rest, context, this::primaryKeys);
       shardsSearch = search != null;
       if (shardsSearch) {
-        entries.skipRest();
+        entries.skip(rest);
       }
     }
     while (search != null) {

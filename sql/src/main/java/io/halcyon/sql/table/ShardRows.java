@@ -127,14 +127,9 @@ final class ShardRows {
     return new Fragment.Groups(keys, aggregates);
   }
 
-  /// Begins with a range.
-  ///
-  /// @return false if the shards cannot, because they do not know what the transaction has written
-  boolean begin(KeyRange range) {
-    scan =
-        transaction.scanAtShards(
-            range.start(), java.util.Objects.requireNonNull(range.end()), range.part(), bytes);
-    return scan != null;
+  /// Begins with a range in which the transaction has not written.
+  void begin(KeyRange range) {
+    scan = transaction.scanAtShards(range.start(), range.toBefore(), range.part(), bytes);
   }
 
   /// Returns rows as wide as the relation, of which the conditions that are {@link #left} have not

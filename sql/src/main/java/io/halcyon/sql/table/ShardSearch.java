@@ -23,7 +23,7 @@ final class ShardSearch {
     this.keysOf = keysOf;
   }
 
-  /// Begins; returns null if the shards cannot check all conditions, or do not know all rows.
+  /// Begins; returns null if the shards cannot check all conditions.
   ///
   /// @param rows the table's primary index
   /// @param keysOf makes the keys of rows that have the columns of these
@@ -38,7 +38,11 @@ final class ShardSearch {
     TableAccess search =
         new TableAccess(rows.table().relation(""), key, access.conditions(), Long.MAX_VALUE, null);
     ShardRows shards = ShardRows.of(transaction, rows, search, ShardWork.NONE, context);
-    return shards.left().isEmpty() && shards.begin(range) ? new ShardSearch(shards, keysOf) : null;
+    if (!shards.left().isEmpty()) {
+      return null;
+    }
+    shards.begin(range);
+    return new ShardSearch(shards, keysOf);
   }
 
   /// Returns more keys, as points; none when there are no more. They are in order, whichever shard

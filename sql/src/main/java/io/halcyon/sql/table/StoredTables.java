@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.DoublePredicate;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,9 @@ public final class StoredTables implements Tables {
 
   /// For fewer rows shards are not asked to evaluate anything, unless they have to be searched for.
   private static final int SHARD_ROWS_MIN = 5_000;
+
+  /// What a row costs that a shard evaluates, of one that comes to the router in a page.
+  private static final double SHARD_ROW_COST = 1.0 / 16;
 
   private static final double START_COST = 10;
   private static final double SHARD_COST = 20;
@@ -143,9 +147,10 @@ public final class StoredTables implements Tables {
       TableAccess access) {
     boolean holds = amount.holds();
     double cost =
-        START_COST
-            + (match.oneShard() ? 0 : SHARD_COST)
-            + amount.read() * (holds ? 1 : 1 + ROW_FETCH_COST);
+        START_COST + (match.oneShard() ? 0 : SHARD_COST) + amount.read() * entryCost(holds);
+    boolean shardsHelp = holds && access.lock() == null && !match.unique();
+    double atShards = shardsHelp ? Math.max(0, amount.read() - EntrySource.LONG_ROWS) : 0;
+    double inAnyOrder = cost - atShards * (1 - SHARD_ROW_COST);
     String name;
     if (index.index().primary() && match.unbounded()) {
       name = "Seq Scan";
@@ -168,6 +173,7 @@ public final class StoredTables implements Tables {
                 reverse,
                 amount.rows(),
                 reverse ? cost * 1.01 : cost,
+                reverse ? cost * 1.01 : inAnyOrder,
                 ordering,
                 apart,
                 match.oneShard(),
@@ -175,6 +181,11 @@ public final class StoredTables implements Tables {
                 Long.MAX_VALUE));
       }
     }
+  }
+
+  /// @param holds whether an entry has all that is needed of its row
+  static double entryCost(boolean holds) {
+    return holds ? 1 : 1 + ROW_FETCH_COST;
   }
 
   /// Returns how many entries are read.
@@ -289,6 +300,13 @@ public final class StoredTables implements Tables {
     return open(access, path, ShardWork.NONE, context);
   }
 
+  @Override
+  public BatchSource openWhile(
+      TableAccess access, AccessPath path, DoublePredicate goesOn, EvaluationContext context) {
+    BatchSource rows = open(access, path, context);
+    return rows instanceof RowSource paged ? paged.onlyWhile(goesOn) : rows;
+  }
+
   /// Hands out all rows of a table.
   public void forEach(int table, EvaluationContext context, Consumer<Batch> taker) {
     TableLayout layout = layouts.apply(table);
@@ -352,6 +370,7 @@ public final class StoredTables implements Tables {
     int rowsEach = exact ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
     List<KeyRange> inOrder = path.reverse() ? ranges.reversed() : ranges;
     boolean named = index.index().primary() && match.unique() && ranges.size() <= access.rowsMax();
+    boolean inAnyOrder = path.ordering().isEmpty() && path.rowsEach() == Long.MAX_VALUE;
     if (asked != null && !asked.namedOnly() && (!named || sorter != null)) {
       Manner manner = new Manner(path.reverse(), Math.max(rowsMax, SPARE_ROWS), rowsEach);
       EntrySource none = new EntrySource(transaction, List.of(), manner, null);
@@ -360,9 +379,12 @@ public final class StoredTables implements Tables {
           asked.policy() == LockWait.SKIP ? aside.apply(layout.table().id()) : null;
       StorageTransaction searching = apart == null ? transaction : apart;
       EntrySource entries = new EntrySource(searching, inOrder, manner, null);
-      BatchSource found =
+      RowSource found =
           new RowSource(searching, layout, index.entries(), entries, access, context)
               .asCandidates();
+      if (wanted == Long.MAX_VALUE && inAnyOrder) {
+        found = found.withShards(ShardWork.NONE);
+      }
       return new LockedInTurn(
           sorter == null ? found : sorter.apply(found), locker, access.rowsMax(), apart);
     }
@@ -375,10 +397,7 @@ public final class StoredTables implements Tables {
     RowSource rows =
         new RowSource(
             transaction, layout, index.entries(), entries, lockedAsFound(access), context);
-    boolean many =
-        (access.rowsMax() > SHARD_ROWS_MIN || !exact)
-            && path.ordering().isEmpty()
-            && path.rowsEach() == Long.MAX_VALUE;
-    return many ? rows.withShards(work) : rows;
+    boolean many = access.rowsMax() > SHARD_ROWS_MIN || !exact;
+    return many && inAnyOrder ? rows.withShards(work) : rows;
   }
 }

@@ -21,7 +21,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -148,6 +150,7 @@ final class InMemoryStorage implements Storage {
     private final Savepoints<NavigableMap<byte[], byte[]>> savepoints = new Savepoints<>();
     // Some may be younger than the snapshot.
     private final List<byte[]> deleted = new ArrayList<>();
+    private final NavigableSet<byte[]> written = new TreeSet<>(Arrays::compareUnsigned);
     private boolean exclusive;
 
     /// @param sees false for one that only locks
@@ -216,6 +219,7 @@ final class InMemoryStorage implements Storage {
         if (keys.size() == limit) {
           return new ScanPage(keys, values, true);
         }
+        rowsRead.incrementAndGet();
         keys.add(entry.getKey());
         values.add(entry.getValue());
       }
@@ -257,12 +261,15 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public @Nullable ShardScan scanAtShards(
+    public byte[] knownToShardsUpTo(byte[] start, byte[] end) {
+      byte[] first = evaluates ? written.ceiling(start) : start;
+      return first == null || Arrays.compareUnsigned(first, end) > 0 ? end : first;
+    }
+
+    @Override
+    public ShardScan scanAtShards(
         byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment) {
-      if (!evaluates) {
-        return null;
-      }
-      NavigableMap<byte[], byte[]> left = new TreeMap<>(now.subMap(start, end));
+      NavigableMap<byte[], byte[]> left = new TreeMap<>(base.subMap(start, end));
       return new ShardScan() {
         @Override
         public byte @Nullable [] next() {
@@ -318,6 +325,7 @@ final class InMemoryStorage implements Storage {
     @Override
     public void put(byte[] key, byte[] value) {
       now.put(key, value);
+      written.add(key);
     }
 
     @Override
@@ -329,6 +337,7 @@ final class InMemoryStorage implements Storage {
     public void delete(byte[] key) {
       now.remove(key);
       deleted.add(key);
+      written.add(key);
     }
 
     @Override

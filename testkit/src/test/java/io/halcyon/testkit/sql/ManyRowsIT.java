@@ -156,6 +156,29 @@ class ManyRowsIT {
     }
   }
 
+  /// Shards read what lies between its own writes; all of that counts as read.
+  @Test
+  void aTransactionThatHasWrittenSumsUpALongTableAndLosesToAChangeOfIt() throws Exception {
+    try (Connection connection = connect();
+        Connection other = connect()) {
+      load(connection, "summed", () -> {});
+      connection.commit();
+      ask(connection, "delete from summed where id in (7000, 20000)");
+      ask(connection, "update summed set part = part + 5 where id = 14000");
+      ask(connection, "insert into summed values (40000, 1, 1)");
+
+      assertThat(ask(connection, "select count(*), sum(part) from summed"))
+          .containsExactly("29999,1485006");
+      assertThat(ask(connection, "select id from summed where part + n = 5 order by id limit 1"))
+          .containsExactly("14000");
+
+      // Each reads what the other writes.
+      ask(other, "update summed set n = (select n from summed where id = 14000) where id = 17500");
+      assertThatThrownBy(connection::commit).hasFieldOrPropertyWithValue("SQLState", "40001");
+      ask(other, "drop table summed");
+    }
+  }
+
   @Test
   void aLoadInThePlaceOfAnEmptyTableLosesNoRowOfOthers() throws Exception {
     int many = 101_500;

@@ -202,9 +202,9 @@ public final class Coordinator {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Returns whether the transaction has written any key of a span.
-  public boolean writesIn(Span span) {
-    return desk.attempt().writes().anyIn(span);
+  /// Returns the least key of a span that the transaction has written; null if there is none.
+  public @Nullable Key firstWrittenIn(Span span) {
+    return desk.attempt().writes().firstIn(span);
   }
 
   /// Returns the keys that the attempt has read and written, which the next one would lock. None if

@@ -12,8 +12,8 @@ import io.halcyon.txn.record.Version;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,8 @@ final class ReadTask {
 
   private final Desk desk;
   private final Pusher pusher;
-  private final Map<Key, Row> found = new HashMap<>();
+  // In the order in which they came: runs that are sorted already.
+  private final Map<Key, Row> found = new LinkedHashMap<>();
   private final Deque<Piece> unsent = new ArrayDeque<>();
   // Of the scan under way: what each shard has not told yet.
   private Map<ShardId, @Nullable Span> rests = new LinkedHashMap<>();
@@ -136,8 +137,11 @@ final class ReadTask {
     scanOn(turn, scan, rest);
   }
 
+  /// Asks for the rows that the transaction has deleted, too; but not for all of a long range with
+  /// each of its pages. Where they are dense, each round reads about as many as all before it.
   private Piece piece(ShardId shard, Span span, int rows, boolean reverse) {
-    int deleted = desk.attempt().writes().deletedIn(span);
+    long near = (long) rows + SCAN_ROWS_SPARE + found.size();
+    int deleted = desk.attempt().writes().deletedIn(span, reverse, near);
     int limit = (int) Math.min(Integer.MAX_VALUE, (long) rows + deleted);
     return new Piece(shard, List.of(span), limit, reverse);
   }
@@ -149,7 +153,7 @@ final class ReadTask {
         turn,
         next -> {
           Span covered = covered(scan, rest);
-          List<Row> rows = merged(covered, scan.reverse());
+          List<Row> rows = merged(covered, scan);
           boolean enough = rows.size() >= scan.limit() || fitting(rows, scan) < rows.size();
           if (enough || covered.equals(scan.span())) {
             answerScan(next, scan, covered, rows);
@@ -189,13 +193,16 @@ final class ReadTask {
     return new Span(start, end);
   }
 
-  private List<Row> merged(Span covered, boolean reverse) {
+  private List<Row> merged(Span covered, Statement.Scan scan) {
+    Comparator<Row> ascending = Comparator.comparing(Row::key);
     List<Row> rows =
         found.values().stream()
             // A range of a single key is read as a point, whose row may say that it is absent.
             .filter(row -> row.version().exists() && covered.contains(row.key()))
+            .sorted(scan.reverse() ? ascending.reversed() : ascending)
             .toList();
-    return desk.attempt().writes().over(rows, covered, desk.attempt().readAt(), reverse);
+    Attempt attempt = desk.attempt();
+    return attempt.writes().over(rows, covered, attempt.readAt(), scan.reverse(), scan.limit());
   }
 
   private void answerScan(Turn turn, Statement.Scan scan, Span covered, List<Row> rows) {
@@ -236,7 +243,9 @@ final class ReadTask {
     Map<ShardId, List<Span>> byShard = new LinkedHashMap<>();
     int deleted = 0;
     for (Span span : ranges.spans()) {
-      deleted = Math.max(deleted, writes.deletedIn(span));
+      if (ranges.limitEach() < Integer.MAX_VALUE) {
+        deleted = Math.max(deleted, writes.deletedIn(span, false, Long.MAX_VALUE));
+      }
       for (ShardId shard : desk.routing().shardsOf(span)) {
         byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(span);
       }
@@ -277,13 +286,9 @@ final class ReadTask {
       }
       Span read = unread == null ? span : span.without(unread);
       List<Row> of = within(told, read);
-      if (writes.anyIn(read)) {
-        of = writes.over(of, read, at, ranges.reverse());
-      } else if (ranges.reverse()) {
-        of = of.reversed();
-      }
-      if (of.size() >= ranges.limitEach()) {
-        of = of.subList(0, ranges.limitEach());
+      of = ranges.reverse() ? of.reversed() : of;
+      of = writes.over(of, read, at, ranges.reverse(), ranges.limitEach());
+      if (of.size() == ranges.limitEach()) {
         read = upTo(read, of.getLast().key(), ranges.reverse());
       } else if (unread != null) {
         rest.add(unread);

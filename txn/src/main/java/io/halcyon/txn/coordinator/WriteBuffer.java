@@ -7,7 +7,6 @@ import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -130,37 +129,58 @@ final class WriteBuffer {
     return writes.get(key);
   }
 
-  /// Returns how many keys of `span` are deleted here: so many rows of a limited scan may vanish.
-  int deletedIn(Span span) {
-    return (int) within(span).values().stream().filter(version -> !version.exists()).count();
-  }
-
-  boolean anyIn(Span span) {
-    return !within(span).isEmpty();
-  }
-
-  private NavigableMap<Key, Version> within(Span span) {
-    Key end = span.end();
-    return end == null
-        ? writes.tailMap(span.start(), true)
-        : writes.subMap(span.start(), true, end, false);
-  }
-
-  /// Returns rows of `covered` as they are with the own writes.
-  ///
-  /// @param at the timestamp that own writes are shown with
-  List<Row> over(List<Row> rows, Span covered, long at, boolean reverse) {
-    Comparator<Key> order = reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
-    TreeMap<Key, Row> merged = new TreeMap<>(order);
-    rows.forEach(row -> merged.put(row.key(), row));
-    Map<Key, Version> own = new HashMap<>(within(covered));
-    own.forEach((key, version) -> {
-      if (version.exists()) {
-        merged.put(key, new Row(key, new Version(at, version.value())));
-      } else {
-        merged.remove(key);
+  /// Returns how many of the first `most` writes in `span` are deletions: so many rows of a limited
+  /// scan may vanish.
+  int deletedIn(Span span, boolean reverse, long most) {
+    int deleted = 0;
+    long seen = 0;
+    for (Version version : within(span, reverse).values()) {
+      if (seen++ == most) {
+        break;
       }
-    });
-    return List.copyOf(merged.values());
+      deleted += version.exists() ? 0 : 1;
+    }
+    return deleted;
+  }
+
+  /// Returns the least key of `span` that is written; null if none is.
+  @Nullable Key firstIn(Span span) {
+    Key key = writes.ceilingKey(span.start());
+    return key != null && span.contains(key) ? key : null;
+  }
+
+  private NavigableMap<Key, Version> within(Span span, boolean reverse) {
+    Key end = span.end();
+    NavigableMap<Key, Version> within =
+        end == null
+            ? writes.tailMap(span.start(), true)
+            : writes.subMap(span.start(), true, end, false);
+    return reverse ? within.descendingMap() : within;
+  }
+
+  /// Returns the first `limit` rows of `covered` as they are with the own writes. Writes behind
+  /// these are not looked at: a range is read in many pages.
+  ///
+  /// @param rows all that shards have of it, in the order of the scan
+  /// @param at the timestamp that own writes are shown with
+  List<Row> over(List<Row> rows, Span covered, long at, boolean reverse, int limit) {
+    Comparator<Key> order = reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
+    List<Row> merged = new ArrayList<>();
+    int next = 0;
+    for (Map.Entry<Key, Version> own : within(covered, reverse).entrySet()) {
+      if (merged.size() >= limit) {
+        break;
+      }
+      for (; next < rows.size() && order.compare(rows.get(next).key(), own.getKey()) <= 0; next++) {
+        if (!rows.get(next).key().equals(own.getKey())) {
+          merged.add(rows.get(next));
+        }
+      }
+      if (own.getValue().exists()) {
+        merged.add(new Row(own.getKey(), new Version(at, own.getValue().value())));
+      }
+    }
+    merged.addAll(rows.subList(next, rows.size()));
+    return merged.size() > limit ? merged.subList(0, limit) : merged;
   }
 }

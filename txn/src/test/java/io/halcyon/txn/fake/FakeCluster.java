@@ -33,6 +33,7 @@ public final class FakeCluster implements Routing {
     private final List<Answer> answers = new ArrayList<>();
     private final Map<Class<?>, Integer> sent = new LinkedHashMap<>();
     private int sendsLeft = Integer.MAX_VALUE;
+    private int rowsReceived;
     private boolean dead;
 
     private Session(Coordinator coordinator) {
@@ -70,6 +71,11 @@ public final class FakeCluster implements Routing {
     /// Returns how many requests of a kind were sent.
     public int sent(Class<? extends Request> kind) {
       return sent.getOrDefault(kind, 0);
+    }
+
+    /// Returns how many rows shards have answered reads with.
+    public int rowsReceived() {
+      return rowsReceived;
     }
 
     public int sentInAll() {
@@ -203,6 +209,9 @@ public final class FakeCluster implements Routing {
           Response response = entry.getValue().answer(call);
           Caller caller = waiting.remove(new Place(entry.getKey(), call));
           if (caller != null && response != null && !caller.session.dead) {
+            if (response instanceof Response.Rows rows) {
+              caller.session.rowsReceived += rows.rows().size();
+            }
             Input answered = new Input.Answered(caller.call, response);
             caller.session.run(caller.session.coordinator.step(answered, millis));
           }
