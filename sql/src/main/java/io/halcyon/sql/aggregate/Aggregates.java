@@ -5,13 +5,16 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.kernel.Intervals;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Order;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Finds what an aggregate does: the entrance of the package.
@@ -39,6 +42,12 @@ public final class Aggregates {
           Map.entry("corr", Regression.Result.CORRELATION),
           Map.entry("covar_pop", Regression.Result.COVARIANCE_POPULATION),
           Map.entry("covar_samp", Regression.Result.COVARIANCE_SAMPLE));
+
+  private static final Set<String> MERGING =
+      Set.of("count", "min", "max", "bool_and", "bool_or", "every", "bit_and", "bit_or", "bit_xor");
+  private static final Set<String> MERGING_IF_EXACT =
+      Set.of(
+          "sum", "avg", "var_pop", "var_samp", "variance", "stddev_pop", "stddev_samp", "stddev");
 
   private Aggregates() {}
 
@@ -162,6 +171,16 @@ public final class Aggregates {
       case '|' -> a | b;
       default -> a ^ b;
     };
+  }
+
+  /// Returns whether an aggregate gives exactly the same however its rows are parted among states
+  /// that are then merged. Sums of floats do not.
+  public static boolean merges(Function function, List<SqlType> arguments) {
+    String name = function.name();
+    return MERGING.contains(name)
+        || (MERGING_IF_EXACT.contains(name)
+            && arguments.getFirst().carrier() != Carrier.DOUBLE
+            && !arguments.getFirst().equals(Types.INTERVAL));
   }
 
   /// Returns whether an aggregate's state has all of its rows.

@@ -105,10 +105,13 @@ public sealed interface BoundQuery {
     /// then immutable.
     public static final class Definition {
       private final BoundQuery query;
+      private final @Nullable Boolean materialized;
       private int references;
 
-      Definition(BoundQuery query) {
+      /// @param materialized null if nothing is said of it
+      Definition(BoundQuery query, @Nullable Boolean materialized) {
         this.query = query;
+        this.materialized = materialized;
       }
 
       public BoundQuery query() {
@@ -121,9 +124,19 @@ public sealed interface BoundQuery {
 
       /// Returns the same table with another query.
       Definition with(BoundQuery changed) {
-        Definition table = new Definition(changed);
+        Definition table = new Definition(changed, materialized);
         table.references = references;
         return table;
+      }
+
+      /// Returns whether it is `MATERIALIZED`: no condition from outside is checked within.
+      public boolean fenced() {
+        return Boolean.TRUE.equals(materialized);
+      }
+
+      /// Returns whether it is as if its query stood wherever it is read.
+      public boolean inlined() {
+        return !fenced() && (references == 1 || (materialized != null && Repeatable.is(query)));
       }
 
       /// Returns how often it is read in the text.

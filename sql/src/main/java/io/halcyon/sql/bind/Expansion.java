@@ -6,6 +6,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.IdentityHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Bounds the size that a statement has when all is written out. Views, `BETWEEN`, `IN` and the
 /// tables of a `WITH` repeat what they stand for; nested, a few lines are billions of parts.
@@ -41,10 +42,10 @@ final class Expansion {
   }
 
   /// Binds a table of a `WITH`; the tables that it reads count where it is read.
-  CommonTable.Definition define(Supplier<BoundQuery> binding) {
+  CommonTable.Definition define(@Nullable Boolean materialized, Supplier<BoundQuery> binding) {
     long sharedBefore = shared;
     long before = parts();
-    CommonTable.Definition table = new CommonTable.Definition(binding.get());
+    CommonTable.Definition table = new CommonTable.Definition(binding.get(), materialized);
     tables.put(table, parts() - before);
     shared = sharedBefore;
     return table;

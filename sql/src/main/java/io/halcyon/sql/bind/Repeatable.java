@@ -17,7 +17,7 @@ public final class Repeatable {
     };
   }
 
-  private static boolean is(BoundExpression expression) {
+  public static boolean is(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.Subquery subquery -> is(subquery.query());
       case BoundExpression.Call call

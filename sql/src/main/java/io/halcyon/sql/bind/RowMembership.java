@@ -1,16 +1,21 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Functions;
+import io.halcyon.sql.function.Operator;
+import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// `(a, b) IN (SELECT …)`: whether a row is among those of a query, which are first made an array.
 /// Stateless.
-final class RowMembership {
+public final class RowMembership {
   private static final SqlType ROWS = Objects.requireNonNull(Types.arrayOf(Types.RECORD));
   private static final Function MEMBER =
       Function.internal(
@@ -37,5 +42,35 @@ final class RowMembership {
             at, ROWS, -1, BoundExpression.Subquery.SubqueryKind.ARRAY, rows);
     return new BoundExpression.Call(
         at, MEMBER, Types.BOOL, -1, List.of(RowFields.row(left, at), array), false);
+  }
+
+  /// Returns what follows from such a condition for its first field, which an index may serve: `a
+  /// IN (SELECT …)`. Null if it is another condition, or its query must not be run twice.
+  public static BoundExpression.@Nullable QuantifiedArray ofFirstField(BoundExpression condition) {
+    if (!(condition instanceof BoundExpression.Call(var at, var function, _, _, var operands, _)
+        && function.equals(MEMBER)
+        && operands.getFirst() instanceof BoundExpression.RowConstructor row
+        && operands.getLast() instanceof BoundExpression.Subquery(_, _, _, var kind, var query)
+        && query instanceof BoundQuery.Project(var input, _, var made)
+        && made.getFirst() instanceof BoundExpression.RowConstructor found
+        && Repeatable.is(input))) {
+      return null;
+    }
+    SqlType type = row.fields().getFirst().type();
+    SqlType array = type.isArray() ? null : Types.arrayOf(type);
+    Operator equality = Operators.exact("=", type, type);
+    Function equal = equality == null ? null : Functions.find(equality.function());
+    if (array == null || equal == null) {
+      return null;
+    }
+    BoundQuery firsts =
+        new BoundQuery.Project(
+            input, List.of(new OutputColumn("", type, -1)), List.of(found.fields().getFirst()));
+    return new BoundExpression.QuantifiedArray(
+        at,
+        equal,
+        false,
+        row.fields().getFirst(),
+        new BoundExpression.Subquery(at, array, -1, kind, firsts));
   }
 }

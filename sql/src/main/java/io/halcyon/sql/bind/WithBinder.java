@@ -42,7 +42,7 @@ final class WithBinder {
         requireOutermost(outermost, table);
         BoundQuery.Changed changed = changed(table, change, known);
         List<OutputColumn> columns = named(changed.columns(), table);
-        known = known.with(table.name(), new CommonTable.Definition(changed), columns, 0);
+        known = known.with(table.name(), new CommonTable.Definition(changed, null), columns, 0);
         continue;
       }
       Query query = (Query) table.statement();
@@ -56,10 +56,12 @@ final class WithBinder {
               && query.with() == null;
       CommonTables before = known;
       CommonTable.Definition bound =
-          context.expansion.define(() ->
-              recursive
-                  ? recursion(table, query, before, outer)
-                  : queries.bodyWith(query, before, outer));
+          context.expansion.define(
+              table.materialized(),
+              () ->
+                  recursive
+                      ? recursion(table, query, before, outer)
+                      : queries.bodyWith(query, before, outer));
       List<OutputColumn> columns = named(bound.query().columns(), table);
       int depth = outer == null ? 0 : outer.depth() + 1;
       known = known.with(table.name(), bound, columns, depth);

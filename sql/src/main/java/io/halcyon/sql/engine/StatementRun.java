@@ -26,8 +26,8 @@ record StatementRun(
     boolean alone) {
   Rows run(PreparedStatement statement, @Nullable Object[] parameters, MemoryBudget budget) {
     PlanRecorder recorder =
-        statement.meaning() instanceof PreparedStatement.OfExplain
-            ? new PlanRecorder(engine.clock()::monotonicNanos)
+        statement.meaning() instanceof PreparedStatement.OfExplain explain
+            ? new PlanRecorder(engine.clock()::monotonicNanos, explain.options().analyze())
             : null;
     Executor executor = now.executor(budget, recorder);
     List<@Nullable Object> values = new ArrayList<>();

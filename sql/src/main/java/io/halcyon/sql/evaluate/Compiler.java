@@ -3,6 +3,7 @@ package io.halcyon.sql.evaluate;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.kernel.CallTypes;
 import io.halcyon.sql.kernel.Kernel;
@@ -110,7 +111,11 @@ final class Compiler {
     SqlType left = quantified.left().type();
     SqlType element = Types.elementOf(quantified.array().type());
     boolean alike = left.equals(element) || (left.isInteger() && element.isInteger());
-    boolean equal = Operators.isEquality(quantified.function().id()) && alike;
+    Operator operator = Operators.ofFunction(quantified.function().id());
+    boolean membership =
+        quantified.all()
+            ? operator != null && operator.symbol().equals("<>") && isEquality(operator.negator())
+            : Operators.isEquality(quantified.function().id());
     return new QuantifiedNode(
         compile(quantified.left()),
         compile(quantified.array()),
@@ -118,7 +123,12 @@ final class Compiler {
         element.carrier(),
         quantified.function().strict(),
         quantified.all(),
-        equal && !quantified.all() ? new Members(left) : null);
+        membership && alike ? new Members(left) : null);
+  }
+
+  private static boolean isEquality(int operatorId) {
+    Operator operator = Operators.find(operatorId);
+    return operator != null && Operators.isEquality(operator.function());
   }
 
   private Node rowComparison(BoundExpression.RowComparison rows) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `left operator ANY|ALL (array)`.
 ///
-/// @param members finds the elements that are equal, if that is what is asked; else null
+/// @param members finds the elements that are equal, if `= ANY` or `<> ALL` is asked; else null
 record QuantifiedNode(
     Node left,
     Node array,
@@ -51,7 +51,8 @@ record QuantifiedNode(
     Object value =
         members != null && (shared || Members.worthwhile(elements)) ? lefts.get(row) : null;
     if (members != null && value != null) {
-      return members.has(elements, value);
+      Boolean has = members.has(elements, value);
+      return has == null ? null : has != all;
     }
     VectorBuilder builder = new VectorBuilder(element, count);
     int[] same = new int[count];

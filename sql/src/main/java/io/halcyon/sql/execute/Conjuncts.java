@@ -88,6 +88,14 @@ final class Conjuncts {
     return found;
   }
 
+  /// Returns whether one expression looks at the left of a join alone, and another at its right.
+  static boolean areApart(BoundExpression left, BoundExpression right, int leftWidth) {
+    BitSet ofLeft = columns(left);
+    return !ofLeft.isEmpty()
+        && ofLeft.nextSetBit(leftWidth) < 0
+        && columns(right).nextSetBit(0) >= leftWidth;
+  }
+
   /// Returns whether an expression stays small with others in the place of the row's columns.
   /// Through queries that each use a column of the next one twice, it would double each time.
   static boolean substitutable(BoundExpression expression, List<BoundExpression> replacements) {

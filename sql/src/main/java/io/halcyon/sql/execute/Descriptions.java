@@ -51,6 +51,7 @@ final class Descriptions {
               rows);
       case BoundQuery.CommonTable table
           when table.definition().references() > 1
+              && !table.definition().inlined()
               && !(table.definition().query() instanceof BoundQuery.Changed) ->
           to.describe("CTE Scan", rows);
       case BoundQuery.Changed changed -> to.describe("CTE Scan on " + changed.name(), rows);

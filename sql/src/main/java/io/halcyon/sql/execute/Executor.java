@@ -27,7 +27,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final IdentityHashMap<BoundQuery.Working, List<Batch>> working = new IdentityHashMap<>();
   private final Subplans subplans = new Subplans(this, () -> !working.isEmpty());
 
-  private final @Nullable PlanRecorder recorder;
+  private @Nullable PlanRecorder recorder;
   private ChangedRows changes =
       changed -> {
         throw new IllegalStateException("a query that changes rows: " + changed.name());
@@ -140,6 +140,17 @@ public final class Executor implements EvaluationContext.Subqueries {
     return recorder;
   }
 
+  /// Returns what is read in order to plan, which no plan shows; null if only a plan is wanted.
+  <T> @Nullable T aside(Supplier<@Nullable T> reading) {
+    PlanRecorder to = recorder;
+    recorder = null;
+    try {
+      return to == null || to.runs() ? reading.get() : null;
+    } finally {
+      recorder = to;
+    }
+  }
+
   Opened open(BoundQuery query, Request request, EvaluationContext context) {
     BoundQuery postponed = query instanceof BoundQuery.Sort sort ? Effects.postponed(sort) : null;
     if (postponed != null) {
@@ -186,7 +197,7 @@ public final class Executor implements EvaluationContext.Subqueries {
       case BoundQuery.Scan scan -> new TableScans(this).open(scan, request, null, context);
       case BoundQuery.Join join -> new Joins(this, context).open(join, request);
       case BoundQuery.Filter filter -> new Filters(this, context).open(filter, request);
-      case BoundQuery.Project project -> project(project, request, context);
+      case BoundQuery.Project project -> new Projections(this, context).open(project, request);
       case BoundQuery.Group group -> group(group, request, context);
       case BoundQuery.GroupingSets group -> groupingSets(group, request, context);
       case BoundQuery.Windows windows -> windows(windows, request, context);
@@ -226,46 +237,6 @@ public final class Executor implements EvaluationContext.Subqueries {
     return source;
   }
 
-  private Opened project(BoundQuery.Project project, Request request, EvaluationContext context) {
-    List<BoundExpression> expressions = project.expressions();
-    int inputWidth = project.input().columns().size();
-    List<BoundExpression> moved = new ArrayList<>();
-    List<BoundExpression> kept = new ArrayList<>();
-    BitSet needed = new BitSet();
-    for (BoundExpression condition : request.conditions()) {
-      BitSet outputs = Conjuncts.columns(condition);
-      if (outputs.stream().allMatch(i -> Conjuncts.movable(expressions.get(i)))
-          && Conjuncts.substitutable(condition, expressions)) {
-        BoundExpression below = Conjuncts.substitute(condition, expressions::get);
-        moved.add(below);
-        Conjuncts.columns(below, needed);
-      } else {
-        kept.add(condition);
-      }
-    }
-    expressions.forEach(expression -> Conjuncts.columns(expression, needed));
-    List<SortKey> order = Paths.below(request.order(), expressions);
-    Request below = new Request(moved, needed, order, request.rowsMax(), request.rowsEach());
-    if (!kept.isEmpty() || request.order().size() != order.size()) {
-      below = below.withRowsMax(Long.MAX_VALUE).withRowsEach(Long.MAX_VALUE);
-    }
-    if (kept.isEmpty()) {
-      below = below.ranked(Paths.below(request.ranking(), expressions));
-    }
-    Opened input = open(project.input(), below, context);
-    subPlans(expressions, inputWidth, context);
-    List<CompiledExpression> compiled =
-        Lists.map(expressions, each -> CompiledExpression.folded(each, inputWidth, context));
-    UnaryOperator<Batch> computed =
-        batch ->
-            new Batch(batch.size(), Lists.map(compiled, each -> each.evaluate(batch, context)));
-    UnaryOperator<BatchSource> step =
-        rows -> filtered(Sources.mapped(rows, computed), kept, expressions.size(), context);
-    boolean sorted = input.sorted() && order.size() == request.order().size();
-    return new Opened(
-        Effects.sparing(Sources.sliced(input.rows()), step, expressions, request, sorted), sorted);
-  }
-
   private Opened group(BoundQuery.Group group, Request request, EvaluationContext context) {
     BitSet needed = new BitSet();
     group.keys().forEach(key -> Conjuncts.columns(key, needed));
@@ -285,6 +256,8 @@ public final class Executor implements EvaluationContext.Subqueries {
         kept.add(condition);
       }
     }
+    Ranking first = kept.isEmpty() ? request.ranking() : null;
+    moved = new FirstGroups(this, context).narrowed(group.input(), moved, first, group.keys());
     GroupedScan scan = GroupedScan.of(group, moved);
     BatchSource rows =
         scan == null
@@ -361,20 +334,34 @@ public final class Executor implements EvaluationContext.Subqueries {
   private Opened distinct(
       BoundQuery.Distinct distinct, Request request, EvaluationContext context) {
     int width = distinct.columns().size();
-    Request below = Request.all(width).withConditions(request.conditions());
-    BatchSource input = open(distinct.input(), below, context).rows();
-    List<SqlType> types = distinct.columns().stream().map(OutputColumn::type).toList();
     List<Integer> columns = IntStream.range(0, width).boxed().toList();
+    List<BoundExpression> keys = Lists.map(columns, column -> Conjuncts.column(distinct, column));
+    List<BoundExpression> conditions =
+        new FirstGroups(this, context)
+            .narrowed(distinct.input(), request.conditions(), request.ranking(), keys);
+    BatchSource input =
+        open(distinct.input(), Request.all(width).withConditions(conditions), context).rows();
+    List<SqlType> types = distinct.columns().stream().map(OutputColumn::type).toList();
     return Opened.unsorted(new DistinctSource(input, columns, types, false, memory()));
   }
 
   private Opened distinctOn(
       BoundQuery.DistinctOn distinct, Request request, EvaluationContext context) {
-    BatchSource input = open(distinct.input(), context);
+    // Whole groups can be left out before.
+    Map<Boolean, List<BoundExpression>> early =
+        request.conditions().stream()
+            .collect(
+                Collectors.partitioningBy(each ->
+                    Conjuncts.movable(each)
+                        && Conjuncts.columns(each).stream().allMatch(distinct.keys()::contains)));
+    Request below =
+        Request.all(distinct.columns().size()).withConditions(early.getOrDefault(true, List.of()));
+    BatchSource input = open(distinct.input(), below, context).rows();
     List<SqlType> types =
         distinct.keys().stream().map(i -> distinct.columns().get(i).type()).toList();
     BatchSource first = new DistinctSource(input, distinct.keys(), types, true, memory());
-    return filtered(first, distinct, request, context);
+    return filtered(
+        first, distinct, request.withConditions(early.getOrDefault(false, List.of())), context);
   }
 
   private Opened limit(BoundQuery.Limit limit, Request request, EvaluationContext context) {
@@ -414,10 +401,13 @@ public final class Executor implements EvaluationContext.Subqueries {
   private Opened commonTable(
       BoundQuery.CommonTable table, Request request, EvaluationContext context) {
     BoundQuery.CommonTable.Definition definition = table.definition();
-    if (definition.references() == 1
-        || definition.query() instanceof BoundQuery.Changed
-        || OuterReferences.in(definition.query())) {
+    if (definition.inlined() || definition.query() instanceof BoundQuery.Changed) {
       return open(definition.query(), request, context);
+    }
+    if (definition.references() == 1 || OuterReferences.in(definition.query())) {
+      return definition.fenced()
+          ? filtered(open(definition.query(), context), table, request, context)
+          : open(definition.query(), request, context);
     }
     if (recorder != null && !commonTables.containsKey(definition)) {
       // Known before it runs.

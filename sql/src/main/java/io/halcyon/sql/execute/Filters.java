@@ -4,6 +4,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.OuterReferences;
+import io.halcyon.sql.bind.RowMembership;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.SqlType;
@@ -40,6 +41,10 @@ record Filters(Executor executor, EvaluationContext context) {
       } else {
         (Conjuncts.movable(condition) ? moved : kept).add(condition);
       }
+      BoundExpression narrower = byFirstField(condition, filter.input());
+      if (narrower != null) {
+        moved.add(narrower);
+      }
       Conjuncts.columns(condition, columns);
     }
     for (SemiJoin join : joins) {
@@ -48,7 +53,10 @@ record Filters(Executor executor, EvaluationContext context) {
         moved.add(among);
       }
     }
-    Request below = request.with(moved, columns).ranked(request.ranking());
+    // A view's or a subquery's own come first: those from outside may fail for what they leave out.
+    List<BoundExpression> all = new ArrayList<>(moved);
+    all.addAll(request.conditions());
+    Request below = request.withConditions(List.of()).with(all, columns).ranked(request.ranking());
     if (!kept.isEmpty() || !joins.isEmpty()) {
       below = below.withRowsMax(Long.MAX_VALUE).withRowsEach(Long.MAX_VALUE).ranked(null);
     }
@@ -62,6 +70,20 @@ record Filters(Executor executor, EvaluationContext context) {
     UnaryOperator<BatchSource> step = input -> Executor.filtered(input, kept, width, context);
     return new Opened(
         Effects.sparing(rows.rows(), step, kept, request, rows.sorted()), rows.sorted());
+  }
+
+  /// Returns what an index can make of `(a, b) IN (SELECT …)`, if that has far fewer rows than are
+  /// looked at; else null.
+  @Nullable BoundExpression byFirstField(BoundExpression condition, BoundQuery input) {
+    BoundExpression.QuantifiedArray in = RowMembership.ofFirstField(condition);
+    if (in == null
+        || !Conjuncts.movable(in)
+        || !(in.array() instanceof BoundExpression.Subquery values)) {
+      return null;
+    }
+    double members = Estimates.rows(values.query(), List.of(), executor.tables());
+    double rows = Estimates.rows(input, List.of(), executor.tables());
+    return members <= Math.min(MEMBERS_MAX, rows * Lookups.SHARE) ? in : null;
   }
 
   /// Returns the condition that a row has one of the values that its possible partners have, if

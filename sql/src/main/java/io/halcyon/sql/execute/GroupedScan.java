@@ -3,7 +3,6 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.evaluate.GroupStates;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,8 +31,8 @@ record GroupedScan(
     List<BoundExpression> aggregates = List.copyOf(group.aggregates());
     while (!(input instanceof BoundQuery.Scan)) {
       if (input instanceof BoundQuery.Filter filter) {
-        List<BoundExpression> more = new ArrayList<>(all);
-        more.addAll(Conjuncts.of(filter.condition()));
+        List<BoundExpression> more = Conjuncts.of(filter.condition());
+        more.addAll(all);
         all = more;
         input = filter.input();
       } else if (input instanceof BoundQuery.Project project

@@ -13,8 +13,11 @@ import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Order;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
@@ -31,10 +34,11 @@ import org.jspecify.annotations.Nullable;
 /// | `t LIKE 'ab%c'` | `t >= 'ab'`, `t < 'ac'` |
 /// | `(a, b) > (1, 2)` | `a >= 1` |
 /// | `a = 1 AND b = 2 OR a = 3 AND b = 4` | `a IN (1, 3)`, `b IN (2, 4)` |
+/// | `a > 1 OR a = 1 AND b > 2` | `a >= 1` |
 /// | a date, timestamp or timestamptz compared with another of these | bounds of its own type |
 record Implied(EvaluationContext context) {
   private static final Set<String> COMPARISONS = Set.of("=", "<", "<=", ">", ">=");
-  private static final Set<SqlType> TIMES = Set.of(Types.DATE, Types.TIMESTAMP, Types.TIMESTAMPTZ);
+  static final Set<SqlType> TIMES = Set.of(Types.DATE, Types.TIMESTAMP, Types.TIMESTAMPTZ);
 
   /// Times are converted within some thousand years from now, where nothing overflows.
   private static final long DAYS_MAX = 1_000_000;
@@ -46,7 +50,11 @@ record Implied(EvaluationContext context) {
       switch (known) {
         case Call call when call.arguments().size() == 2 -> ofCall(call, all);
         case BoundExpression.RowComparison rows -> ofRows(rows, all);
-        case BoundExpression.Or(_, var alternatives) -> ofAlternatives(alternatives, all);
+        case BoundExpression.Or(_, var alternatives) -> {
+          ofAlternatives(alternatives, all);
+          outermost(alternatives, ">", all);
+          outermost(alternatives, "<", all);
+        }
         default -> {
           // Nothing follows.
         }
@@ -78,13 +86,37 @@ record Implied(EvaluationContext context) {
     return switch (condition) {
       case BoundExpression.And(_, var operands) -> known(operands);
       case BoundExpression.Or or -> known(or);
+      case BoundExpression.Case choice when choice.operand() == null -> known(choice);
       case Call _, BoundExpression.QuantifiedArray _, BoundExpression.RowComparison _ ->
-          List.of(
-              BoundTrees.replaceChildren(
-                  condition,
-                  operand -> isPlain(operand) && isOfRun(operand) ? value(operand) : operand));
+          List.of(BoundTrees.replaceChildren(condition, this::operand));
       default -> List.of(condition);
     };
+  }
+
+  /// Of `CASE WHEN $1 IS NULL THEN true ELSE a = $1 END`, a filter that may be left out.
+  private @Nullable List<BoundExpression> known(BoundExpression.Case choice) {
+    for (BoundExpression.When when : choice.whens()) {
+      if (!isPlain(when.condition())) {
+        return List.of(choice);
+      }
+      if (Boolean.TRUE.equals(value(when.condition()).value())) {
+        return known(when.result());
+      }
+    }
+    return known(choice.otherwise());
+  }
+
+  /// `a = coalesce($1, a)` is such a filter, too.
+  private BoundExpression operand(BoundExpression operand) {
+    if (isPlain(operand)) {
+      return isOfRun(operand) ? value(operand) : operand;
+    }
+    if (operand instanceof BoundExpression.Coalesce choice
+        && isPlain(choice.operands().getFirst())) {
+      Constant first = value(choice.operands().getFirst());
+      return first.value() == null ? operand : first;
+    }
+    return operand;
   }
 
   private @Nullable List<BoundExpression> known(BoundExpression.Or or) {
@@ -252,6 +284,54 @@ record Implied(EvaluationContext context) {
     }
   }
 
+  /// Adds the outermost of the bounds that all alternatives have for a column from one side.
+  ///
+  /// @param side `>` or `<`
+  private void outermost(
+      List<BoundExpression> alternatives, String side, List<BoundExpression> all) {
+    for (BoundExpression first : Conjuncts.of(alternatives.getFirst())) {
+      if (!(first instanceof Call model) || bound(model, model, side) == null) {
+        continue;
+      }
+      List<Constant> values = new ArrayList<>();
+      for (BoundExpression alternative : alternatives) {
+        Conjuncts.of(alternative).stream()
+            .map(each -> bound(each, model, side))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .ifPresent(values::add);
+      }
+      if (values.size() == alternatives.size()) {
+        Comparator<Constant> order =
+            Comparator.comparing(Constant::value, Order.of(values.getFirst().type()));
+        Constant last = Collections.min(values, side.equals(">") ? order : order.reversed());
+        compare(model.arguments().getFirst(), side + "=", last, all);
+      }
+    }
+  }
+
+  /// Returns the value by which a condition bounds a column from one side, if another one compares
+  /// the same column with the same type.
+  private @Nullable Constant bound(BoundExpression condition, Call model, String side) {
+    if (!(condition instanceof Call call)) {
+      return null;
+    }
+    String symbol = symbol(call.function());
+    if (symbol == null || !(symbol.equals("=") || symbol.startsWith(side))) {
+      return null;
+    }
+    BoundExpression column = call.arguments().getFirst();
+    BoundExpression other = call.arguments().getLast();
+    boolean alike =
+        isColumn(column)
+            && column.equals(model.arguments().getFirst())
+            && other.type().equals(model.arguments().getLast().type())
+            && Joins.comparable(column.type(), other.type())
+            && Order.exists(other.type());
+    Constant value = alike && isPlain(other) ? value(other) : null;
+    return value == null || value.value() == null ? null : value;
+  }
+
   private static boolean isColumn(BoundExpression subject) {
     return subject instanceof BoundExpression.Column
         || (subject instanceof BoundExpression.Relabel relabel && isColumn(relabel.operand()));
@@ -272,13 +352,13 @@ record Implied(EvaluationContext context) {
   }
 
   /// Returns the operator of a function that compares; null for any other.
-  private static @Nullable String symbol(Function function) {
+  static @Nullable String symbol(Function function) {
     Operator operator = Operators.ofFunction(function.id());
     return operator != null && COMPARISONS.contains(operator.symbol()) ? operator.symbol() : null;
   }
 
   /// Adds a comparison, if there is one for just these types.
-  private static void compare(
+  static void compare(
       BoundExpression left, String symbol, BoundExpression right, List<BoundExpression> all) {
     Operator operator = Operators.exact(symbol, left.type(), right.type());
     Function function = operator == null ? null : Functions.find(operator.function());

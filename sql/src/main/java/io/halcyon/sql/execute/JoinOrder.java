@@ -18,9 +18,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Joins any number of inputs all of whose conditions must be met, in an order of its own: the
-/// smallest first, then always the smallest that an equality connects with what is there. But if
-/// only the first rows in the order of one table are wanted, that may come first. Serves one join.
+/// smallest first, then always the smallest that an equality, or else another condition, connects
+/// with what is there. But if only the first rows in the order of one table are wanted, that may
+/// come first. Serves one join.
 final class JoinOrder {
+  // By these an input's rows are multiplied, so that it comes later.
+  private static final double WITHOUT_EQUALITY = 1e9;
+  private static final double UNCONNECTED = 1e18;
+
   private final Executor executor;
   private final Joins joins;
   private final EvaluationContext context;
@@ -181,11 +186,16 @@ final class JoinOrder {
     Input best = left.getFirst();
     double least = Double.MAX_VALUE;
     for (Input input : left) {
-      boolean connected = false;
+      double distance = UNCONNECTED;
       for (BoundExpression condition : between) {
-        connected |= connects(condition, current, input);
+        if (connects(condition, current, input)) {
+          boolean equality =
+              condition instanceof BoundExpression.Call call
+                  && Operators.isEquality(call.function().id());
+          distance = Math.min(distance, equality ? 1 : WITHOUT_EQUALITY);
+        }
       }
-      double rows = rows(input) * (connected ? 1 : 1e9);
+      double rows = rows(input) * distance;
       if (rows < least) {
         least = rows;
         best = input;
@@ -195,10 +205,6 @@ final class JoinOrder {
   }
 
   private static boolean connects(BoundExpression condition, Current current, Input input) {
-    if (!(condition instanceof BoundExpression.Call call)
-        || !Operators.isEquality(call.function().id())) {
-      return false;
-    }
     BitSet columns = Conjuncts.columns(condition);
     BitSet ofInput = new BitSet();
     ofInput.set(input.first(), input.end());

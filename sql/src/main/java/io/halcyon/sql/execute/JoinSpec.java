@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param leftKeys over the left, equal to `rightKeys` over the right; perhaps none
 /// @param keyTypes of the keys
 /// @param residual over both; null for none
+/// @param partners what of the residual tells the candidates; null if there are keys, or nothing
+///   does
 record JoinSpec(
     JoinKind kind,
     List<OutputColumn> leftColumns,
@@ -25,7 +27,8 @@ record JoinSpec(
     List<CompiledExpression> leftKeys,
     List<CompiledExpression> rightKeys,
     List<SqlType> keyTypes,
-    @Nullable CompiledExpression residual) {
+    @Nullable CompiledExpression residual,
+    @Nullable Partners partners) {
   /// Returns whether rows of the left without a partner are kept.
   boolean keepsLeft() {
     return kind == JoinKind.LEFT || kind == JoinKind.FULL || kind == JoinKind.ANTI;

@@ -5,19 +5,24 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupKey;
 import io.halcyon.sql.evaluate.KeyNumbers;
+import io.halcyon.sql.execute.Partners.Candidates;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Rows of the right of a join by their keys, and how far a batch of the left has come with them.
-/// Without keys every row is a candidate. Owned by one thread.
+/// Without keys every row is a candidate that {@link Partners} leave. Owned by one thread.
 final class JoinTable {
   private static final Batch NONE = new Batch(0, List.of());
   private static final int END = -1;
+
+  /// Fewer rows are all tried sooner than they are searched.
+  private static final int SEARCHED_ROWS_MIN = 32;
 
   private final JoinSpec spec;
   private final EvaluationContext context;
@@ -26,6 +31,7 @@ final class JoinTable {
   // By the number of a key its first row, and by row the next one with the same key.
   private final int[] first;
   private final int[] following;
+  private final Partners.@Nullable Search search;
   private final BitSet matched = new BitSet();
   // Of the batch of the left under way.
   private Batch left = new Batch(0, List.of());
@@ -33,6 +39,10 @@ final class JoinTable {
   private BitSet found = new BitSet();
   private int row;
   private int candidate = END;
+  // If there is a search: what it has for the batch, and which of the row's candidates is next.
+  private @Nullable IntFunction<Candidates> searched;
+  private Candidates candidates = new Candidates(new int[0], 0, 0);
+  private int place;
 
   JoinTable(JoinSpec spec, Batch right, EvaluationContext context) {
     this.spec = spec;
@@ -40,6 +50,14 @@ final class JoinTable {
     this.right = right;
     this.first = new int[right.size()];
     this.following = new int[right.size()];
+    Partners partners = right.size() < SEARCHED_ROWS_MIN ? null : spec.partners();
+    this.search = partners == null ? null : partners.among(right, context);
+    if (search == null) {
+      chainByKeys();
+    }
+  }
+
+  private void chainByKeys() {
     Arrays.fill(first, END);
     List<Vector> values = JoinSpec.evaluate(spec.rightKeys(), right, context);
     boolean one = !spec.kind().pairs() && spec.residual() == null;
@@ -58,7 +76,11 @@ final class JoinTable {
   /// Begins with a batch of the left.
   void begin(Batch batch) {
     left = batch;
-    numbers = numbers(JoinSpec.evaluate(spec.leftKeys(), batch, context), batch.size());
+    if (search == null) {
+      numbers = numbers(JoinSpec.evaluate(spec.leftKeys(), batch, context), batch.size());
+    } else {
+      searched = search.of(batch);
+    }
     found = new BitSet(batch.size());
     row = -1;
     candidate = END;
@@ -92,16 +114,29 @@ final class JoinTable {
         if (++row >= left.size()) {
           break;
         }
-        candidate = numbers[row] == KeyNumbers.NONE ? END : first[numbers[row]];
+        candidate = firstCandidate();
       } else if (count < Batch.ROWS) {
         leftRows[count] = row;
         rightRows[count++] = candidate;
-        candidate = following[candidate];
+        candidate = searched == null ? following[candidate] : nextSearched();
       } else {
         break;
       }
     }
     return count == 0 ? null : passing(leftRows, rightRows, count);
+  }
+
+  private int firstCandidate() {
+    if (searched == null) {
+      return numbers[row] == KeyNumbers.NONE ? END : first[numbers[row]];
+    }
+    candidates = searched.apply(row);
+    place = candidates.start();
+    return nextSearched();
+  }
+
+  private int nextSearched() {
+    return place < candidates.end() ? candidates.rows()[place++] : END;
   }
 
   private Batch passing(int[] leftRows, int[] rightRows, int count) {

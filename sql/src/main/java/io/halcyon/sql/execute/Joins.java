@@ -7,6 +7,8 @@ import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.Join.Kind;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.OuterReferences;
+import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
@@ -18,6 +20,7 @@ import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.plan.PlanNode;
 import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -73,9 +76,13 @@ final class Joins {
       boolean left = Conjuncts.columns(condition).nextSetBit(leftWidth) < 0;
       (left ? ofLeft : kept).add(condition);
     }
-    BatchSource left =
-        executor.open(join.left(), Request.all(leftWidth).withConditions(ofLeft), context).rows();
     BoundExpression condition = join.condition();
+    BitSet needed = OuterReferences.columns(join.right());
+    needed.or(request.needed());
+    kept.forEach(each -> Conjuncts.columns(each, needed));
+    Conjuncts.of(condition).forEach(each -> Conjuncts.columns(each, needed));
+    BatchSource left =
+        new Side(join.left(), ofLeft, needed.get(0, leftWidth)).open(executor, context);
     PlanRecorder recorder = executor.recorder();
     if (recorder != null) {
       recorder.describe(
@@ -91,7 +98,8 @@ final class Joins {
             condition == null ? null : CompiledExpression.folded(condition, width, context),
             join.kind() == Kind.LEFT,
             context);
-    return Opened.unsorted(Executor.filtered(rows, kept, width, context));
+    BatchSource met = Executor.filtered(rows, kept, width, context);
+    return Opened.unsorted(Repeatable.is(join) ? Sources.gathered(met, join.columns()) : met);
   }
 
   private Opened outer(BoundQuery.Join join, Request request) {
@@ -193,7 +201,7 @@ final class Joins {
       BoundQuery rows = query;
       while (rows instanceof BoundQuery.Filter(var input, var condition)
           && Conjuncts.movable(condition)) {
-        conditions.addAll(Conjuncts.of(condition));
+        conditions.addAll(0, Conjuncts.of(condition));
         rows = input;
       }
       return new Side(rows, conditions, needed);
@@ -292,7 +300,8 @@ final class Joins {
         compiled(equalities.stream().map(Equality::left).toList(), leftWidth),
         compiled(equalities.stream().map(Equality::right).toList(), width - leftWidth),
         equalities.stream().map(Equality::type).toList(),
-        residual(rest(on, leftWidth), width));
+        residual(rest(on, leftWidth), width),
+        equalities.isEmpty() ? Partners.of(on, leftWidth, context) : null);
   }
 
   /// Returns those of some conditions that are no equalities between the sides.
@@ -334,7 +343,7 @@ final class Joins {
   /// @return sorted if rows are in the order of the left
   Opened joined(
       JoinKind kind,
-      BatchSource left,
+      BatchSource lefts,
       double leftRows,
       List<OutputColumn> leftColumns,
       Side right,
@@ -343,12 +352,19 @@ final class Joins {
     JoinSpec spec = spec(kind, leftColumns, right, on);
     HashJoin.Lookup lookup = new Lookups(executor, context).of(kind, right, equalities, leftRows);
     boolean sorted = lookup != null && lookup.always();
-    HashJoin.Inner all = _ -> right.open(executor, context);
+    Partners partners = spec.partners();
+    ShortLeft few =
+        partners == null || spec.keepsRight() || leftRows > Batch.ROWS
+            ? null
+            : new ShortLeft(lefts, leftColumns, partners);
+    BatchSource left = few == null ? lefts : few;
+    HashJoin.Inner all =
+        _ -> (few == null ? right : few.narrowed(right, context)).open(executor, context);
     if (executor.recorder() == null) {
       return new Opened(new HashJoin(spec, left, all, lookup, context, executor.memory()), sorted);
     }
-    String method =
-        lookup != null ? "Lookup Join" : equalities.isEmpty() ? "Nested Loop" : "Hash Join";
+    String keyless = partners == null ? "Nested Loop" : partners.method();
+    String method = lookup != null ? "Lookup Join" : equalities.isEmpty() ? keyless : "Hash Join";
     double rows =
         kind.pairs() ? Math.max(leftRows, lookup == null ? estimate(right) : 1) : leftRows;
     PlanNode node =
@@ -391,16 +407,11 @@ final class Joins {
     if (!comparable(first.type(), second.type())) {
       return null;
     }
-    BitSet ofFirst = Conjuncts.columns(first);
-    BitSet ofSecond = Conjuncts.columns(second);
-    if (ofFirst.isEmpty() || ofSecond.isEmpty()) {
-      return null;
-    }
-    if (ofFirst.nextSetBit(leftWidth) < 0 && ofSecond.nextSetBit(0) >= leftWidth) {
+    if (Conjuncts.areApart(first, second, leftWidth)) {
       return new Equality(
           first, BoundTrees.shift(second, -leftWidth), first.type(), swapped(call.function()));
     }
-    if (ofSecond.nextSetBit(leftWidth) < 0 && ofFirst.nextSetBit(0) >= leftWidth) {
+    if (Conjuncts.areApart(second, first, leftWidth)) {
       return new Equality(
           second, BoundTrees.shift(first, -leftWidth), first.type(), call.function());
     }
@@ -415,7 +426,7 @@ final class Joins {
   }
 
   /// Returns whether values of two types are equal just if their carriers' values are.
-  private static boolean comparable(SqlType left, SqlType right) {
+  static boolean comparable(SqlType left, SqlType right) {
     return left.equals(right) || (left.isInteger() && right.isInteger());
   }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Serves one statement.
 record Lookups(Executor executor, EvaluationContext context) {
   /// Up to this share of a table's rows it is cheaper to look up than to read all.
-  private static final double SHARE = 0.2;
+  static final double SHARE = 0.2;
 
   /// What a request costs, in rows read in sequence: 0.4 ms in a cluster of one machine.
   private static final double REQUEST_ROWS = 200;
@@ -86,6 +86,9 @@ record Lookups(Executor executor, EvaluationContext context) {
           Conjuncts.movable(step.condition()) && isOfOneTable(step.input());
       case BoundQuery.Project step -> isOfOneTable(step.input());
       case BoundQuery.Group step -> isOfOneTable(step.input());
+      case BoundQuery.Sort step -> isOfOneTable(step.input());
+      case BoundQuery.DistinctOn step -> isOfOneTable(step.input());
+      case BoundQuery.Windows step -> isOfOneTable(step.input());
       default -> false;
     };
   }
@@ -135,10 +138,10 @@ record Lookups(Executor executor, EvaluationContext context) {
   }
 
   /// A column of a table.
-  private record Source(BoundQuery.Scan scan, int column) {}
+  record Source(BoundQuery.Scan scan, int column) {}
 
   /// Returns which column of a table a query's is; null if it is none.
-  private static @Nullable Source source(BoundQuery query, int column) {
+  static @Nullable Source source(BoundQuery query, int column) {
     return switch (query) {
       case BoundQuery.Scan scan -> new Source(scan, column);
       case BoundQuery.Filter step -> source(step.input(), column);
@@ -147,8 +150,15 @@ record Lookups(Executor executor, EvaluationContext context) {
       case BoundQuery.Project step -> source(step.input(), step.expressions().get(column));
       case BoundQuery.Group step when column < step.keys().size() ->
           source(step.input(), step.keys().get(column));
-      case BoundQuery.CommonTable table when table.definition().references() == 1 ->
+      case BoundQuery.DistinctOn step when step.keys().contains(column) ->
+          source(step.input(), column);
+      case BoundQuery.Windows step
+          when WindowSource.keepsPartitions(step, Conjuncts.column(step, column)) ->
+          source(step.input(), column);
+      case BoundQuery.CommonTable table when table.definition().inlined() ->
           source(table.definition().query(), column);
+      // The other side may have no index; such a query is not looked up for long.
+      case BoundQuery.SetOperation set -> source(set.left(), column);
       // An outer join keeps no rows whose NULL is among no values.
       case BoundQuery.Join join when !join.lateral() -> {
         int leftWidth = join.left().columns().size();

@@ -34,6 +34,7 @@ final class ReversedJoin implements BatchSource {
             spec.rightKeys(),
             spec.leftKeys(),
             spec.keyTypes(),
+            null,
             null);
     this.table = new JoinTable(reversed, Batches.concat(left, spec.leftColumns()), context);
   }

@@ -334,13 +334,21 @@ record TableScans(Executor executor) {
   /// Opens groups of the rows of a table, which the table's layer may group by itself.
   BatchSource grouped(BoundQuery.Group group, GroupedScan scan, EvaluationContext context) {
     int width = scan.scan().columns().size();
-    List<BoundExpression> looking = new ArrayList<>(scan.conditions());
+    List<BoundExpression> conditions = new ArrayList<>(scan.conditions());
+    for (BoundExpression condition : scan.conditions()) {
+      BoundExpression narrower =
+          new Filters(executor, context).byFirstField(condition, scan.scan());
+      if (narrower != null) {
+        conditions.add(narrower);
+      }
+    }
+    List<BoundExpression> looking = new ArrayList<>(conditions);
     looking.addAll(scan.keys());
     looking.addAll(scan.aggregates());
     GroupStates states = new GroupStates(scan.keys(), scan.aggregates(), width, context);
     PlanRecorder to = executor.recorder();
     PlanNode node = to == null ? null : to.enter(scan.scan());
-    Request request = Request.of(scan.needed()).withConditions(scan.conditions());
+    Request request = Request.of(scan.needed()).withConditions(conditions);
     Opened few = extremes(scan, context);
     BatchSource input =
         executor

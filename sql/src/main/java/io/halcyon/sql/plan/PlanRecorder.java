@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Serves one statement, on its thread.
 public final class PlanRecorder {
   private final LongSupplier nanoTime;
+  private final boolean runs;
   private final PlanNode root = new PlanNode();
   private final Deque<PlanNode> open = new ArrayDeque<>();
   private final IdentityHashMap<BoundQuery, PlanNode> nodes = new IdentityHashMap<>();
@@ -29,9 +30,16 @@ public final class PlanRecorder {
   private int subPlans;
 
   /// @param nanoTime to measure with
-  public PlanRecorder(LongSupplier nanoTime) {
+  /// @param runs whether the statement is run, too
+  public PlanRecorder(LongSupplier nanoTime, boolean runs) {
+    this.runs = runs;
     this.nanoTime = nanoTime;
     open.push(root);
+  }
+
+  /// Returns whether the statement is run, and not only planned.
+  public boolean runs() {
+    return runs;
   }
 
   /// Returns what has no operator above it.

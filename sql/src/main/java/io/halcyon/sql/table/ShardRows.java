@@ -3,6 +3,7 @@ package io.halcyon.sql.table;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.GroupStates;
@@ -25,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// columns, and groups or the first rows if all conditions are theirs. Owned by one thread.
 final class ShardRows {
   private final StorageTransaction transaction;
-  private final EntryLayout index;
-  private final int width;
+  private final RelationDescriptor relation;
   private final Fragment fragment;
   private final byte[] bytes;
   private final List<BoundExpression> left;
@@ -36,14 +36,12 @@ final class ShardRows {
 
   private ShardRows(
       StorageTransaction transaction,
-      EntryLayout index,
-      int width,
+      RelationDescriptor relation,
       Fragment fragment,
       List<BoundExpression> left,
       @Nullable GroupStates groups) {
     this.transaction = transaction;
-    this.index = index;
-    this.width = width;
+    this.relation = relation;
     this.fragment = fragment;
     this.bytes = fragment.toBytes();
     this.left = left;
@@ -84,12 +82,7 @@ final class ShardRows {
             // The router may drop rows, and a whole batch costs less than a further page.
             Math.clamp(access.rowsMax(), sent.isEmpty() ? Batch.ROWS : 1, Integer.MAX_VALUE));
     return new ShardRows(
-        transaction,
-        index,
-        access.relation().columns().size(),
-        fragment,
-        left,
-        groups == null ? null : states);
+        transaction, access.relation(), fragment, left, groups == null ? null : states);
   }
 
   /// Returns how shards can rank; null if they cannot.
@@ -153,14 +146,14 @@ final class ShardRows {
   }
 
   private Batch widened(Batch rows) {
+    int width = relation.columns().size();
     List<Vector> columns = new ArrayList<>(width);
     int at = 0;
     for (int i = 0; i < width; i++) {
       if (at < fragment.columns().size() && fragment.columns().get(at) == i) {
         columns.add(rows.columns().get(at++));
       } else {
-        columns.add(
-            Vector.repeat(index.table().columns().get(i).sqlType().carrier(), null, rows.size()));
+        columns.add(Vector.repeat(relation.columns().get(i).type().carrier(), null, rows.size()));
       }
     }
     return new Batch(rows.size(), columns);

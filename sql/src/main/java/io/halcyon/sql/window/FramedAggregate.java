@@ -1,5 +1,6 @@
 package io.halcyon.sql.window;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.aggregate.Accumulator;
 import io.halcyon.sql.aggregate.Aggregates;
 import io.halcyon.sql.ast.Window.Exclusion;
@@ -10,12 +11,20 @@ import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// An aggregate over frames. As long as a frame begins where the last one did and only grows, its
-/// new rows are taken in; else the frame is aggregated anew.
+/// new rows are taken in; else the frame is aggregated anew. A long frame that slides is not, if
+/// states can be merged: it is a state of its first rows, made beforehand for each row that it may
+/// come to begin at, and one of the others ("Two-Stacks" in Tangwongsan, Hirzel and Schneider,
+/// "Low-Latency Sliding-Window Aggregation in Worst-Case Constant Time", 2017, section 3).
 final class FramedAggregate implements WindowFunctions {
+  /// Shorter frames are sooner aggregated anew.
+  private static final int SLIDING_ROWS_MIN = 32;
+
+  private final boolean merges;
   private final boolean collects;
   private final ValueRoom room;
   private final FreshValues fresh;
@@ -44,6 +53,8 @@ final class FramedAggregate implements WindowFunctions {
             null,
             call.type(),
             context.session());
+    this.merges =
+        Aggregates.merges(call.function(), Lists.map(call.arguments(), BoundExpression::type));
     this.collects = Aggregates.collects(call.function());
     this.room = context.room();
     this.fresh = new FreshValues(room);
@@ -57,27 +68,56 @@ final class FramedAggregate implements WindowFunctions {
       return;
     }
     Accumulator accumulator = Aggregates.accumulator(aggregate);
+    // The accumulator has the rows from `middle` to `to`; `tails` those from `from` up to it.
     int from = 0;
+    int middle = 0;
     int to = 0;
+    List<@Nullable Object[]> tails = List.of();
     boolean known = false;
     @Nullable Object value = null;
     for (int i = 0; i < partition.size(); i++) {
       int start = bounds.start()[i];
       int end = Math.max(start, bounds.end()[i]);
-      if (start != from || end < to) {
+      known &= start == from && end == to;
+      if (start < from || start > middle || end < to) {
+        boolean slides = merges && start < to && to <= end && to - start >= SLIDING_ROWS_MIN;
         accumulator = Aggregates.accumulator(aggregate);
-        from = start;
-        to = start;
-        known = false;
+        middle = slides ? to : start;
+        to = middle;
+        tails = tails(partition.start() + start, partition.start() + middle);
       }
-      if (end > to || !known) {
+      from = start;
+      if (!known) {
         take(accumulator, partition.start() + to, partition.start() + end);
         to = end;
-        value = counted(accumulator.result());
+        Accumulator whole =
+            start == middle ? accumulator : merged(tails.get(middle - start - 1), accumulator);
+        value = counted(whole.result());
         known = true;
       }
       result.add(value);
     }
+  }
+
+  /// Returns the states of the last row before `end`, of the last two, and so on.
+  private List<@Nullable Object[]> tails(int start, int end) {
+    List<@Nullable Object[]> tails = new ArrayList<>(end - start);
+    for (int row = end - 1; row >= start; row--) {
+      Accumulator tail = Aggregates.accumulator(aggregate);
+      take(tail, row, row + 1);
+      if (!tails.isEmpty()) {
+        tail.absorb(tails.getLast());
+      }
+      tails.add(tail.partial());
+    }
+    return tails;
+  }
+
+  private Accumulator merged(@Nullable Object[] first, Accumulator second) {
+    Accumulator both = Aggregates.accumulator(aggregate);
+    both.absorb(first);
+    both.absorb(second.partial());
+    return both;
   }
 
   private void excluding(WindowPartition partition, Frames.Bounds bounds, VectorBuilder result) {
