@@ -97,6 +97,7 @@ public final class Router implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private @Nullable ClusterAdmin admin;
   private @Nullable SqlServices sqlServices;
+  private @Nullable TransactionStorage sqlStorage;
   private volatile @Nullable WarmUp warmUp;
   private volatile int grpcPort;
   private int httpPort;
@@ -186,6 +187,7 @@ public final class Router implements AutoCloseable {
     admin = operators;
     TransactionStorage storage =
         new TransactionStorage(transactions, new BulkAccess(dispatcher, clock), watches);
+    sqlStorage = storage;
     StoredEngine engine =
         engine(
             storage,
@@ -471,7 +473,8 @@ public final class Router implements AutoCloseable {
   /// Has SQL [warmed up][WarmUp], and is not ready before. Worth it once in a process; does not
   /// block.
   public Router warmedUp() {
-    WarmUp begun = WarmUp.begin(Objects.requireNonNull(sqlServices), view);
+    WarmUp begun =
+        WarmUp.begin(Objects.requireNonNull(sqlServices), Objects.requireNonNull(sqlStorage), view);
     warmUp = begun;
     closers.push(begun::close);
     return this;

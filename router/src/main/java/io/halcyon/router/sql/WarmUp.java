@@ -1,9 +1,13 @@
 package io.halcyon.router.sql;
 
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogIndex;
+import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
@@ -13,6 +17,9 @@ import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction.LockStrength;
+import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.value.Batch;
 import java.time.Duration;
@@ -22,13 +29,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a few statements on temporary tables when a router has started, so that its first client
-/// does not wait a second for classes and the built-in functions to be loaded, here and at the
-/// nodes. No table is stored, and no session shown. Thread-safe.
+/// Runs a few statements on temporary tables, and commits that change nothing, when a router has
+/// started, so that its first client does not wait a second for classes and the built-in functions
+/// to be loaded, here and at the nodes. No table is stored, and no session shown. Thread-safe.
 public final class WarmUp implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WarmUp.class);
 
@@ -54,17 +62,22 @@ public final class WarmUp implements AutoCloseable {
       SELECT version(), current_schema(), typname FROM pg_type WHERE oid = 23
       """;
 
+  /// So many keys lie on shards of all nodes, as a rule.
+  private static final int SCRATCH_KEYS = 16;
+
   private final SqlServices services;
+  private final Storage storage;
   private final AtomicBoolean begun = new AtomicBoolean();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
 
-  private WarmUp(SqlServices services) {
+  private WarmUp(SqlServices services, Storage storage) {
+    this.storage = storage;
     this.services = services;
   }
 
   /// Begins, on a thread of its own, as soon as the router can route.
-  public static WarmUp begin(SqlServices services, ClusterView view) {
-    WarmUp warmUp = new WarmUp(services);
+  public static WarmUp begin(SqlServices services, Storage storage, ClusterView view) {
+    WarmUp warmUp = new WarmUp(services, storage);
     view.onChange(_ -> warmUp.beginIf(view.ready()));
     warmUp.beginIf(view.ready());
     return warmUp;
@@ -93,6 +106,9 @@ public final class WarmUp implements AutoCloseable {
   private void attempt() {
     try {
       run();
+      CatalogStore.warmUp();
+      commit(1);
+      commit(SCRATCH_KEYS);
       log.atInfo().log("SQL is warmed up");
     } catch (SqlError | HalcyonException e) {
       log.atInfo().addKeyValue("why", e.getMessage()).log("SQL was not warmed up");
@@ -117,6 +133,24 @@ public final class WarmUp implements AutoCloseable {
         session.endImplicit();
       }
     }
+  }
+
+  /// Reads, locks and deletes keys that are not there.
+  private void commit(int count) {
+    List<byte[]> keys =
+        Stream.generate(() ->
+                CatalogIndex.SCRATCH
+                    .key()
+                    .appendInt8(Randomness.identity(), KeyOrder.ASC_NULLS_LAST)
+                    .distributedBy(0, Long.BYTES)
+                    .toBytes())
+            .limit(count)
+            .toList();
+    storage.change(transaction -> {
+      var _ = transaction.get(keys);
+      var _ = transaction.lock(keys.subList(0, 1), LockStrength.UPDATE, LockWait.WAIT);
+      keys.forEach(transaction::delete);
+    });
   }
 
   private static void write(

@@ -26,7 +26,9 @@ public enum CatalogIndex {
   /// See {@link JobStore}, also for the next two.
   JOBS(13),
   JOB_RUNS(14),
-  NEXT_JOB(15);
+  NEXT_JOB(15),
+  /// Has no keys: a router that warms up deletes some.
+  SCRATCH(16);
 
   /// Number of the table that the catalog is.
   private static final int TABLE = 1;

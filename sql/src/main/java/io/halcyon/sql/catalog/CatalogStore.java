@@ -157,6 +157,13 @@ public final class CatalogStore {
         .toBytes();
   }
 
+  /// Has the JSON library look at the classes of tables now, which takes a fifth of a second.
+  public static void warmUp() {
+    var _ = JSON.writerFor(TableDescriptor.class);
+    var _ = JSON.readerFor(TableDescriptor.class);
+    var _ = parse(format(SchemaDescriptor.TEMPORARY));
+  }
+
   /// Returns an object as JSON.
   public static byte[] format(Descriptor descriptor) {
     try {
