@@ -15,7 +15,6 @@ public final class ByteSource {
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
   private final byte[] buffer;
-  private final int start;
   private final int end;
   private int position;
 
@@ -25,7 +24,6 @@ public final class ByteSource {
 
   public ByteSource(byte[] buffer, int from, int end) {
     this.buffer = buffer;
-    this.start = from;
     this.position = from;
     this.end = end;
   }
@@ -90,11 +88,6 @@ public final class ByteSource {
     ByteSource slice = new ByteSource(buffer, position, position + length);
     position += length;
     return slice;
-  }
-
-  /// Returns another reader of the same bytes, at their beginning.
-  public ByteSource fromStart() {
-    return new ByteSource(buffer, start, end);
   }
 
   /// Returns another reader at the same place.

@@ -8,7 +8,6 @@ import io.halcyon.sql.bind.BoundQuery.Join.Kind;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.OuterReferences;
-import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
@@ -94,12 +93,9 @@ final class Joins {
         new LateralJoin(
             left,
             batch -> executor.subplans().lateral(join.right(), batch, context),
-            join.right().columns(),
-            condition == null ? null : CompiledExpression.folded(condition, width, context),
-            join.kind() == Kind.LEFT,
+            join,
             context);
-    BatchSource met = Executor.filtered(rows, kept, width, context);
-    return Opened.unsorted(Repeatable.is(join) ? Sources.gathered(met, join.columns()) : met);
+    return Opened.unsorted(Executor.filtered(rows, kept, width, context));
   }
 
   private Opened outer(BoundQuery.Join join, Request request) {

@@ -1,24 +1,35 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.BatchSource;
-import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundQuery.Join.Kind;
+import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Joins each row of the left with the rows of a query that looks at it. Owned by one thread.
+/// Joins each row of the left with the rows of a query that looks at it. What several rows give is
+/// put together, since a batch may cost what stands above a round trip; but not much more is read
+/// ahead than has been taken, and nothing if the query has effects. Owned by one thread.
 final class LateralJoin implements BatchSource {
+  private static final long GATHERED_BYTES_MAX = 256 << 10;
+
   private final BatchSource left;
   private final Function<Batch, IntFunction<BatchSource>> right;
-  private final List<OutputColumn> rightColumns;
+  private final BoundQuery.Join join;
   private final @Nullable CompiledExpression condition;
-  private final boolean keepsLeft;
+  private final int gatheredMax;
   private final EvaluationContext context;
+  private int gathered = 1;
   private @Nullable Batch rows;
   private IntFunction<BatchSource> ofRows = _ -> BatchSource.of(Batch.SINGLE_ROW);
   private int at;
@@ -28,20 +39,18 @@ final class LateralJoin implements BatchSource {
   private boolean found;
 
   /// @param right returns what opens the query for the rows of a batch, by their numbers
-  /// @param condition over both; null for none
-  /// @param keepsLeft whether rows without a partner are kept
   LateralJoin(
       BatchSource left,
       Function<Batch, IntFunction<BatchSource>> right,
-      List<OutputColumn> rightColumns,
-      @Nullable CompiledExpression condition,
-      boolean keepsLeft,
+      BoundQuery.Join join,
       EvaluationContext context) {
     this.left = left;
     this.right = right;
-    this.rightColumns = rightColumns;
-    this.condition = condition;
-    this.keepsLeft = keepsLeft;
+    this.join = join;
+    BoundExpression on = join.condition();
+    this.condition =
+        on == null ? null : CompiledExpression.folded(on, join.columns().size(), context);
+    this.gatheredMax = Repeatable.is(join) ? Batch.ROWS : 1;
     this.context = context;
   }
 
@@ -59,11 +68,32 @@ final class LateralJoin implements BatchSource {
         ofRows = right.apply(next);
         continue;
       }
-      Batch joined = joined(now);
-      if (joined != null && joined.size() > 0) {
-        return joined;
+      List<Batch> some = some(now);
+      if (!some.isEmpty()) {
+        return Batches.concat(some, join.columns());
       }
     }
+  }
+
+  /// Returns more of what the rows of a batch are joined to.
+  private List<Batch> some(Batch lefts) {
+    List<Batch> some = new ArrayList<>();
+    int count = 0;
+    long bytes = 0;
+    while (at < lefts.size() && count < gathered && bytes < GATHERED_BYTES_MAX) {
+      Batch joined = joined(lefts);
+      if (joined != null && joined.size() > 0) {
+        some.add(joined);
+        count += joined.size();
+        // The values of the left are held anyway.
+        List<Vector> columns = joined.columns();
+        bytes +=
+            Footprint.of(
+                new Batch(joined.size(), columns.subList(lefts.columns().size(), columns.size())));
+      }
+    }
+    gathered = Math.min(gatheredMax, gathered + count);
+    return some;
   }
 
   /// Returns more of what the row under way is joined to; after the last of it goes on to the next.
@@ -79,8 +109,8 @@ final class LateralJoin implements BatchSource {
       source.close();
       partners = null;
       int[] row = {at++};
-      return keepsLeft && !found
-          ? Batches.beside(lefts.select(row, 1), Batches.nulls(rightColumns, 1))
+      return join.kind() == Kind.LEFT && !found
+          ? Batches.beside(lefts.select(row, 1), Batches.nulls(join.right().columns(), 1))
           : null;
     }
     Batch both = Batches.beside(lefts.select(repeated(at, batch.size()), batch.size()), batch);

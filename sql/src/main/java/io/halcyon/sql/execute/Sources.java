@@ -25,8 +25,6 @@ final class Sources {
   /// Of rows that are held for a moment, and expected to be few.
   private static final long UNRESERVED_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
 
-  private static final long GATHERED_BYTES_MAX = 256 << 10;
-
   private Sources() {}
 
   /// Returns the source of several batches, none of them empty.
@@ -78,34 +76,6 @@ final class Sources {
       @Override
       public void close() {
         rest.close();
-      }
-    };
-  }
-
-  /// Puts small batches together, since each may cost what stands above a round trip. At most twice
-  /// as many rows are read as have been taken.
-  static BatchSource gathered(BatchSource input, List<OutputColumn> columns) {
-    return new BatchSource() {
-      private int wanted = 1;
-
-      @Override
-      public @Nullable Batch next() {
-        List<Batch> some = new ArrayList<>();
-        int rows = 0;
-        long bytes = 0;
-        Batch batch;
-        while (rows < wanted && bytes < GATHERED_BYTES_MAX && (batch = input.next()) != null) {
-          some.add(batch);
-          rows += batch.size();
-          bytes += Footprint.of(batch);
-        }
-        wanted = Math.min(Batch.ROWS, wanted + rows);
-        return some.isEmpty() ? null : Batches.concat(some, columns);
-      }
-
-      @Override
-      public void close() {
-        input.close();
       }
     };
   }

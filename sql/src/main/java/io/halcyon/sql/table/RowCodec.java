@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -155,7 +156,9 @@ final class RowCodec {
   void decode(ByteSource value, int[] slots, boolean[] stored, VectorBuilder[] out, int row) {
     ByteSource in = opened(value);
     int id = 0;
+    // Which slots have had a field; most tables need no more than the first word.
     long seen = 0;
+    BitSet seenBeyond = null;
     while (in.remaining() > 0) {
       long head = in.unsigned();
       id += (int) (head >>> 3);
@@ -173,39 +176,33 @@ final class RowCodec {
       }
       if (slot < Long.SIZE) {
         seen |= 1L << slot;
+      } else {
+        seenBeyond = seenBeyond == null ? new BitSet(out.length) : seenBeyond;
+        seenBeyond.set(slot);
       }
     }
-    absent(slots, stored, out, row, seen, value);
+    absent(slots, stored, out, row, seen, seenBeyond);
   }
 
   /// Fills in the columns that have no field.
   private void absent(
-      int[] slots, boolean[] stored, VectorBuilder[] out, int row, long seen, ByteSource value) {
+      int[] slots,
+      boolean[] stored,
+      VectorBuilder[] out,
+      int row,
+      long seen,
+      @Nullable BitSet seenBeyond) {
     for (int ordinal = 0; ordinal < slots.length; ordinal++) {
       int slot = slots[ordinal];
       if (slot < 0 || !stored[ordinal]) {
         continue;
       }
       boolean found =
-          slot < Long.SIZE ? (seen >>> slot & 1) != 0 : hasField(columns.get(ordinal).id(), value);
+          slot < Long.SIZE ? (seen >>> slot & 1) != 0 : seenBeyond != null && seenBeyond.get(slot);
       if (!found) {
         out[slot].set(row, missing[ordinal]);
       }
     }
-  }
-
-  private static boolean hasField(int wanted, ByteSource value) {
-    ByteSource in = opened(value.fromStart());
-    int id = 0;
-    while (in.remaining() > 0) {
-      long head = in.unsigned();
-      id += (int) (head >>> 3);
-      if (id >= wanted) {
-        return id == wanted;
-      }
-      skip((int) head & 7, in);
-    }
-    return false;
   }
 
   private static @Nullable Object value(int kind, SqlType type, ByteSource in) {

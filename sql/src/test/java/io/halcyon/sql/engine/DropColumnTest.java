@@ -3,6 +3,8 @@ package io.halcyon.sql.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -75,5 +77,20 @@ class DropColumnTest {
     sql.run("set search_path = public");
     assertThatThrownBy(() -> sql.run("alter table wide drop column a cascade"))
         .hasMessage("cannot tell which columns view numbered reads");
+  }
+
+  @Test
+  void lateColumnsOfAWideTableTellNullFromWhatTheyWereAddedWith() {
+    EngineRunner wide = new EngineRunner();
+    wide.run(
+        IntStream.range(0, 100)
+            .mapToObj(i -> "c" + i + " int")
+            .collect(Collectors.joining(", ", "create table wide (", ")")));
+    wide.run("insert into wide (c0, c70) values (1, 70), (2, null)");
+    wide.run("alter table wide drop column c80, add column added int default 5");
+    wide.run("insert into wide (c0, c99, added) values (3, 99, null)");
+
+    assertThat(wide.run("select c70, c99, added from wide order by c0"))
+        .containsExactly("70,NULL,5", "NULL,NULL,5", "NULL,99,NULL");
   }
 }

@@ -54,4 +54,14 @@ class SubqueriesInFromTest {
 
     assertThat(sql.storage.requests.get() - before).isLessThan(30);
   }
+
+  /// Looked at for each of its elements, it would take hours.
+  @Test
+  void aLongArrayIsCarriedAlongWithItsElements() {
+    assertThat(
+            sql.run(
+                "select count(a[i]) from (select array(select generate_series(1, 300000)) a) x,"
+                    + " generate_subscripts(a, 1) i"))
+        .containsExactly("300000");
+  }
 }
