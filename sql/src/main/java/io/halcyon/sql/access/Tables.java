@@ -32,6 +32,12 @@ public interface Tables {
   /// Returns the ways to do an access, the cheapest first; at least one.
   List<AccessPath> paths(TableAccess access);
 
+  /// Returns whether it does no harm to read rows that are not wanted: who also writes may lose to
+  /// a change of any of them.
+  default boolean readsFreely() {
+    return false;
+  }
+
   /// Returns which of an access's conditions bound what is read; the others are checked on each
   /// row.
   ///

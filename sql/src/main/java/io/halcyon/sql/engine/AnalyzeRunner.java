@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.TableAccess;
@@ -63,30 +64,45 @@ final class AnalyzeRunner {
     if (statement.analyze()) {
       refuse(statement.options());
     }
-    if (session.edit().changed()) {
-      throw SqlError.unsupported("ANALYZE in a transaction that has changed the schema");
+    CatalogView own = session.view(context);
+    List<MaintenanceStatement.Relation> stored =
+        Lists.filter(
+            statement.relations(),
+            each ->
+                !(own.find(each.name().parts()) instanceof TableDescriptor table
+                    && table.temporary()));
+    if (stored.size() < statement.relations().size()) {
+      notice("temporary tables have no statistics");
     }
-    for (MaintenanceStatement.Relation relation : statement.relations()) {
-      if (session.temporary().has(relation.name().parts())) {
-        throw SqlError.unsupported("ANALYZE of a temporary table", relation.name().at());
-      }
-    }
+    boolean all = statement.relations().isEmpty();
     Map<Integer, TableStatistics> found = new LinkedHashMap<>();
+    List<TableDescriptor> later = new ArrayList<>();
+    boolean ownSchema = session.edit().changed();
     EngineTransaction look = engine.begin(TransactionMode.LOOK);
     try {
-      wanted(statement, look.view(context))
+      wanted(all ? null : stored, ownSchema ? own : look.view(context))
           .forEach((table, columns) -> {
-            if (session.changes().touched().contains(table.id())) {
-              throw SqlError.unsupported("ANALYZE of a table that the transaction has written to");
+            if (ownSchema || session.changes().touched().contains(table.id())) {
+              later.add(table);
+            } else {
+              found.put(table.id(), analyze(table, columns, look));
             }
-            found.put(table.id(), analyze(table, columns, look));
           });
       look.confirmUnlessRead();
     } finally {
       look.storage().rollback();
     }
-    write(found, statement.relations().isEmpty());
+    // Statistics show values, so those of rows that are not committed must not be written.
+    for (TableDescriptor table : later) {
+      session.changes().outdate(table.id());
+      notice("\"%s\" will be analyzed in the background after the commit".formatted(table.name()));
+    }
+    write(found, all && later.isEmpty());
     return Outcome.of(statement.analyze() ? "ANALYZE" : "VACUUM");
+  }
+
+  private void notice(String message) {
+    context.services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, message));
   }
 
   private static void refuse(List<Option> options) {
@@ -105,19 +121,22 @@ final class AnalyzeRunner {
   }
 
   /// Returns the tables, each with those of its columns that are wanted.
+  ///
+  /// @param named null for all
   private static Map<TableDescriptor, List<Integer>> wanted(
-      MaintenanceStatement.Vacuum statement, CatalogView view) {
+      @Nullable List<MaintenanceStatement.Relation> named, CatalogView view) {
     Map<TableDescriptor, List<Integer>> wanted = new LinkedHashMap<>();
-    if (statement.relations().isEmpty()) {
+    if (named == null) {
       view.snapshot()
           .all()
           .forEach(descriptor -> {
-            if (descriptor instanceof TableDescriptor table) {
+            if (descriptor instanceof TableDescriptor table && !table.temporary()) {
               wanted.put(table, visible(table));
             }
           });
+      return wanted;
     }
-    for (MaintenanceStatement.Relation relation : statement.relations()) {
+    for (MaintenanceStatement.Relation relation : named) {
       TableDescriptor table = Schema.stored(view, relation.name());
       wanted.put(
           table,

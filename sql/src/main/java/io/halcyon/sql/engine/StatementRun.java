@@ -29,6 +29,7 @@ record StatementRun(
         statement.meaning() instanceof PreparedStatement.OfExplain explain
             ? new PlanRecorder(engine.clock()::monotonicNanos, explain.options().analyze())
             : null;
+    now.tables().onlyReads(now.mode().readOnly() || (implicit && isQuery(statement)));
     Executor executor = now.executor(budget, recorder);
     List<@Nullable Object> values = new ArrayList<>();
     for (Object parameter : parameters) {
@@ -76,6 +77,14 @@ record StatementRun(
             .control(order, Authority.of(now.confirmedSnapshot(), context), context.user());
         yield Outcome.of(order.command() + " JOB");
       }
+    };
+  }
+
+  private static boolean isQuery(PreparedStatement statement) {
+    return switch (statement.meaning()) {
+      case PreparedStatement.OfQuery(_, var changes) -> changes.isEmpty();
+      case PreparedStatement.OfExplain(var explained, _) -> isQuery(explained);
+      default -> false;
     };
   }
 }

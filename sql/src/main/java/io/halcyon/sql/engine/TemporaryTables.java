@@ -4,7 +4,6 @@ import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
-import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
@@ -61,13 +60,6 @@ public final class TemporaryTables {
     return !(object instanceof TableDescriptor table)
         || table.columns().stream()
             .allMatch(column -> catalog.findType(column.declaredType()) != null);
-  }
-
-  /// Returns whether a name means one of them.
-  boolean has(List<String> name) {
-    return (name.size() == 1 || name.get(name.size() - 2).equals(SchemaDescriptor.TEMPORARY.name()))
-        && known.stream()
-            .anyMatch(each -> each instanceof Relation && each.name().equals(name.getLast()));
   }
 
   /// Returns the number for the keys of another one.

@@ -24,6 +24,8 @@ final class Paths {
   /// More rows than this are not sorted if an index has their order: so they stream.
   private static final int SORTED_ROWS_MAX = 200_000;
 
+  private static final int SHARDS_GAIN_MIN = 3;
+
   private Paths() {}
 
   /// Returns the cheapest path, given that what is not in the order must be sorted, and that of
@@ -76,6 +78,20 @@ final class Paths {
             && other.costInAnyOrder() < other.cost()
         ? other.inAnyOrder()
         : ordered;
+  }
+
+  /// Returns another path if shards go through all of its rows much sooner than those of the one
+  /// that was chosen are fetched. Much, since that is more work for the cluster than time.
+  static AccessPath orAtShards(AccessPath chosen, List<AccessPath> paths, Request request) {
+    if (request.rowsEach() < Long.MAX_VALUE
+        || delivers(chosen, request)
+        || (request.order().isEmpty() && request.rowsMax() < Long.MAX_VALUE)) {
+      return chosen;
+    }
+    AccessPath other = bestInAnyOrder(paths);
+    return SHARDS_GAIN_MIN * other.costInAnyOrder() < chosen.costInAnyOrder()
+        ? other.inAnyOrder()
+        : chosen;
   }
 
   static AccessPath bestInAnyOrder(List<AccessPath> paths) {

@@ -68,7 +68,11 @@ record TableScans(Executor executor) {
     TableAccess all =
         new TableAccess(
             scan.relation(), columns, request.conditions(), Long.MAX_VALUE, scan.lock());
-    AccessPath path = Paths.choose(executor.tables().paths(all), request);
+    List<AccessPath> paths = executor.tables().paths(all);
+    AccessPath path = Paths.choose(paths, request);
+    if (executor.tables().readsFreely()) {
+      path = Paths.orAtShards(path, paths, request);
+    }
     if (!implied.isEmpty()) {
       // What bounds no key would be checked in vain.
       List<BoundExpression> bounding = executor.tables().bounding(all, path);

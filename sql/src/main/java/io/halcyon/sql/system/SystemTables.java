@@ -102,6 +102,11 @@ public final class SystemTables implements Tables {
   }
 
   @Override
+  public boolean readsFreely() {
+    return stored.readsFreely();
+  }
+
+  @Override
   public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
     return access.relation().kind().computed() ? List.of() : stored.bounding(access, path);
   }

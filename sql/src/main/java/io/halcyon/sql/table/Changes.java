@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,7 @@ public final class Changes {
   private final Map<Integer, TableWriter> writers = new HashMap<>();
   // How many rows of each table were inserted, changed or removed.
   private final Map<Integer, Long> touched = new TreeMap<>();
+  private final Set<Integer> outdated = new HashSet<>();
   private boolean block;
   private @Nullable EvaluationContext context;
 
@@ -148,7 +150,17 @@ public final class Changes {
 
   /// Returns of how many rows of each table that is so far.
   public Map<Integer, Long> counts() {
-    return Map.copyOf(touched);
+    if (outdated.isEmpty()) {
+      return Map.copyOf(touched);
+    }
+    Map<Integer, Long> counts = new HashMap<>(touched);
+    outdated.forEach(table -> counts.put(table, (long) Integer.MAX_VALUE));
+    return counts;
+  }
+
+  /// Makes a table {@linkplain #counts count} as changed all over.
+  public void outdate(int table) {
+    outdated.add(table);
   }
 
   private void count(TableDescriptor table, Batch rows) {

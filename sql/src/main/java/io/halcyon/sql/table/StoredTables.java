@@ -65,6 +65,7 @@ public final class StoredTables implements Tables {
   private LongFunction<@Nullable StorageTransaction> aside = _ -> null;
   private boolean locksNamed;
   private boolean locksFound;
+  private boolean onlyReads;
 
   /// @param layouts the layout of a table by its id, in the version that the transaction uses
   /// @param mayLock is asked before a query locks rows, and may refuse by an `SqlError`
@@ -89,6 +90,16 @@ public final class StoredTables implements Tables {
   /// lets it go on from what others have changed since.
   public void lockFound(boolean locks) {
     locksFound = locks;
+  }
+
+  /// Sets whether the transaction is known to write nothing.
+  public void onlyReads(boolean only) {
+    onlyReads = only;
+  }
+
+  @Override
+  public boolean readsFreely() {
+    return onlyReads;
   }
 
   /// Says where rows are searched for that are locked with `SKIP LOCKED`. Any of them may be left

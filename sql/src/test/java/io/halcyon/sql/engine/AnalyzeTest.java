@@ -124,8 +124,21 @@ class AnalyzeTest {
     refused("analyze verbose events", "0A000");
     sql.run("create view seen as select * from events");
     refused("analyze seen", "42809");
-    assertThatThrownBy(() -> sql.block("delete from events", "analyze events"))
-        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("0A000"));
+  }
+
+  @Test
+  void whatAMigrationHasWrittenIsAnalyzedAfterItsCommit() {
+    sql.run("analyze");
+    var _ = sql.engine.upkeep().analyzeChanged();
+    sql.block("delete from events where id = 1", "analyze events");
+    sql.block("create table made as select 1 n", "analyze made");
+    sql.block("create temp table scratch (n int)", "analyze scratch");
+    assertThat(first("select * from events")).endsWith("(rows=2000)");
+
+    assertThat(sql.engine.upkeep().analyzeChanged()).isEqualTo(2);
+
+    assertThat(first("select * from events")).endsWith("(rows=1999)");
+    assertThat(first("select * from made")).endsWith("(rows=1)");
   }
 
   private void refused(String statement, String sqlState) {

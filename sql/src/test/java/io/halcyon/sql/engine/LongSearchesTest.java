@@ -82,6 +82,14 @@ class LongSearchesTest {
   }
 
   @Test
+  void aFifthOfATableIsFetchedByAnIndexOnlyForWhoMayWrite() {
+    String plan = "explain select note from events where kind < 19";
+
+    assertThat(SQL.run(plan).getFirst()).startsWith("Seq Scan");
+    assertThat(tried(true, List.of(plan)).getFirst()).startsWith("Index Scan");
+  }
+
+  @Test
   void explainSaysWhatWasGivenUp() {
     String query = "explain analyze select id from events where note = 'n0' order by id limit 1";
 
