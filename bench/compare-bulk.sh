@@ -8,6 +8,7 @@
 #
 #   bench/compare-bulk.sh
 #   ROWS=100000 SYSTEMS=halcyon bench/compare-bulk.sh
+#   SUITE=shapes WARM_UP=3 bench/compare-bulk.sh    # the statements of sql/shapes instead, each warm only
 #
 # Each query has three rows: the median of its first runs, while the JVMs still compile it; the median after a warm-up;
 # and, as warm, the median of runs before each of which one row in 200 has changed, which defeats the scan cache.
@@ -21,6 +22,7 @@ work=${BENCH_WORK:-${TMPDIR:-/tmp}/halcyon-bench}
 export BENCH_WORK=$work
 rows=${ROWS:-1000000}
 repeat=${REPEAT:-5}
+suite=${SUITE:-bulk}
 data=$work/bulk-cluster
 mkdir -p "$work"
 
@@ -50,10 +52,22 @@ query() { # step, query
   for _ in $(seq "${WARM_UP:-30}"); do timed -c "$2" >/dev/null; done
   result "$1, warm" "$(median -c "$2")"
   result "$1, after writes" "$(median -c "UPDATE fact SET x = x + 1 WHERE id IN ($(seq -s, 1 200 "$rows"))" -c "$2")"
-  cp "$work/answer" "$work/$1.$system"
+  cat "$work/answer" >>"$work/answers.$system"
 }
 
-measure() {
+measure_shapes() {
+  psql "$url" -Xq -v ON_ERROR_STOP=1 -f "$here/sql/shapes/schema.sql" 2>/dev/null
+  local line statements
+  while IFS='|' read -ra line; do
+    statements=("${line[@]:1}")
+    statements=("${statements[@]/#/--command=}")
+    for _ in $(seq "${WARM_UP:-30}"); do timed "${statements[@]}" >/dev/null; done
+    result "${line[0]% }" "$(median "${statements[@]}")"
+    cat "$work/answer" >>"$work/answers.$system"
+  done < <(grep -v '^#' "$here/sql/shapes/statements.txt")
+}
+
+measure_bulk() {
   timed -c 'DROP TABLE IF EXISTS fact, dim' >/dev/null
   timed -c 'CREATE TABLE fact (id int PRIMARY KEY, grp int, dim_id int, x int)' >/dev/null
   timed -c 'CREATE TABLE dim (id int PRIMARY KEY, cat int)' >/dev/null
@@ -73,25 +87,23 @@ measure_halcyon() {
 import json, sys
 print(next(p["postgres"] for p in map(json.loads, filter(str.strip, sys.stdin)) if p.get("postgres")))')
   url="postgresql://halcyon@$port/halcyon"
-  measure
+  "measure_$suite"
   "$halcyon" cluster stop --data "$data" >&2
 }
 
 measure_postgres() {
   "$here/peers/postgres.sh" start
   url=postgresql://postgres@127.0.0.1:23931/postgres
-  measure
+  "measure_$suite"
   "$here/peers/postgres.sh" stop
 }
 
 awk -v n="$rows" 'BEGIN { for (i = 1; i <= n; i++) print i "\t" i % 100 "\t" (i * 7919) % 10000 "\t" i % 1000 }' >"$work/fact.tsv"
 awk 'BEGIN { for (i = 0; i < 10000; i++) print i "\t" i % 50 }' >"$work/dim.tsv"
-rm -f "$work/bulk.tsv"
+rm -f "$work/bulk.tsv" "$work"/answers.*
 for system in ${SYSTEMS:-halcyon postgres}; do "measure_$system"; done
-if [ -f "$work/aggregate.halcyon" ] && [ "${SYSTEMS:-both}" = both ]; then
-  cmp "$work/aggregate.halcyon" "$work/aggregate.postgres"
-  cmp "$work/join.halcyon" "$work/join.postgres"
-fi
+[ -n "${SYSTEMS:-}" ] || cmp "$work/answers.halcyon" "$work/answers.postgres"
+[ "$suite" = bulk ] || rows=0
 awk -F'\t' -v n="$rows" '
   { ms[$1, $2] = $3; if (!($2 in seen)) { seen[$2] = 1; order[++count] = $2 } }
   END {
@@ -99,6 +111,6 @@ awk -F'\t' -v n="$rows" '
     print "|---|---|---|---|---|"
     for (i = 1; i <= count; i++) {
       step = order[i]; h = ms["halcyon", step]; p = ms["postgres", step]
-      printf "| %s | %s | %s | %s | %s |\n", step, h, h ? int(1000 * n / h) : "", p, h && p ? sprintf("%.2f", p / h) : ""
+      printf "| %s | %s | %s | %s | %s |\n", step, h, h && n ? int(1000 * n / h) : "", p, h && p ? sprintf("%.2f", p / h) : ""
     }
   }' "$work/bulk.tsv"
