@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Joins.Side;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// The left of a join by {@link Partners}, which is expected to be short. If it is, the right is
 /// asked only for what lies around its rows, for which there may be an index. Owned by one thread.
 final class ShortLeft implements BatchSource {
+  /// What is read ahead is in no budget.
+  private static final long BYTES_MAX = 1 << 20;
+
   private final BatchSource left;
   private final List<OutputColumn> columns;
   private final Partners partners;
@@ -37,13 +41,15 @@ final class ShortLeft implements BatchSource {
 
   private BatchSource lookAhead() {
     List<Batch> first = new ArrayList<>();
-    for (int rows = 0; rows <= Batch.ROWS; rows += first.getLast().size()) {
+    long bytes = 0;
+    for (int rows = 0; rows <= Batch.ROWS && bytes <= BYTES_MAX; rows += first.getLast().size()) {
       Batch batch = left.next();
       if (batch == null) {
         few = first.isEmpty() ? few : Batches.concat(first, columns);
         return Sources.of(first);
       }
       first.add(batch);
+      bytes += Footprint.of(batch);
     }
     few = null;
     return Sources.concat(first, left);

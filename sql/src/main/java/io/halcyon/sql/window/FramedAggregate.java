@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /// An aggregate over frames. As long as a frame begins where the last one did and only grows, its
 /// new rows are taken in; else the frame is aggregated anew. A long frame that slides is not, if
-/// states can be merged: it is a state of its first rows, made beforehand for each row that it may
+/// states can be merged: it is a state of its first rows, made beforehand for the rows that it may
 /// come to begin at, and one of the others ("Two-Stacks" in Tangwongsan, Hirzel and Schneider,
 /// "Low-Latency Sliding-Window Aggregation in Worst-Case Constant Time", 2017, section 3).
 final class FramedAggregate implements WindowFunctions {
   /// Shorter frames are sooner aggregated anew.
   private static final int SLIDING_ROWS_MIN = 32;
+
+  /// A state is kept for one row of so many only: it takes more memory than a row.
+  private static final int TAIL_STEP = 16;
 
   private final boolean merges;
   private final boolean collects;
@@ -91,7 +94,9 @@ final class FramedAggregate implements WindowFunctions {
         take(accumulator, partition.start() + to, partition.start() + end);
         to = end;
         Accumulator whole =
-            start == middle ? accumulator : merged(tails.get(middle - start - 1), accumulator);
+            start == middle
+                ? accumulator
+                : merged(partition.start() + start, partition.start() + middle, tails, accumulator);
         value = counted(whole.result());
         known = true;
       }
@@ -99,12 +104,13 @@ final class FramedAggregate implements WindowFunctions {
     }
   }
 
-  /// Returns the states of the last row before `end`, of the last two, and so on.
+  /// Returns the states of the last {@link #TAIL_STEP} rows before `end`, of twice as many, and so
+  /// on.
   private List<@Nullable Object[]> tails(int start, int end) {
-    List<@Nullable Object[]> tails = new ArrayList<>(end - start);
-    for (int row = end - 1; row >= start; row--) {
+    List<@Nullable Object[]> tails = new ArrayList<>();
+    for (int row = end - TAIL_STEP; row >= start; row -= TAIL_STEP) {
       Accumulator tail = Aggregates.accumulator(aggregate);
-      take(tail, row, row + 1);
+      take(tail, row, row + TAIL_STEP);
       if (!tails.isEmpty()) {
         tail.absorb(tails.getLast());
       }
@@ -113,11 +119,18 @@ final class FramedAggregate implements WindowFunctions {
     return tails;
   }
 
-  private Accumulator merged(@Nullable Object[] first, Accumulator second) {
-    Accumulator both = Aggregates.accumulator(aggregate);
-    both.absorb(first);
-    both.absorb(second.partial());
-    return both;
+  /// Returns the state of the rows from `start` to `end`, where the tails end, and of others behind
+  /// them.
+  private Accumulator merged(
+      int start, int end, List<@Nullable Object[]> tails, Accumulator behind) {
+    int steps = (end - start) / TAIL_STEP;
+    Accumulator all = Aggregates.accumulator(aggregate);
+    take(all, start, end - steps * TAIL_STEP);
+    if (steps > 0) {
+      all.absorb(tails.get(steps - 1));
+    }
+    all.absorb(behind.partial());
+    return all;
   }
 
   private void excluding(WindowPartition partition, Frames.Bounds bounds, VectorBuilder result) {

@@ -173,6 +173,30 @@ class ScansAmongWritersIT {
     assertThat(run(scanner, "delete from busy where kind = 77")).isEqualTo(50);
   }
 
+  /// Shards read the stretches between its writes one after the other.
+  @ParameterizedTest
+  @ValueSource(strings = {"serializable", "repeatable read", "read committed"})
+  void aBlockThatHasWrittenSumsUpOneSnapshot(String level) throws Exception {
+    run(scanner, "insert into busy select i, 0, 0 from generate_series(101, 12000) i");
+    Future<?> moved =
+        threads.submit(() -> {
+          while (!over.get()) {
+            run(writer, "update busy set n = n + sign(id - 6000) where id in (2000, 11000)");
+          }
+          return true;
+        });
+
+    for (int round = 0; round < 10; round++) {
+      run(scanner, "begin isolation level " + level);
+      run(scanner, "update busy set n = 1 where id in (4000, 8000)");
+      assertThat(ask(scanner, "select sum(n) from busy")).isEqualTo(2);
+      run(scanner, "rollback");
+    }
+
+    over.set(true);
+    moved.get();
+  }
+
   @Test
   void aTableIsMadeOfOneSnapshot() throws Exception {
     Future<Long> written = keepWriting();
