@@ -139,7 +139,7 @@ public final class ChangeBinder {
       return source;
     }
     BoundExpression condition = expressions(scope, Clause.WHERE).condition(where, "WHERE");
-    return new BoundQuery.Filter(source, condition);
+    return new BoundQuery.Filter(source, ConditionOrder.cheapFirst(condition));
   }
 
   static void add(

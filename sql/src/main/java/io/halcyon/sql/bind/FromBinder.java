@@ -120,7 +120,9 @@ final class FromBinder {
     BoundExpression condition = null;
     if (join.on() != null) {
       condition =
-          new ExpressionBinder(context, inner, Clause.ON, queries).condition(join.on(), "JOIN/ON");
+          ConditionOrder.cheapFirst(
+              new ExpressionBinder(context, inner, Clause.ON, queries)
+                  .condition(join.on(), "JOIN/ON"));
     } else if (join.using() != null || join.natural()) {
       condition = using(join, kind, inner, leftColumns, rightColumns);
     }

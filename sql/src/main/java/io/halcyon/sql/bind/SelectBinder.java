@@ -58,7 +58,7 @@ final class SelectBinder {
     }
     if (select.where() != null) {
       BoundExpression condition = expressions(Clause.WHERE).condition(select.where(), "WHERE");
-      input = new BoundQuery.Filter(input, condition);
+      input = new BoundQuery.Filter(input, ConditionOrder.cheapFirst(condition));
     }
     @Nullable BoundExpression having =
         select.having() == null
@@ -365,7 +365,7 @@ final class SelectBinder {
     List<BoundExpression> rewritten = grouping.rewrite(ofKeys.over(all));
     BoundQuery group = grouping.over();
     if (having != null) {
-      group = new BoundQuery.Filter(group, rewritten.getLast());
+      group = new BoundQuery.Filter(group, ConditionOrder.cheapFirst(rewritten.getLast()));
     }
     return windowed(group, outputs, rewritten.subList(0, outputs.expressions.size()));
   }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Nulls;
@@ -10,8 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// An expression made ready for evaluation over batches of a known width. Immutable.
 public final class CompiledExpression {
   private final Node root;
+  private final Carrier carrier;
+  private final boolean computes;
 
-  private CompiledExpression(Node root) {
+  private CompiledExpression(Node root, BoundExpression of) {
+    this.carrier = of.type().carrier();
+    this.computes =
+        !(of instanceof BoundExpression.Column || of instanceof BoundExpression.Constant);
     this.root = root;
   }
 
@@ -20,7 +26,7 @@ public final class CompiledExpression {
   /// @param width how many columns the batches have
   /// @throws io.halcyon.sql.error.SqlError if it calls what is not implemented (0A000)
   public static CompiledExpression of(BoundExpression expression, int width) {
-    return new CompiledExpression(new Compiler(width).compile(expression));
+    return new CompiledExpression(new Compiler(width).compile(expression), expression);
   }
 
   /// Compiles an expression, of which what is the same for all rows is worked out first.
@@ -43,6 +49,26 @@ public final class CompiledExpression {
   public Vector evaluate(Batch batch, EvaluationContext context) {
     context.room().evaluating(batch);
     return root.evaluate(batch, context);
+  }
+
+  /// Returns the values for the rows that pass, in their places. The others are not computed, so
+  /// cannot fail, and have any value.
+  ///
+  /// @param passes true for those that do; null for all
+  public Vector evaluate(Batch batch, @Nullable BooleanVector passes, EvaluationContext context) {
+    if (passes == null || !computes) {
+      return evaluate(batch, context);
+    }
+    int[] rows = new int[batch.size()];
+    int count = select(passes, rows);
+    if (count == 0) {
+      return Vector.repeat(carrier, null, batch.size());
+    }
+    int[] places = new int[batch.size()];
+    for (int i = 0; i < count; i++) {
+      places[rows[i]] = i;
+    }
+    return evaluate(batch.select(rows, count), context).select(places, places.length);
   }
 
   /// Returns the rows for which a condition is true; neither false nor unknown.

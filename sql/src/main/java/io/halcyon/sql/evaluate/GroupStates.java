@@ -227,13 +227,13 @@ public final class GroupStates {
 
   /// @param all whether all rows are of a group
   private void take(int aggregate, Batch rows, boolean all) {
+    CompiledExpression filter = filters.get(aggregate);
+    BooleanVector passes = filter == null ? null : (BooleanVector) filter.evaluate(rows, context);
     List<CompiledExpression> expressions = arguments.get(aggregate);
     Vector[] given = new Vector[expressions.size()];
     for (int i = 0; i < given.length; i++) {
-      given[i] = expressions.get(i).evaluate(rows, context);
+      given[i] = expressions.get(i).evaluate(rows, passes, context);
     }
-    CompiledExpression filter = filters.get(aggregate);
-    BooleanVector passes = filter == null ? null : (BooleanVector) filter.evaluate(rows, context);
     boolean whole = keys.isEmpty() || (all && members.size() == 1 && passes == null);
     if (whole && passes == null) {
       Accumulator only = members.getFirst().accumulators.get(aggregate);

@@ -27,8 +27,9 @@ final class SetOperations {
     List<BoundExpression> moved = request.conditions().stream().filter(Conjuncts::movable).toList();
     List<BoundExpression> kept =
         request.conditions().stream().filter(c -> !Conjuncts.movable(c)).toList();
-    Request below = Request.all(width).withConditions(moved);
     boolean appends = set.operator() == Query.SetOperator.UNION && set.all() && kept.isEmpty();
+    Request below =
+        (appends ? Request.of(request.needed()) : Request.all(width)).withConditions(moved);
     Ranking first = appends ? FirstJoined.within(request.ranking(), 0, width) : null;
     Function<BoundQuery, BatchSource> open =
         side ->

@@ -12,6 +12,7 @@ import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -148,8 +149,10 @@ final class Subplans {
 
   private Answer run(Subquery subquery, EvaluationContext context) {
     boolean exists = exists(subquery);
-    Request all = Request.all(subquery.query().columns().size());
-    Request request = exists ? all.withRowsMax(1) : all;
+    Request request =
+        exists
+            ? Request.of(new BitSet()).withRowsMax(1)
+            : Request.all(subquery.query().columns().size());
     MemoryBudget budget = executor.budget();
     List<@Nullable Object[]> rows = new ArrayList<>();
     long bytes = 0;

@@ -78,7 +78,8 @@ record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
   ///
   /// @param width how many columns these have, which come first
   List<BoundExpression> over(int width) {
-    return conditions.stream().map(condition -> over(condition, width)).toList();
+    return Conjuncts.guarded(
+        conditions.stream().map(condition -> over(condition, width)).toList(), width);
   }
 
   private static BoundExpression over(BoundExpression expression, int width) {

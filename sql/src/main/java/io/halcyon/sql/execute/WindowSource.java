@@ -1,5 +1,6 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
@@ -10,6 +11,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowOrder;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import io.halcyon.sql.window.WindowFunctions;
@@ -134,12 +136,19 @@ final class WindowSource {
     int width = windows.input().columns().size();
     for (int i : calls) {
       BoundExpression.WindowCall call = windows.calls().get(i);
-      List<Vector> arguments = evaluated(call.arguments(), sorted.rows(), width, context);
       BoundExpression filter = call.filter();
-      @Nullable Vector passes =
+      BooleanVector passes =
           filter == null
               ? null
-              : CompiledExpression.folded(filter, width, context).evaluate(sorted.rows(), context);
+              : (BooleanVector)
+                  CompiledExpression.folded(filter, width, context)
+                      .evaluate(sorted.rows(), context);
+      List<Vector> arguments =
+          Lists.map(
+              call.arguments(),
+              each ->
+                  CompiledExpression.folded(each, width, context)
+                      .evaluate(sorted.rows(), passes, context));
       WindowFunctions functions = WindowFunctions.of(call, arguments, passes, context);
       VectorBuilder result = new VectorBuilder(call.type().carrier(), sorted.rows().size());
       for (int p = 0; p + 1 < sorted.starts().length; p++) {

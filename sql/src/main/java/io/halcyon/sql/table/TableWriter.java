@@ -11,6 +11,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
@@ -236,9 +237,12 @@ final class TableWriter {
 
   private Keys keys(Entries entries, Batch rows) {
     Batch columns = narrowed(rows);
-    List<Vector> values = Lists.map(entries.expressions(), each -> each.evaluate(columns, context));
-    Vector has =
-        entries.predicate() == null ? null : entries.predicate().evaluate(columns, context);
+    BooleanVector has =
+        entries.predicate() == null
+            ? null
+            : (BooleanVector) entries.predicate().evaluate(columns, context);
+    List<Vector> values =
+        Lists.map(entries.expressions(), each -> each.evaluate(columns, has, context));
     List<byte @Nullable []> keys = new ArrayList<>(rows.size());
     for (int row = 0; row < rows.size(); row++) {
       if (has != null && !Boolean.TRUE.equals(has.get(row))) {
