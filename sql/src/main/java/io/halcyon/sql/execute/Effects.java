@@ -83,14 +83,17 @@ public final class Effects {
 
   /// Returns the same rows with a select list's effects behind the sort, where PostgreSQL has them
   /// (its documentation of `SELECT`, "SELECT List"); null if there are none to put there.
-  static @Nullable BoundQuery postponed(BoundQuery.Sort sort) {
+  ///
+  /// @param few whether only the first rows are wanted: then its subqueries go there, too
+  static @Nullable BoundQuery postponed(BoundQuery.Sort sort, boolean few) {
     if (!(sort.input() instanceof BoundQuery.Project list)) {
       return null;
     }
     BitSet keys = new BitSet();
     sort.keys().forEach(key -> Conjuncts.columns(key.expression(), keys));
     int shown = sort.columns().size();
-    if (IntStream.range(0, shown).noneMatch(i -> !keys.get(i) && in(list.expressions().get(i)))) {
+    if (IntStream.range(0, shown)
+        .noneMatch(i -> !keys.get(i) && waits(list.expressions().get(i), few))) {
       return null;
     }
     // What is sorted has the input's columns in their places, and the keys behind them.
@@ -116,6 +119,10 @@ public final class Effects {
                 i -> keys.get(i) ? Conjuncts.column(sorted, places[i]) : list.expressions().get(i))
             .toList();
     return new BoundQuery.Project(sorted, sort.columns(), late);
+  }
+
+  private static boolean waits(BoundExpression expression, boolean few) {
+    return in(expression) || (few && BoundTrees.has(expression, BoundExpression.Subquery.class));
   }
 
   /// Returns the columns of a select list's input; NULL for those that only its keys look at, or

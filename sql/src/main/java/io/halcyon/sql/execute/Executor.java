@@ -152,7 +152,10 @@ public final class Executor implements EvaluationContext.Subqueries {
   }
 
   Opened open(BoundQuery query, Request request, EvaluationContext context) {
-    BoundQuery postponed = query instanceof BoundQuery.Sort sort ? Effects.postponed(sort) : null;
+    BoundQuery postponed =
+        query instanceof BoundQuery.Sort sort
+            ? Effects.postponed(sort, request.rowsMax() < Long.MAX_VALUE)
+            : null;
     if (postponed != null) {
       return open(postponed, request, context);
     }

@@ -41,6 +41,7 @@ class GuardsTest {
         "select sum((select f.id from e f where e.kind = 'number' and f.id = e.v::int)) from e",
         "select 14 where exists (select 1 / 0, v::int from e)",
         "select sum(b) + 10 from (select b, v::int from e union all select 0, 0) x",
+        "select (select 2 * e.v::int) from e order by b desc limit 1",
         "with c as (update e set b = b where v::int > 5 and kind = 'number' returning v) select sum(v::int) from c"
       })
   void onlyTheNumbersAreAddedUp(String query) {
