@@ -11,6 +11,7 @@ import java.util.List;
 /// @param rows how many are estimated to be returned
 /// @param cost estimated, in units of about one row read in sequence
 /// @param costInAnyOrder the same if the order is not needed: shards evaluate long ranges then
+/// @param guessed whether the costs rest on usual shares of rows, for want of statistics or values
 /// @param ordering in which rows come, by columns of the relation; empty if in none
 /// @param apart whether only those are in that order for which conditions name the same values, of
 ///   several
@@ -26,6 +27,7 @@ public record AccessPath(
     double rows,
     double cost,
     double costInAnyOrder,
+    boolean guessed,
     List<SortKey> ordering,
     boolean apart,
     boolean oneShard,
@@ -44,6 +46,7 @@ public record AccessPath(
         rows,
         cost,
         costInAnyOrder,
+        guessed,
         List.of(),
         false,
         oneShard,
@@ -54,12 +57,35 @@ public record AccessPath(
   /// Returns the same way to the first rows for each combination of values.
   public AccessPath firstOfEach(long count) {
     return new AccessPath(
-        name, index, reverse, rows, cost, costInAnyOrder, ordering, apart, oneShard, points, count);
+        name,
+        index,
+        reverse,
+        rows,
+        cost,
+        costInAnyOrder,
+        guessed,
+        ordering,
+        apart,
+        oneShard,
+        points,
+        count);
   }
 
   /// Of what is read whole.
   public AccessPath(
       String name, int index, boolean reverse, double rows, double cost, List<SortKey> ordering) {
-    this(name, index, reverse, rows, cost, cost, ordering, false, false, false, Long.MAX_VALUE);
+    this(
+        name,
+        index,
+        reverse,
+        rows,
+        cost,
+        cost,
+        true,
+        ordering,
+        false,
+        false,
+        false,
+        Long.MAX_VALUE);
   }
 }

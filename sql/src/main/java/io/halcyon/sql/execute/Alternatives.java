@@ -111,6 +111,11 @@ record Alternatives(List<Match> matches) implements Partners {
   }
 
   @Override
+  public int entryBytes() {
+    return 2 * HashJoin.ENTRY_BYTES * matches.size();
+  }
+
+  @Override
   public List<BoundExpression> around(Batch lefts, EvaluationContext context) {
     List<BoundExpression> alternatives = new ArrayList<>();
     for (Match match : matches) {

@@ -113,6 +113,11 @@ record Band(@Nullable Bound lower, @Nullable Bound upper) implements Partners {
   }
 
   @Override
+  public int entryBytes() {
+    return HashJoin.ENTRY_BYTES;
+  }
+
+  @Override
   public Search among(Batch right, EvaluationContext context) {
     return new BandSearch(this, right, context);
   }

@@ -99,7 +99,7 @@ final class ChunkedJoin implements BatchSource {
           break;
         }
         chunk.add(batch);
-        room = memory.offer(batch, HashJoin.ENTRY_BYTES);
+        room = memory.offer(batch, spec.entryBytes());
       }
     }
     before = 0;

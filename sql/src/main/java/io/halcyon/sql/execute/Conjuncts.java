@@ -96,40 +96,6 @@ final class Conjuncts {
         && columns(right).nextSetBit(0) >= leftWidth;
   }
 
-  /// Returns the conditions of a join such that what an equality computes of the left is only
-  /// computed for rows that meet those before it which are about the left alone: it may fail for
-  /// others, as in `l.kind = 'user' AND r.id = l.reference::int`.
-  static List<BoundExpression> guarded(List<BoundExpression> on, int leftWidth) {
-    List<BoundExpression> guards = new ArrayList<>();
-    List<BoundExpression> all = new ArrayList<>();
-    for (BoundExpression condition : on) {
-      boolean guarded = !guards.isEmpty() && Joins.equality(condition, leftWidth) != null;
-      all.add(
-          guarded
-              ? BoundTrees.replaceChildren(condition, each -> onlyIf(all(guards), each, leftWidth))
-              : condition);
-      if (columns(condition).nextSetBit(leftWidth) < 0 && movable(condition)) {
-        guards.add(condition);
-      }
-    }
-    return all;
-  }
-
-  private static BoundExpression onlyIf(
-      BoundExpression guard, BoundExpression value, int leftWidth) {
-    if (value instanceof BoundExpression.Column || columns(value).nextSetBit(leftWidth) >= 0) {
-      return value;
-    }
-    return new BoundExpression.Case(
-        value.at(),
-        value.type(),
-        value.modifier(),
-        null,
-        0,
-        List.of(new BoundExpression.When(guard, value)),
-        new BoundExpression.Constant(value.at(), value.type(), value.modifier(), null));
-  }
-
   /// Returns whether an expression stays small with others in the place of the row's columns.
   /// Through queries that each use a column of the next one twice, it would double each time.
   static boolean substitutable(BoundExpression expression, List<BoundExpression> replacements) {

@@ -44,6 +44,8 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final Subplans subplans = new Subplans(this, () -> !working.isEmpty());
 
   private @Nullable PlanRecorder recorder;
+  // How many stand above what is being opened.
+  private int limits;
   private ChangedRows changes =
       changed -> {
         throw new IllegalStateException("a query that changes rows: " + changed.name());
@@ -130,6 +132,11 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   Subplans subplans() {
     return subplans;
+  }
+
+  /// Returns whether a `LIMIT` may end what is being opened sooner than its request says.
+  boolean mayEndEarly(Request request) {
+    return limits > 0 && request.rowsMax() == Long.MAX_VALUE;
   }
 
   Tables tables() {
@@ -371,8 +378,13 @@ public final class Executor implements EvaluationContext.Subqueries {
     LimitSource.Bounds bounds = bounds(limit, context);
     BitSet needed = (BitSet) request.needed().clone();
     request.conditions().forEach(c -> Conjuncts.columns(c, needed));
-    Opened input =
-        open(limit.input(), new Request(List.of(), needed, List.of(), bounds.end()), context);
+    Opened input;
+    limits++;
+    try {
+      input = open(limit.input(), new Request(List.of(), needed, List.of(), bounds.end()), context);
+    } finally {
+      limits--;
+    }
     return filtered(
         new LimitSource(input.rows(), bounds.offset(), bounds.count()), limit, request, context);
   }

@@ -151,7 +151,7 @@ final class HashJoin implements BatchSource {
     boolean reversible = spec.kind() == JoinKind.INNER && !spec.leftKeys().isEmpty();
     for (Batch batch = rights.next(); batch != null; batch = rights.next()) {
       kept.add(batch);
-      if (!memory.offer(batch, ENTRY_BYTES)) {
+      if (!memory.offer(batch, spec.entryBytes())) {
         if (canSpill) {
           left = Sources.concat(ahead, left);
           spill(kept, rights, first);

@@ -332,7 +332,7 @@ record Implied(EvaluationContext context) {
     return value == null || value.value() == null ? null : value;
   }
 
-  private static boolean isColumn(BoundExpression subject) {
+  static boolean isColumn(BoundExpression subject) {
     return subject instanceof BoundExpression.Column
         || (subject instanceof BoundExpression.Relabel relabel && isColumn(relabel.operand()));
   }

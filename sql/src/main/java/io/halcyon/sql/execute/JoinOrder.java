@@ -234,6 +234,7 @@ final class JoinOrder {
         on.add(Conjuncts.moved(between.get(i), positions));
       }
     }
+    on = Guards.around(on, current.columns().size());
     List<OutputColumn> columns = new ArrayList<>(current.columns());
     columns.addAll(next.query().columns());
     BatchSource left = current.rows();

@@ -39,6 +39,11 @@ record JoinSpec(
     return kind == JoinKind.RIGHT || kind == JoinKind.FULL;
   }
 
+  /// Returns what a table of the right takes for each row, besides the row.
+  int entryBytes() {
+    return partners == null ? HashJoin.ENTRY_BYTES : partners.entryBytes();
+  }
+
   static List<Vector> evaluate(
       List<CompiledExpression> keys, Batch rows, EvaluationContext context) {
     return keys.stream().map(key -> key.evaluate(rows, context)).toList();

@@ -131,7 +131,7 @@ final class Joins {
         on.add(condition);
       }
     }
-    on = Conjuncts.guarded(on, leftWidth);
+    on = Guards.around(on, leftWidth);
     Side left = new Side(join.left(), ofLeft, needed.get(0, leftWidth));
     Side right = new Side(join.right(), ofRight, needed.get(leftWidth, width));
     JoinKind kind = JoinKind.of(join.kind());

@@ -21,6 +21,9 @@ sealed interface Partners permits Alternatives, Band {
   /// Returns what such a join is called in plans.
   String method();
 
+  /// Returns about how many bytes a search takes for each row of the right.
+  int entryBytes();
+
   /// Returns conditions over the right that the partners of all of some rows of the left meet.
   List<BoundExpression> around(Batch lefts, EvaluationContext context);
 

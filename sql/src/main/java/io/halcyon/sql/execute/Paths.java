@@ -53,7 +53,7 @@ final class Paths {
         best = path;
       }
     }
-    return delivers(best, request) ? orSorted(best, paths, request) : best;
+    return best;
   }
 
   /// Returns what it costs to read the first rows of a path.
@@ -67,8 +67,9 @@ final class Paths {
 
   /// Returns a path without order if it is cheaper that shards find few among many rows, which are
   /// then sorted. For the first few rows no estimate decides that: see {@link FirstFound}.
-  private static AccessPath orSorted(AccessPath ordered, List<AccessPath> paths, Request request) {
-    if (request.rowsMax() < Batch.ROWS
+  static AccessPath orSorted(AccessPath ordered, List<AccessPath> paths, Request request) {
+    if (!delivers(ordered, request)
+        || request.rowsMax() < Batch.ROWS
         || request.rowsEach() < Long.MAX_VALUE
         || ordered.rows() > SORTED_ROWS_MAX) {
       return ordered;
@@ -83,7 +84,8 @@ final class Paths {
   /// Returns another path if shards go through all of its rows much sooner than those of the one
   /// that was chosen are fetched. Much, since that is more work for the cluster than time.
   static AccessPath orAtShards(AccessPath chosen, List<AccessPath> paths, Request request) {
-    if (request.rowsEach() < Long.MAX_VALUE
+    if (chosen.guessed()
+        || request.rowsEach() < Long.MAX_VALUE
         || delivers(chosen, request)
         || (request.order().isEmpty() && request.rowsMax() < Long.MAX_VALUE)) {
       return chosen;

@@ -70,7 +70,10 @@ record TableScans(Executor executor) {
             scan.relation(), columns, request.conditions(), Long.MAX_VALUE, scan.lock());
     List<AccessPath> paths = executor.tables().paths(all);
     AccessPath path = Paths.choose(paths, request);
-    if (executor.tables().readsFreely()) {
+    if (!executor.mayEndEarly(request)) {
+      path = Paths.orSorted(path, paths, request);
+    }
+    if (!executor.mayEndEarly(request) && executor.tables().readsFreely()) {
       path = Paths.orAtShards(path, paths, request);
     }
     if (!implied.isEmpty()) {

@@ -78,7 +78,7 @@ record Unnesting(BoundQuery rows, List<BoundExpression> conditions) {
   ///
   /// @param width how many columns these have, which come first
   List<BoundExpression> over(int width) {
-    return Conjuncts.guarded(
+    return Guards.around(
         conditions.stream().map(condition -> over(condition, width)).toList(), width);
   }
 

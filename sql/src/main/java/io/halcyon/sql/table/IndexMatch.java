@@ -105,6 +105,18 @@ record IndexMatch(
     return bounding;
   }
 
+  /// Returns all comparisons that bound the keys.
+  List<Comparison> bounds() {
+    List<Comparison> bounds = new ArrayList<>(equal);
+    if (lower != null) {
+      bounds.add(lower);
+    }
+    if (upper != null) {
+      bounds.add(upper);
+    }
+    return bounds;
+  }
+
   /// Returns whether nothing bounds the keys.
   boolean unbounded() {
     return equal.isEmpty() && lower == null && upper == null;

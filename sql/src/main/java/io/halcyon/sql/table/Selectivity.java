@@ -66,6 +66,19 @@ final class Selectivity {
     return share;
   }
 
+  /// Returns whether the share of a comparison is only a usual one, which statistics do not back.
+  boolean guesses(Comparison comparison) {
+    ColumnStatistics column = column(comparison);
+    return column == null
+        || switch (comparison.kind()) {
+          case IS_NULL, NOT_NULL, EQUAL -> false;
+          case IN ->
+              !(comparison.value() instanceof BoundExpression.Constant
+                  || comparison.value() instanceof BoundExpression.ArrayConstructor);
+          case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> value(comparison, column) == null;
+        };
+  }
+
   private static @Nullable Comparison opposite(Comparison one, List<Comparison> others) {
     if (!isRange(one)) {
       return null;

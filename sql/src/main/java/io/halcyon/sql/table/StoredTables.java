@@ -134,7 +134,8 @@ public final class StoredTables implements Tables {
       boolean holds = holds(index.entries(), needed);
       double read = entries(match, selectivity);
       double rows = Math.min(read, Math.max(1, matching));
-      add(paths, index, match, new Amount(read, rows, holds), access);
+      boolean guessed = !match.unique() && Lists.any(match.bounds(), selectivity::guesses);
+      add(paths, index, match, new Amount(read, rows, holds, guessed), access);
       if (index.index().primary() && match.unique() && !paths.getLast().apart()) {
         break; // one row by its key: no other index does better
       }
@@ -148,7 +149,8 @@ public final class StoredTables implements Tables {
   /// @param read how many entries are read
   /// @param rows how many rows are returned
   /// @param holds whether the entries have all that is needed
-  private record Amount(double read, double rows, boolean holds) {}
+  /// @param guessed whether no statistics say how many are read
+  private record Amount(double read, double rows, boolean holds, boolean guessed) {}
 
   private static void add(
       List<AccessPath> paths,
@@ -185,6 +187,7 @@ public final class StoredTables implements Tables {
                 amount.rows(),
                 reverse ? cost * 1.01 : cost,
                 reverse ? cost * 1.01 : inAnyOrder,
+                amount.guessed(),
                 ordering,
                 apart,
                 match.oneShard(),
@@ -209,14 +212,7 @@ public final class StoredTables implements Tables {
       }
       return Math.min(points, all);
     }
-    List<Comparison> bounds = new ArrayList<>(match.equal());
-    if (match.lower() != null) {
-      bounds.add(match.lower());
-    }
-    if (match.upper() != null) {
-      bounds.add(match.upper());
-    }
-    return Math.max(1, all * selectivity.of(bounds));
+    return Math.max(1, all * selectivity.of(match.bounds()));
   }
 
   static IndexMatch match(IndexLayout index, List<Comparison> comparisons) {

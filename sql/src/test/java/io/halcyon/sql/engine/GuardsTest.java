@@ -42,6 +42,10 @@ class GuardsTest {
         "select 14 where exists (select 1 / 0, v::int from e)",
         "select sum(b) + 10 from (select b, v::int from e union all select 0, 0) x",
         "select (select 2 * e.v::int) from e order by b desc limit 1",
+        "select 7 * count(*) from e join e f on e.kind = 'number' and f.id = e.v::int or e.kind = 'none' and f.v = e.v",
+        "select 7 * count(*) from e join e f on f.kind = 'number' and e.id = f.v::int or f.kind = 'none' and f.v = e.v",
+        "select count(f.id) from e left join e f on e.kind = 'number' and f.id <= e.v::int",
+        "select 7 * count(f.id) from e left join e f on e.kind = 'number' and f.id = any (array[e.v::int])",
         "with c as (update e set b = b where v::int > 5 and kind = 'number' returning v) select sum(v::int) from c"
       })
   void onlyTheNumbersAreAddedUp(String query) {

@@ -72,6 +72,7 @@ class LongSearchesTest {
       strings = {
         "select id from events where note like '%77' order by id limit 20",
         "select id from events where kind > 0 order by id",
+        "select id from events e where note like '%7' and exists (select from owners where id = e.kind) order by id limit 5",
         "select id from events where random() < 0 order by id limit 1",
         "select id from events where note = 'n19000' order by id limit 0"
       })
@@ -87,6 +88,15 @@ class LongSearchesTest {
 
     assertThat(SQL.run(plan).getFirst()).startsWith("Seq Scan");
     assertThat(tried(true, List.of(plan)).getFirst()).startsWith("Index Scan");
+  }
+
+  /// For all that is known it has a tenth of the rows; it may as well have one.
+  @Test
+  void aRangeOfUnknownLengthIsReadByItsIndex() {
+    assertThat(
+            SQL.run("explain select note from events where kind between (select 5) and (select 5)")
+                .getFirst())
+        .startsWith("Index Scan");
   }
 
   @Test
