@@ -53,7 +53,7 @@ public final class RowMembership {
         && operands.getLast() instanceof BoundExpression.Subquery(_, _, _, var kind, var query)
         && query instanceof BoundQuery.Project(var input, _, var made)
         && made.getFirst() instanceof BoundExpression.RowConstructor found
-        && Repeatable.is(input))) {
+        && Repeatable.byAnyPlan(input))) {
       return null;
     }
     SqlType type = row.fields().getFirst().type();

@@ -4,6 +4,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.OuterReferences;
+import io.halcyon.sql.bind.Repeatable;
 import io.halcyon.sql.bind.RowMembership;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;
@@ -105,6 +106,7 @@ record Filters(Executor executor, EvaluationContext context) {
     double partners = Estimates.rows(join.rows(), List.of(), executor.tables());
     if (partners > Lookups.FEW
         || OuterReferences.in(values)
+        || !Repeatable.byAnyPlan(values)
         || partners * Lookups.FEW > Estimates.rows(filter.input(), conditions, executor.tables())) {
       return null;
     }

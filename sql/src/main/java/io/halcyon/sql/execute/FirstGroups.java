@@ -68,7 +68,7 @@ record FirstGroups(Executor executor, EvaluationContext context) {
     if (source == null
         || Operators.exact("<", key.type(), key.type()) == null
         || Estimates.rows(input, conditions, executor.tables()) < ROWS_MIN
-        || !Repeatable.is(input)) {
+        || !Repeatable.byAnyPlan(input)) {
       return false;
     }
     BoundExpression column = Conjuncts.column(source.scan(), source.column());

@@ -94,4 +94,15 @@ class NarrowedReadsTest {
     SQL.run("explain select distinct user_id from orders order by 1 limit 20");
     assertThat(SQL.storage.rowsRead.get()).isEqualTo(before);
   }
+
+  /// Which rows a limit without an order leaves depends on the index that is read.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select count(*) from orders where (user_id, total) in (select user_id, total from orders where user_id > 0 limit 1)",
+        "select count(*) from orders o where exists (select from (select user_id, total from orders where user_id > 0 limit 1) x where x.user_id = o.user_id and x.total = o.total)"
+      })
+  void aSubqueryThatCouldGiveOtherRowsIsNotRunTwice(String query) {
+    assertThat(SQL.run(query)).isNotEqualTo(List.of("0"));
+  }
 }
