@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.TxnRequest.KindCase;
 import io.halcyon.rpc.Failures;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -14,26 +15,32 @@ class UnawaitedAnswersIT {
   private final FakeTransactions router = new FakeTransactions(new FakeTransactions.Cluster());
   @RegisterExtension final Connected connected = new Connected(router);
 
-  @Test
-  void aRefusedWriteFailsTheNextStatementThatIsWaitedFor() {
+  /// A refusal that came before the write has returned would be thrown by the write itself.
+  private void putAndBeRefusedLater(Transaction txn) {
+    CompletableFuture<Void> returned = new CompletableFuture<>();
     router.next(
         KindCase.PUT,
-        (conversation, said) ->
-            conversation.fail(said, Failures.detail(new Failure.Invalid("no")), true));
+        (conversation, said) -> {
+          var _ =
+              returned.thenRun(
+                  () -> conversation.fail(said, Failures.detail(new Failure.Invalid("no")), true));
+        });
+    txn.put("a", "1");
+    returned.complete(null);
+  }
+
+  @Test
+  void aRefusedWriteFailsTheNextStatementThatIsWaitedFor() {
     try (Transaction txn = connected.client().begin(TransactionOptions.DEFAULT)) {
-      txn.put("a", "1");
+      putAndBeRefusedLater(txn);
       assertThat(failureOf(() -> txn.get("b"))).isInstanceOf(Failure.Invalid.class);
     }
   }
 
   @Test
   void aRefusedWriteHasTheCommitRefused() {
-    router.next(
-        KindCase.PUT,
-        (conversation, said) ->
-            conversation.fail(said, Failures.detail(new Failure.Invalid("no")), true));
     try (Transaction txn = connected.client().begin(TransactionOptions.DEFAULT)) {
-      txn.put("a", "1");
+      putAndBeRefusedLater(txn);
       txn.tryCommit();
       assertThat(router.received(KindCase.COMMIT).getFirst().getCommit().getUnlessFailed())
           .isTrue();
