@@ -39,23 +39,15 @@ public record AccessPath(
 
   /// Returns the same way, of which nobody minds in which order rows come.
   public AccessPath inAnyOrder() {
-    return new AccessPath(
-        name,
-        index,
-        reverse,
-        rows,
-        cost,
-        costInAnyOrder,
-        guessed,
-        List.of(),
-        false,
-        oneShard,
-        points,
-        rowsEach);
+    return taken(List.of(), false, rowsEach);
   }
 
   /// Returns the same way to the first rows for each combination of values.
   public AccessPath firstOfEach(long count) {
+    return taken(ordering, apart, count);
+  }
+
+  private AccessPath taken(List<SortKey> order, boolean orderApart, long count) {
     return new AccessPath(
         name,
         index,
@@ -64,8 +56,8 @@ public record AccessPath(
         cost,
         costInAnyOrder,
         guessed,
-        ordering,
-        apart,
+        order,
+        orderApart,
         oneShard,
         points,
         count);

@@ -57,16 +57,9 @@ record Alternatives(List<Match> matches) implements Partners {
   /// Returns null if none of the conditions of a join is such.
   static @Nullable Alternatives of(List<BoundExpression> on, int leftWidth) {
     for (BoundExpression condition : on) {
-      List<BoundExpression> alternatives = alternatives(condition).toList();
-      List<Match> matches = new ArrayList<>();
-      for (BoundExpression alternative : alternatives) {
-        Conjuncts.of(alternative).stream()
-            .map(each -> match(each, leftWidth))
-            .filter(Objects::nonNull)
-            .findFirst()
-            .ifPresent(matches::add);
-      }
-      if (matches.size() == alternatives.size() && matches.size() <= MATCHES_MAX) {
+      List<Match> matches =
+          Conjuncts.inEach(alternatives(condition).toList(), each -> match(each, leftWidth));
+      if (matches != null && matches.size() <= MATCHES_MAX) {
         return new Alternatives(matches);
       }
     }

@@ -9,6 +9,7 @@ import io.halcyon.sql.function.Function;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,24 @@ final class Conjuncts {
     } else {
       found.add(condition);
     }
+  }
+
+  /// Returns for each alternative the first thing that is found in one of its conditions; null if
+  /// one has none.
+  ///
+  /// @param finder returns null for a condition in which it finds nothing
+  static <T> @Nullable List<T> inEach(
+      List<BoundExpression> alternatives,
+      java.util.function.Function<BoundExpression, @Nullable T> finder) {
+    List<T> found = new ArrayList<>();
+    for (BoundExpression alternative : alternatives) {
+      of(alternative).stream()
+          .map(finder)
+          .filter(Objects::nonNull)
+          .findFirst()
+          .ifPresent(found::add);
+    }
+    return found.size() == alternatives.size() ? found : null;
   }
 
   /// Returns what is true where all of some conditions are.

@@ -20,7 +20,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -264,16 +263,9 @@ record Implied(EvaluationContext context) {
           || !isColumn(model.arguments().getFirst())) {
         continue;
       }
-      List<Constant> values = new ArrayList<>();
-      for (BoundExpression alternative : alternatives) {
-        Conjuncts.of(alternative).stream()
-            .map(each -> named(each, model))
-            .filter(Objects::nonNull)
-            .findFirst()
-            .ifPresent(values::add);
-      }
+      List<Constant> values = Conjuncts.inEach(alternatives, each -> named(each, model));
       SqlType type = model.arguments().getLast().type();
-      if (values.size() == alternatives.size() && Types.arrayOf(type) != null) {
+      if (values != null && Types.arrayOf(type) != null) {
         all.add(
             BoundExpression.QuantifiedArray.among(
                 model.arguments().getFirst(),
@@ -293,15 +285,8 @@ record Implied(EvaluationContext context) {
       if (!(first instanceof Call model) || bound(model, model, side) == null) {
         continue;
       }
-      List<Constant> values = new ArrayList<>();
-      for (BoundExpression alternative : alternatives) {
-        Conjuncts.of(alternative).stream()
-            .map(each -> bound(each, model, side))
-            .filter(Objects::nonNull)
-            .findFirst()
-            .ifPresent(values::add);
-      }
-      if (values.size() == alternatives.size()) {
+      List<Constant> values = Conjuncts.inEach(alternatives, each -> bound(each, model, side));
+      if (values != null) {
         Comparator<Constant> order =
             Comparator.comparing(Constant::value, Order.of(values.getFirst().type()));
         Constant last = Collections.min(values, side.equals(">") ? order : order.reversed());
