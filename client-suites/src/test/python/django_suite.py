@@ -119,5 +119,11 @@ assert Book.objects.count() == 0 and ContentType.objects.count() > 4
 call_command("flush", interactive=False, verbosity=0)
 assert User.objects.count() == 0
 call_command("inspectdb", "library_book", stdout=open(os.devnull, "w"))
+
+# As `manage.py test` does it: in a database of its own, which has only the schema public.
+connection.settings_dict["OPTIONS"] = {}
+connection.creation.create_test_db(verbosity=0, autoclobber=True, serialize=False)
+User.objects.create(username="only in the test")
+connection.creation.destroy_test_db(os.environ["PGDATABASE"], verbosity=0)
 connection.close()
-print(f"covered: Django {django.get_version()}: migrate, schema editor, introspection, ORM, paging, aggregates, locks, flush, inspectdb")
+print(f"covered: Django {django.get_version()}: test databases, migrate, schema editor, introspection, ORM, paging, aggregates, locks, flush, inspectdb")

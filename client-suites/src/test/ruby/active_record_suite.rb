@@ -82,4 +82,20 @@ dump = ActiveRecord::SchemaDumper.dump(connection, StringIO.new).string
 connection.truncate_tables("books", "writers")
 ActiveRecord::Migrator.new(:down, migrations, ActiveRecord::SchemaMigration, 0).migrate
 same connection.table_exists?(:books), false
-puts "covered: Active Record #{ActiveRecord::VERSION::STRING}: migrations, schema dump, models, validations, upserts, locks, fixtures"
+
+# db:create, db:test:prepare and db:drop
+tasks = ActiveRecord::Tasks::DatabaseTasks
+own = { "adapter" => "postgresql", "database" => "active_record_test" }
+2.times do
+  tasks.purge(own)
+  same ActiveRecord::Base.connection.tables, []
+  ActiveRecord::Base.connection.create_table(:left_over)
+end
+tasks.drop(own)
+begin
+  ActiveRecord::Base.establish_connection(own).connection
+  raise "the database is still there"
+rescue ActiveRecord::NoDatabaseError
+  nil
+end
+puts "covered: Active Record #{ActiveRecord::VERSION::STRING}: databases, migrations, schema dump, models, validations, upserts, locks, fixtures"

@@ -70,7 +70,7 @@ public final class ClusterOfSuites implements BeforeAllCallback {
     return USER;
   }
 
-  /// Returns the name of the only database.
+  /// Returns the name of the database that the suites share.
   public String database() {
     return DATABASE;
   }

@@ -6,12 +6,18 @@ import java.util.Map;
 
 /// How a session of SQL begins.
 ///
+/// @param database its name; empty for the first one
 /// @param settings as of `SET`, for instance `TimeZone`, `search_path`, `application_name`
 public record SqlOptions(String user, String database, Map<String, String> settings) {
-  public static final SqlOptions DEFAULT = new SqlOptions("halcyon", "halcyon", Map.of());
+  public static final SqlOptions DEFAULT = new SqlOptions("halcyon", "", Map.of());
 
   public SqlOptions {
     settings = Map.copyOf(settings);
+  }
+
+  /// Returns the same options for another database.
+  public SqlOptions in(String other) {
+    return new SqlOptions(user, other, settings);
   }
 
   /// Returns the same options with a setting more.

@@ -1,11 +1,15 @@
 package io.halcyon.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlOptions;
+import io.halcyon.proto.v1.FinalizeUpgradeRequest;
+import io.halcyon.rpc.release.Levels;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -21,6 +25,8 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Data that an earlier build has written is read by this one: an upgrade leaves it where it is.
 /// The recorded node was killed, so that the newest entries are in its log only.
@@ -28,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// If this fails, a format has changed: give the new one a level of compatibility (ADR-0028), or
 /// everybody's data is lost.
 class RecordedFormatIT {
-  private static final String LEVEL_1 = "/formats/level-1.zip";
   private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final SqlOptions SHOP = SqlOptions.DEFAULT.in("shop");
   private static final int KEYS = 200;
 
   @TempDir Path directory;
@@ -38,9 +44,10 @@ class RecordedFormatIT {
     return Halcyon.cluster(1).shards(2).directory(directory).readyWithin(PATIENCE).start();
   }
 
-  @Test
-  void dataOfLevel1IsReadAndWritten() throws IOException {
-    unpack();
+  @ParameterizedTest
+  @ValueSource(ints = {1, Levels.DATABASES})
+  void dataOfALevelIsReadAndWritten(int level) throws IOException {
+    unpack(level);
     try (EmbeddedCluster cluster = cluster()) {
       HalcyonClient client = cluster.client().withTimeout(PATIENCE);
       assertThat(client.scan(Scan.prefix("key")).toList())
@@ -73,7 +80,52 @@ class RecordedFormatIT {
       assertThat(sql.query("SELECT max(id) FROM orders"))
           .singleElement()
           .satisfies(row -> assertThat(row.getLong(0)).isGreaterThan(100));
+      if (level < Levels.DATABASES) {
+        databasesComeWithTheirLevel(cluster);
+      }
+      assertThat(
+              cluster
+                  .client()
+                  .sql()
+                  .with(SHOP)
+                  .query("SELECT current_setting('lock_timeout') || a FROM t"))
+          .extracting(row -> row.getString(0))
+          .containsExactly("3sx");
     }
+  }
+
+  private static void databasesComeWithTheirLevel(EmbeddedCluster cluster) throws IOException {
+    SqlClient sql = cluster.client().sql();
+    assertThat(sql.with(SqlOptions.DEFAULT.in("any name")).query("TABLE kinds")).hasSize(2);
+    sql.update("CREATE USER old; ALTER ROLE halcyon PASSWORD 'p'");
+    for (String statement :
+        List.of(
+            "CREATE DATABASE shop",
+            "ALTER ROLE old CREATEDB",
+            "ALTER ROLE old SET lock_timeout = 1",
+            "GRANT CONNECT ON DATABASE halcyon TO old",
+            "DROP SCHEMA public CASCADE")) {
+      assertThatThrownBy(() -> sql.update(statement)).hasMessageContaining("upgrade finalize");
+    }
+
+    assertThat(
+            cluster
+                .admin()
+                .finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance(), PATIENCE)
+                .getLevel())
+        .isGreaterThanOrEqualTo(Levels.DATABASES);
+    // A router that starts knows the level at once.
+    cluster.stopRouter();
+    cluster.startRouter();
+    cluster.awaitReady(PATIENCE);
+
+    writeDatabase(cluster.client().sql());
+  }
+
+  private static void writeDatabase(SqlClient sql) {
+    sql.update("CREATE USER ada CREATEDB; CREATE DATABASE shop OWNER ada");
+    sql.update("ALTER DATABASE shop SET lock_timeout = '3s'");
+    sql.with(SHOP).update("CREATE TABLE t AS SELECT 'x' AS a");
   }
 
   /// Writes the archive of a new level: once, by its first build, with
@@ -119,12 +171,15 @@ class RecordedFormatIT {
             "CREATE VIEW spenders AS SELECT customer, sum(total) FROM orders GROUP BY customer")) {
       sql.update(statement);
     }
+    writeDatabase(sql);
   }
 
   private void pack(Path archive) throws IOException {
     try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive));
         Stream<Path> files = Files.walk(directory.resolve("n1"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+      // RocksDB's own log names the directories of the machine.
+      for (Path file :
+          files.filter(each -> Files.isRegularFile(each) && !each.endsWith("LOG")).toList()) {
         zip.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
         Files.copy(file, zip);
         zip.closeEntry();
@@ -132,8 +187,9 @@ class RecordedFormatIT {
     }
   }
 
-  private void unpack() throws IOException {
-    try (InputStream archive = RecordedFormatIT.class.getResourceAsStream(LEVEL_1);
+  private void unpack(int level) throws IOException {
+    try (InputStream archive =
+            RecordedFormatIT.class.getResourceAsStream("/formats/level-" + level + ".zip");
         ZipInputStream zip = new ZipInputStream(Objects.requireNonNull(archive))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path file = directory.resolve(entry.getName());

@@ -1,5 +1,6 @@
 package io.halcyon.bench.micro;
 
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.TransactionMode;
@@ -61,7 +62,7 @@ public class SqlPlanningBenchmark {
             CREATE TABLE accounts (id int PRIMARY KEY, owner int, name text, balance bigint);
             CREATE INDEX ON accounts (owner)
             """);
-    EngineSession session = cluster.router().sqlEngine().open();
+    EngineSession session = cluster.router().sqlEngine().open(DatabaseDescriptor.FIRST_ID);
     session.begin(TransactionMode.DEFAULT, true);
     String form = Objects.requireNonNull(QUERIES.get(query));
     open =

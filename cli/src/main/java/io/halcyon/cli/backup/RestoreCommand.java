@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
       "  halcyon restore --from s3://backups/shop/tuesday --encrypt-key-file backup.key",
       "  halcyon restore --newest --from s3://backups/shop",
       "  halcyon restore --from /backups/tuesday --at 1764000000000.3",
-      "  halcyon restore --from /backups/tuesday --table shop.orders --table shop.lines",
+      "  halcyon restore --from /backups/tuesday --table sales.orders --table sales.lines",
+      "  halcyon restore --from /backups/tuesday --table shop.public.users",
       "  halcyon restore --from /backups/tuesday --prefix country/ --overwrite"
     })
 public final class RestoreCommand implements Callable<Integer> {
@@ -61,7 +62,8 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = {
         "Only this table, with its indexes and sequences, beside those that the cluster has; may be",
-        "repeated. What it refers to must be restored with it, or be in the cluster."
+        "repeated. What it refers to must be restored with it, or be in the cluster.",
+        "DATABASE.SCHEMA.TABLE names one that is not in the first database; the cluster must have that."
       })
   private List<String> tables = List.of();
 

@@ -52,7 +52,10 @@ public final class FeedCommand implements Callable<Integer> {
 
   @Mixin private RouterOptions connection = new RouterOptions();
 
-  @Parameters(paramLabel = "TABLE", arity = "0..*", description = "Tables, as SQL names them.")
+  @Parameters(
+      paramLabel = "TABLE",
+      arity = "0..*",
+      description = "Tables, as SQL names them; DATABASE.SCHEMA.TABLE outside the first database.")
   private List<String> tables = new ArrayList<>();
 
   @Option(

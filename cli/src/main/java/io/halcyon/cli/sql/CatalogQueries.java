@@ -7,7 +7,8 @@ final class CatalogQueries {
 
   static final String DATABASES =
       """
-      SELECT datname AS "Name", pg_encoding_to_char(encoding) AS "Encoding"
+      SELECT datname AS "Name", pg_get_userbyid(datdba) AS "Owner",
+        pg_encoding_to_char(encoding) AS "Encoding"
       FROM pg_catalog.pg_database ORDER BY 1\
       """;
 

@@ -72,7 +72,7 @@ public final class SqlCommand implements Callable<Integer> {
       names = {"-d", "--database"},
       paramLabel = "NAME",
       defaultValue = "halcyon",
-      description = "Name of the database (${DEFAULT-VALUE}).")
+      description = "Name of the database; left out, the first one.")
   private String database = "";
 
   @Option(names = "--timing", description = "Print how long each statement takes.")

@@ -242,8 +242,35 @@ class BackupIT {
     assertThat(sql(other, "SELECT sum(x) FROM late")).isEqualTo("15");
   }
 
+  @Test
+  void databasesAreRestoredWholeAndTheirTablesOneByOne() throws Exception {
+    try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
+        EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
+      sql(source, "CREATE DATABASE shop; CREATE TABLE t AS SELECT 'first' AS a");
+      sql(source, "shop", "CREATE SCHEMA s; CREATE TABLE s.t AS SELECT 'shop' AS a");
+      Path backup = directory.resolve("databases");
+      assertThat(halcyon("backup", "create", router(source), "--to=" + backup).code()).isZero();
+      // The backup does not store what a new cluster has, and this one has not.
+      sql(target, "DROP SCHEMA public");
+
+      assertThat(restore(target, backup).err()).isEmpty();
+      assertThat(sql(target, "TABLE t") + sql(target, "shop", "TABLE s.t")).isEqualTo("firstshop");
+
+      sql(target, "DROP DATABASE shop WITH (FORCE)");
+      assertThat(restore(target, backup, "--table=shop.s.t").err())
+          .contains("database \"shop\" does not exist");
+      sql(target, "CREATE DATABASE shop");
+      assertThat(restore(target, backup, "--table=shop.s.t").err()).isEmpty();
+      assertThat(sql(target, "shop", "TABLE s.t")).isEqualTo("shop");
+    }
+  }
+
   private static String sql(EmbeddedCluster on, String statements) {
-    Run run = halcyon("sql", router(on), "-o", "csv", "-e", statements);
+    return sql(on, "halcyon", statements);
+  }
+
+  private static String sql(EmbeddedCluster on, String database, String statements) {
+    Run run = halcyon("sql", router(on), "-d", database, "-o", "csv", "-e", statements);
     assertThat(run.err()).isEmpty();
     return run.out().lines().skip(1).reduce("", (a, b) -> a + b);
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,10 +38,19 @@ class DumpIT {
     try (EmbeddedCluster source = start();
         EmbeddedCluster target = start()) {
       run(source, "psql", "-X", "--set=ON_ERROR_STOP=1", "--file=" + SCHEMA);
+      psql(
+          source,
+          "alter role dump_owner createdb password 'p'; alter role dump_owner set timezone = 'UTC'");
       run(source, "pg_dump", "--format=directory", "--jobs=3", "--file=" + archive);
+      // In the source's order, which is that of privileges. The script then fails to make them.
       psql(target, "create role dump_owner; create role \"dump reader\"");
+      Path roles = Files.writeString(directory.resolve("roles"), roles(source));
+      run(target, "psql", "-X", "--file=" + roles);
       run(target, "pg_restore", "--exit-on-error", "--dbname=halcyon", archive);
 
+      assertThat(unguarded(roles(target)))
+          .isEqualTo(unguarded(roles(source)))
+          .anyMatch(line -> line.contains("CREATEDB NOLOGIN") && line.contains("SCRAM-SHA-256"));
       assertThat(dump(target))
           .isEqualTo(dump(source))
           .contains(
@@ -64,9 +74,16 @@ class DumpIT {
     return Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(5)).start();
   }
 
+  private static String roles(EmbeddedCluster cluster) {
+    return run(cluster, "pg_dumpall", "--globals-only");
+  }
+
   private static List<String> dump(EmbeddedCluster cluster) {
-    return run(cluster, "pg_dump")
-        .lines()
+    return unguarded(run(cluster, "pg_dump"));
+  }
+
+  private static List<String> unguarded(String dump) {
+    return dump.lines()
         // Newer releases guard a dump by a random key.
         .filter(line -> !line.matches("\\\\(un)?restrict .*"))
         .map(line -> line.replaceAll(" DEFAULT (?!PRIVILEGES).*", ""))

@@ -8,6 +8,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.rpc.tls.Counterpart;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.error.SqlError;
@@ -318,13 +319,20 @@ public final class Access {
 
   /// Returns what watches over a caller's use of tables and keys.
   public Oversight oversight(Caller caller) {
+    return oversight(caller, DatabaseDescriptor.FIRST);
+  }
+
+  /// Returns what watches over a caller's work in a database. What is in another than the first is
+  /// written down with its name in front.
+  public Oversight oversight(Caller caller, DatabaseDescriptor database) {
+    String place = database.id() == DatabaseDescriptor.FIRST_ID ? "" : database.name() + ".";
     if (open) {
       return Oversight.NONE;
     }
     return new Oversight() {
       @Override
       public void used(String operation, String object, boolean allowed) {
-        Access.this.used(caller, operation, object, allowed);
+        Access.this.used(caller, operation, place.concat(object), allowed);
       }
 
       @Override

@@ -191,6 +191,7 @@ public final class OpenSession implements AutoCloseable {
             .setProcessId(who.processId())
             .setUser(cut(who.user(), NAME_CHARS_MAX))
             .setDatabase(cut(who.database(), NAME_CHARS_MAX))
+            .setDatabaseId(who.databaseId())
             .setClientHost(client)
             .setRouter(all.router.get())
             .setOpenedMillis(openedMillis)

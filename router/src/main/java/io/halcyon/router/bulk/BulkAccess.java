@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens loads and scans, and removes what was loaded. Thread-safe; blocks.
 public final class BulkAccess {
+  /// A shard refuses to measure more at once.
+  private static final int PREFIXES_MAX = 1_000;
+
   /// Of one call, its retries included: as long as a shard may be without a leader.
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
@@ -60,9 +63,9 @@ public final class BulkAccess {
     return new ShardedLoad(this, notAfter);
   }
 
-  /// Returns whether all shards heed the bound of a load.
-  public boolean boundsLoads() {
-    return Levels.of(calls.map().state()) >= Levels.BOUNDED_LOADS;
+  /// Returns the level of compatibility that the cluster works at.
+  public int level() {
+    return Levels.of(calls.map().state());
   }
 
   /// Returns whether there may be keys of a prefix that have no distribution part.
@@ -87,11 +90,20 @@ public final class BulkAccess {
 
   /// Returns about how many bytes the keys of some prefixes take, in one replica of each shard.
   public long bytesOf(List<byte[]> prefixes) {
-    ShardSizeRequest.Builder request = ShardSizeRequest.newBuilder();
-    prefixes.forEach(prefix -> request.addPrefixes(ByteString.copyFrom(prefix)));
-    return askAll(OpKind.READ_CALL, Call.newBuilder().setShardSize(request).build()).stream()
-        .mapToLong(CallResult::getShardSize)
-        .sum();
+    long bytes = 0;
+    for (int from = 0; from < prefixes.size(); from += PREFIXES_MAX) {
+      ShardSizeRequest.Builder request = ShardSizeRequest.newBuilder();
+      prefixes.stream()
+          .skip(from)
+          .limit(PREFIXES_MAX)
+          .map(ByteString::copyFrom)
+          .forEach(request::addPrefixes);
+      bytes +=
+          askAll(OpKind.READ_CALL, Call.newBuilder().setShardSize(request).build()).stream()
+              .mapToLong(CallResult::getShardSize)
+              .sum();
+    }
+    return bytes;
   }
 
   private List<CallResult> askAll(OpKind kind, Call call) {

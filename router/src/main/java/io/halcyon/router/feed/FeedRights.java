@@ -36,7 +36,10 @@ record FeedRights(Access access, StoredEngine engine, Caller caller) {
         told(
             Privilege.SELECT.name(),
             table.name(),
-            () -> authority.requireOn(Privilege.SELECT, table.id()));
+            () -> {
+              authority.require(Privilege.CONNECT, catalog.databaseOf(catalog.table(table.id())));
+              authority.requireOn(Privilege.SELECT, table.id());
+            });
       }
     }
   }

@@ -31,12 +31,13 @@ final class Deliveries {
   @GuardedBy("this")
   private boolean idle;
 
+  /// @param database id of the session's
   /// @param bytesMax most that may wait for the client
   /// @param cutOff closes the connection, whatever it does
-  Deliveries(WireClient client, long bytesMax, Runnable cutOff) {
+  Deliveries(WireClient client, int database, long bytesMax, Runnable cutOff) {
     this.client = client;
     this.cutOff = cutOff;
-    this.listener = new Listener(bytesMax, this::wake);
+    this.listener = new Listener(database, bytesMax, this::wake);
   }
 
   Listener listener() {

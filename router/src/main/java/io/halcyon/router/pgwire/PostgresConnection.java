@@ -2,15 +2,13 @@ package io.halcyon.router.pgwire;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.InvariantViolation;
-import io.halcyon.router.access.Access;
 import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
+import io.halcyon.router.sql.SqlServices;
 import io.halcyon.rpc.tls.Tls;
-import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Client.ClientGone;
-import io.halcyon.sql.session.Identity;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import java.io.IOException;
@@ -210,23 +208,23 @@ final class PostgresConnection implements OpenSession.Control {
   }
 
   private void serve(StartupParameters asked, boolean proved) throws IOException {
-    String user = asked.user();
-    Settings settings = new Settings(user, asked.settings());
-    Access access = server.services().sql().access();
-    Caller caller = new Caller(user, proved, accepted.getInetAddress().getHostAddress());
-    EngineSession engine = server.services().sql().engine().open();
-    Identity who =
-        new Identity(user, asked.database(), processId, proved, access.oversight(caller));
-    try (var _ = access.enter(caller);
-        OpenSession open = server.services().sql().session(engine, settings, who, caller, this)) {
+    SqlServices sql = server.services().sql();
+    Caller caller = new Caller(asked.user(), proved, accepted.getInetAddress().getHostAddress());
+    try (var _ = sql.access().enter(caller);
+        OpenSession open =
+            sql.session(caller, asked.database(), asked.settings(), processId, this)) {
       SqlSession opened = open.session();
       session = opened;
       pace.serves(open);
       WireClient client = new WireClient(reader, writer, opened::context);
-      greet(client, settings);
+      greet(client, opened.settings());
       Deliveries deliveries =
-          new Deliveries(client, server.config().notificationBytesMax(), this::cutOff);
-      engine.notifications().deliverTo(deliveries.listener());
+          new Deliveries(
+              client,
+              opened.identity().databaseId(),
+              server.config().notificationBytesMax(),
+              this::cutOff);
+      opened.engine().notifications().deliverTo(deliveries.listener());
       new Conversation(opened, open, client, deliveries).run();
     } finally {
       session = null;

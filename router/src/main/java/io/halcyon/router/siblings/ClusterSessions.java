@@ -8,6 +8,7 @@ import io.halcyon.proto.internal.v1.RouterQuestion.ListSessions;
 import io.halcyon.proto.internal.v1.RouterQuestion.SignalSession;
 import io.halcyon.proto.internal.v1.SessionInfo;
 import io.halcyon.router.transact.TransactionLists;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Sessions;
@@ -148,6 +149,7 @@ public final class ClusterSessions implements Sessions {
         new Peer(
             info.getUser(),
             info.getDatabase(),
+            info.getDatabaseId() == 0 ? DatabaseDescriptor.FIRST_ID : info.getDatabaseId(),
             info.getApplication(),
             info.getClientHost(),
             info.getRouter()),

@@ -19,10 +19,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.session.Client.ClientGone;
-import io.halcyon.sql.session.Identity;
-import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.Scripts;
-import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import java.io.EOFException;
 import java.util.List;
@@ -159,10 +156,9 @@ public final class SqlConversation implements OpenSession.Control {
     requests.add(Optional.of(cancelOf(0))); // wakes it; no request has this id
   }
 
-  /// @param oversight watches over what the client does
-  void run(Oversight oversight) {
+  void run() {
     try {
-      converse(oversight);
+      converse();
       String why = dismissal;
       if (why == null) {
         // Tells the client that what has no answer was not begun.
@@ -184,7 +180,7 @@ public final class SqlConversation implements OpenSession.Control {
     }
   }
 
-  private void converse(Oversight oversight) {
+  private void converse() {
     SqlRequest first = next();
     if (first == null || ending) {
       return;
@@ -198,21 +194,19 @@ public final class SqlConversation implements OpenSession.Control {
         caller.authenticated()
             ? caller.name()
             : open.getUser().isEmpty() ? DEFAULT_NAME : open.getUser();
-    String database = open.getDatabase().isEmpty() ? DEFAULT_NAME : open.getDatabase();
-    Settings settings;
+    Caller named = new Caller(user, caller.authenticated(), caller.from());
+    OpenSession shown;
     try {
-      settings = new Settings(user, open.getSettingsMap());
+      shown = services.session(named, open.getDatabase(), open.getSettingsMap(), processId, this);
     } catch (SqlError e) {
       send(first.getId(), SqlEnd.newBuilder().setError(Errors.detail(e, "")).build());
       return;
     }
-    Identity who = new Identity(user, database, processId, caller.authenticated(), oversight);
-    try (OpenSession shown =
-        services.session(services.engine().open(), settings, who, caller, this)) {
+    try (shown) {
       SqlSession session = shown.session();
       MessageClient client = new MessageClient(outlet, this::nextOfCopy, session::context);
       client.answers(first.getId(), false);
-      settings.tell(client);
+      session.settings().tell(client);
       send(first.getId(), SqlEnd.getDefaultInstance());
       answerAll(session, shown, client);
     }

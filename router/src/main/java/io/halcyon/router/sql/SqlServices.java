@@ -6,14 +6,17 @@ import io.halcyon.router.access.Caller;
 import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.OpenSessions;
 import io.halcyon.router.siblings.ClusterSessions;
-import io.halcyon.sql.engine.EngineSession;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.engine.SqlEngine;
 import io.halcyon.sql.memory.PreparedMemory;
+import io.halcyon.sql.role.Admission;
 import io.halcyon.sql.session.Identity;
+import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.text.Calendar;
+import java.util.Map;
 import java.util.function.IntSupplier;
 
 /// What sessions of SQL are served with, over whichever protocol. Thread-safe.
@@ -31,20 +34,32 @@ public record SqlServices(
     OpenSessions open,
     ClusterSessions everywhere,
     PreparedMemory prepared) {
-  /// Makes a session of what {@link #engine} has opened, for the calling thread to serve.
+  /// Makes a session, for the calling thread to serve. Blocks.
+  ///
+  /// @param database the name that the client has given; empty for the first
+  /// @param asked the settings that it has given
+  /// @throws io.halcyon.sql.error.SqlError if it is not let into that database, or a setting is
+  ///   wrong
   public OpenSession session(
-      EngineSession opened,
-      Settings settings,
-      Identity who,
       Caller caller,
+      String database,
+      Map<String, String> asked,
+      int processId,
       OpenSession.Control control) {
-    return open.open(unlisted(opened, settings, who), caller.from(), control);
+    Admission admission = engine.admit(database, caller.name(), caller.authenticated());
+    DatabaseDescriptor found = admission.database();
+    Settings settings = new Settings(caller.name(), admission.settings(asked));
+    Oversight oversight = access.oversight(caller, found);
+    Identity who =
+        new Identity(
+            caller.name(), found.name(), found.id(), processId, caller.authenticated(), oversight);
+    return open.open(unlisted(settings, who), caller.from(), control);
   }
 
   /// Makes one that nobody else sees.
-  SqlSession unlisted(EngineSession opened, Settings settings, Identity who) {
+  SqlSession unlisted(Settings settings, Identity who) {
     return new SqlSession(
-        opened,
+        engine.open(who.databaseId()),
         settings,
         who,
         () -> Calendar.ofUnixMillis(clock.millis()),

@@ -51,7 +51,7 @@ public final class SqlSessions {
         .name("halcyon-sql-" + number)
         .start(() -> {
           try (var _ = access.enter(caller)) {
-            conversation.run(access.oversight(caller));
+            conversation.run();
           } catch (SqlError tooMany) {
             outlet.fail(new Failure.Overloaded(String.valueOf(tooMany.getMessage()), RETRY_AFTER));
           } catch (HalcyonException e) {

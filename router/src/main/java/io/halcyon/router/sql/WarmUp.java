@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogIndex;
 import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
@@ -120,9 +121,8 @@ public final class WarmUp implements AutoCloseable {
   private void run() {
     try (SqlSession session =
         services.unlisted(
-            services.engine().open(),
             new Settings(USER, Map.of()),
-            new Identity(USER, USER, 0, false, Oversight.NONE))) {
+            new Identity(USER, USER, DatabaseDescriptor.FIRST_ID, 0, false, Oversight.NONE))) {
       for (Statement statement : Scripts.parse(SCRIPT).statements()) {
         Prepared prepared = Objects.requireNonNull(session.prepare(statement, List.of()));
         try (Rows rows = session.open(prepared, new Object[0], false)) {

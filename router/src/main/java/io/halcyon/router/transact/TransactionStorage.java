@@ -5,6 +5,7 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.watch.ChangedKeys;
 import io.halcyon.router.watch.Watches;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.storage.KeyLoad;
@@ -41,7 +42,12 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public boolean boundsLoads() {
-    return bulk.boundsLoads();
+    return bulk.level() >= Levels.BOUNDED_LOADS;
+  }
+
+  @Override
+  public boolean hasDatabases() {
+    return bulk.level() >= Levels.DATABASES;
   }
 
   @Override

@@ -32,6 +32,7 @@ public final class Roles {
           Set.of(),
           Map.of(),
           Set.of(),
+          Map.of(),
           null);
   private volatile CatalogSnapshot catalog = new CatalogSnapshot(0, List.of(alice));
   private volatile @Nullable HalcyonException broken;

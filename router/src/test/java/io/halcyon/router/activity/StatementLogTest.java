@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class StatementLogTest {
-  private static final Identity ANN = new Identity("ann", "shop", 7, true, Oversight.NONE);
+  private static final Identity ANN = new Identity("ann", "shop", 20_000, 7, true, Oversight.NONE);
   private final FakeClock clock = new FakeClock();
   private final StatementLog log = new StatementLog(clock, Duration.ofSeconds(1), _ -> {});
 

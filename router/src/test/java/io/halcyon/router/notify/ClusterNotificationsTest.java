@@ -10,6 +10,7 @@ import io.halcyon.router.watch.ShardStream;
 import io.halcyon.router.watch.ShardStreams;
 import io.halcyon.router.watch.WatchConfig;
 import io.halcyon.router.watch.Watches;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Listener;
@@ -56,7 +57,7 @@ class ClusterNotificationsTest {
   }
 
   private Listener listener() {
-    return new Listener(1_000, arrived::release);
+    return new Listener(DatabaseDescriptor.FIRST_ID, 1_000, arrived::release);
   }
 
   @Test

@@ -21,6 +21,13 @@ public final class AdvisoryLockStore {
   /// @param until the last timestamp for which it does
   public record Holder(long id, boolean exclusive, long until) {}
 
+  /// Returns the space of the locks of a database: each has two of its own.
+  ///
+  /// @param kind 0 or 1
+  public static int space(int database, int kind) {
+    return database == DatabaseDescriptor.FIRST_ID ? kind : 2 * database + kind;
+  }
+
   /// Returns who has a lock at the transaction's snapshot. If that changes before the commit, the
   /// transaction loses.
   public static List<Holder> holders(StorageTransaction transaction, int space, long number) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// all tables of one user would be in each other's way otherwise. Immutable.
 final class CatalogChange {
   private static final int ROLES = -1;
-  private static final int SCHEMAS = -2;
+  private static final int DATABASES = -2;
 
   private final CatalogSnapshot before;
   private final CatalogSnapshot after;
@@ -34,12 +34,13 @@ final class CatalogChange {
   /// One that is changed in what may bear on any object; null if none is.
   private @Nullable RoleDescriptor sweeping;
 
-  /// @param within the id of a schema, or what stands for the names of roles or of schemas
+  /// @param within the id of a schema or a database, or what stands for the names of roles or of
+  ///   databases
   private record Name(int within, String name) {}
 
-  CatalogChange(CatalogSnapshot before, CatalogSnapshot after) {
-    this.before = before;
-    this.after = after;
+  CatalogChange(CatalogSnapshot from, CatalogSnapshot to) {
+    this.before = from.whole();
+    this.after = to.whole();
     before.all().forEach(old -> note(old.id(), old, after.find(old.id())));
     after.all().stream()
         .filter(now -> before.find(now.id()) == null)
@@ -150,7 +151,8 @@ final class CatalogChange {
           case Relation relation -> relation.schema();
           case OwnType type -> type.schema();
           case RoleDescriptor _ -> ROLES;
-          case SchemaDescriptor _ -> SCHEMAS;
+          case DatabaseDescriptor _ -> DATABASES;
+          case SchemaDescriptor schema -> schema.database();
         };
     List<Name> names = new ArrayList<>(List.of(new Name(within, object.name())));
     if (object instanceof TableDescriptor table) {

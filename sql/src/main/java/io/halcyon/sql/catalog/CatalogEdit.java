@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,10 +52,13 @@ public final class CatalogEdit {
 
   /// Removes an object.
   public void remove(int id) {
-    written.remove(id);
-    if (base.find(id) != null) {
-      removed.add(id);
-    }
+    removeAll(List.of(id));
+  }
+
+  /// Removes objects, of whatever database.
+  public void removeAll(Collection<Integer> ids) {
+    ids.forEach(written::remove);
+    ids.stream().filter(id -> base.whole().find(id) != null).forEach(removed::add);
     renew();
   }
 

@@ -3,6 +3,8 @@ package io.halcyon.sql.catalog;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -16,23 +18,33 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// All objects of one version of the catalog. Immutable, but for what it works out when it is
-/// asked.
+/// One version of the catalog: the {@link #whole} of it, or what is seen {@link #in} one database,
+/// namely its own objects, the roles and the databases. Ids are the cluster's, so that the whole
+/// needs no database to find something by one; its names of schemas are the first database's.
+///
+/// Immutable, but for what it works out when it is asked.
 public final class CatalogSnapshot {
   /// First id of what users make, as in PostgreSQL.
   public static final int FIRST_USER_ID = 16_384;
 
+  /// In the place of a database's id: all of them.
+  public static final int CLUSTER = 0;
+
   private record Name(int schema, String name) {}
 
   private final long version;
-  private final SortedMap<Integer, Descriptor> byId;
+  private final int scope;
+  private final NavigableMap<Integer, Descriptor> everything;
+  private final NavigableMap<Integer, Descriptor> byId;
+  private final Map<String, DatabaseDescriptor> databases = new LinkedHashMap<>();
   private final Map<String, SchemaDescriptor> schemas = new HashMap<>();
   private final Map<String, RoleDescriptor> roles = new LinkedHashMap<>();
   private final Map<Name, Relation> relations = new HashMap<>();
@@ -42,22 +54,134 @@ public final class CatalogSnapshot {
   private final Map<Name, OwnType> types = new HashMap<>();
   private final Map<Integer, SqlType> ownTypes = new HashMap<>();
   private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
+  // The same version in other scopes, as far as they were asked for; all of them share this.
+  private final Map<Integer, CatalogSnapshot> scopes;
 
+  /// Makes the whole.
+  ///
   /// @param version counts the committed changes
   public CatalogSnapshot(long version, Collection<Descriptor> descriptors) {
+    this(version, completed(new TreeMap<>(), descriptors), CLUSTER, new ConcurrentHashMap<>());
+  }
+
+  private CatalogSnapshot(
+      long version,
+      NavigableMap<Integer, Descriptor> everything,
+      int scope,
+      Map<Integer, CatalogSnapshot> scopes) {
     this.version = version;
-    this.byId = new TreeMap<>();
-    descriptors.forEach(descriptor -> byId.put(descriptor.id(), descriptor));
-    byId.putIfAbsent(
-        SchemaDescriptor.PUBLIC_ID,
-        new SchemaDescriptor(SchemaDescriptor.PUBLIC_ID, "public", "standard public schema"));
+    this.scope = scope;
+    this.everything = everything;
+    this.scopes = scopes;
+    this.byId = new TreeMap<>(everything);
+    if (scope != CLUSTER) {
+      byId.values().removeIf(object -> !isSeenIn(scope, object));
+    }
     byId.values().forEach(this::fileEnum);
     byId.values().forEach(this::fileDomain);
     byId.replaceAll((_, descriptor) ->
         descriptor instanceof TableDescriptor table ? table.resolved(ownTypes::get) : descriptor);
-    List.of(RoleDescriptor.PUBLIC, RoleDescriptor.FIRST, RoleDescriptor.KEY_VALUE)
-        .forEach(role -> byId.putIfAbsent(role.id(), role));
     byId.values().forEach(this::file);
+  }
+
+  /// Puts objects in, and those that are there without being stored.
+  private static NavigableMap<Integer, Descriptor> completed(
+      NavigableMap<Integer, Descriptor> all, Collection<Descriptor> more) {
+    more.forEach(object -> all.put(object.id(), object));
+    List.of(
+            DatabaseDescriptor.FIRST,
+            RoleDescriptor.PUBLIC,
+            RoleDescriptor.FIRST,
+            RoleDescriptor.KEY_VALUE)
+        .forEach(object -> all.putIfAbsent(object.id(), object));
+    if (all.get(DatabaseDescriptor.FIRST_ID) instanceof DatabaseDescriptor first
+        && first.impliesPublic()) {
+      all.putIfAbsent(SchemaDescriptor.PUBLIC.id(), SchemaDescriptor.PUBLIC);
+    }
+    return all;
+  }
+
+  private boolean isSeenIn(int database, Descriptor object) {
+    int own = databaseOf(object);
+    return own == database || own == CLUSTER;
+  }
+
+  /// Returns the id of the database that an object is in; {@link #CLUSTER} for roles and databases.
+  public int databaseOf(Descriptor object) {
+    return switch (object) {
+      case SchemaDescriptor schema -> schema.database();
+      case Relation relation -> databaseOfSchema(relation.schema());
+      case OwnType type -> databaseOfSchema(type.schema());
+      case RoleDescriptor _, DatabaseDescriptor _ -> CLUSTER;
+    };
+  }
+
+  private int databaseOfSchema(int id) {
+    return everything.get(id) instanceof SchemaDescriptor schema
+        ? schema.database()
+        : DatabaseDescriptor.FIRST_ID;
+  }
+
+  /// Returns this version as the sessions of a database see it; the same object each time.
+  ///
+  /// @throws SqlError 3D000 if it has no such database
+  public CatalogSnapshot in(int database) {
+    if (database == scope) {
+      return this;
+    }
+    if (database != CLUSTER && !(byId.get(database) instanceof DatabaseDescriptor)) {
+      throw new SqlError(
+              SqlState.INVALID_CATALOG_NAME,
+              "database with OID %d does not exist".formatted(database))
+          .withDetail("It has been dropped, or was not made yet at the time that is read.");
+    }
+    scopes.putIfAbsent(scope, this);
+    return scopes.computeIfAbsent(
+        database, _ -> new CatalogSnapshot(version, everything, database, scopes));
+  }
+
+  /// Returns this version with the objects of all databases.
+  public CatalogSnapshot whole() {
+    return in(CLUSTER);
+  }
+
+  /// Returns the database whose schemas names mean.
+  public DatabaseDescriptor database() {
+    return (DatabaseDescriptor) Objects.requireNonNull(byId.get(databaseId()));
+  }
+
+  private int databaseId() {
+    return scope == CLUSTER ? DatabaseDescriptor.FIRST_ID : scope;
+  }
+
+  /// Returns the database of a name; null if there is none.
+  public @Nullable DatabaseDescriptor database(String name) {
+    return name.equals(DatabaseDescriptor.MAINTENANCE_NAME)
+        ? whole().database()
+        : databases.get(name);
+  }
+
+  /// Returns the database of a name.
+  ///
+  /// @throws SqlError 3D000 if there is none
+  public DatabaseDescriptor requireDatabase(String name) {
+    DatabaseDescriptor found = database(name);
+    if (found == null) {
+      throw DatabaseDescriptor.missing(name);
+    }
+    return found;
+  }
+
+  /// Returns the database that a relation's name begins with; if it names none, {@link
+  /// #database()}.
+  ///
+  /// @throws SqlError 3D000 if there is no such database
+  public DatabaseDescriptor databaseNamedIn(List<String> name) {
+    return name.size() == 3 ? requireDatabase(name.getFirst()) : database();
+  }
+
+  public Collection<DatabaseDescriptor> databases() {
+    return Collections.unmodifiableCollection(databases.values());
   }
 
   private void fileEnum(Descriptor descriptor) {
@@ -78,7 +202,10 @@ public final class CatalogSnapshot {
   }
 
   private void file(Descriptor descriptor) {
-    if (descriptor instanceof SchemaDescriptor schema) {
+    if (descriptor instanceof DatabaseDescriptor database) {
+      databases.put(database.name(), database);
+    }
+    if (descriptor instanceof SchemaDescriptor schema && isSeenIn(databaseId(), schema)) {
       schemas.put(schema.name(), schema);
     }
     if (descriptor instanceof RoleDescriptor role) {
@@ -103,11 +230,10 @@ public final class CatalogSnapshot {
   }
 
   /// Returns the same version with objects put in, new or in the place of others, and some gone.
-  CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
-    Map<Integer, Descriptor> all = new TreeMap<>(byId);
+  public CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
+    NavigableMap<Integer, Descriptor> all = new TreeMap<>(everything);
     removed.forEach(all::remove);
-    written.forEach(descriptor -> all.put(descriptor.id(), descriptor));
-    return new CatalogSnapshot(version, all.values());
+    return new CatalogSnapshot(version, completed(all, written), scope, new ConcurrentHashMap<>());
   }
 
   /// Returns whether a table or an index is stored under a number.
@@ -119,7 +245,7 @@ public final class CatalogSnapshot {
                     || table.indexes().stream().anyMatch(i -> i.storage() == storage)));
   }
 
-  /// Returns all objects, by id.
+  /// Returns all objects that are seen, by id.
   public Collection<Descriptor> all() {
     return byId.values();
   }

@@ -104,10 +104,10 @@ public final class CatalogStore {
     for (int id : removed) {
       transaction.delete(objectKey(id));
     }
-    CatalogSnapshot after = before.with(written, removed);
+    CatalogSnapshot after = before.whole().with(written, removed);
     for (int id : Concerned.tables(before, after)) {
       if (after.find(id) instanceof TableDescriptor table
-          && table.version() == before.table(id).version()) {
+          && table.version() == before.whole().table(id).version()) {
         transaction.put(objectKey(id), format(table.next()));
       }
     }

@@ -124,7 +124,19 @@ public final class CatalogView implements Catalog {
     return switch (name.size()) {
       case 1 -> searchPath;
       case 2 -> List.of(name.getFirst());
-      default -> List.of(name.get(1));
+      case 3 -> {
+        if (!snapshot.database().equals(snapshot.database(name.getFirst()))) {
+          throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cross-database references are not implemented: \"%s\""
+                  .formatted(String.join(".", name)));
+        }
+        yield List.of(name.get(1));
+      }
+      default ->
+          throw new SqlError(
+              SqlState.SYNTAX_ERROR,
+              "improper qualified name (too many dotted names): " + String.join(".", name));
     };
   }
 
@@ -157,7 +169,7 @@ public final class CatalogView implements Catalog {
   /// @throws SqlError if there is no such schema
   public SchemaDescriptor schemaForNew(List<String> name) {
     if (name.size() > 1) {
-      String wanted = name.get(name.size() - 2);
+      String wanted = schemas(name).getFirst();
       SchemaDescriptor schema = snapshot.schema(wanted);
       if (virtual.containsKey(wanted)) {
         throw new SqlError(

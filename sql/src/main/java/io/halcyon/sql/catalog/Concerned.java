@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -14,7 +15,9 @@ public final class Concerned {
   private Concerned() {}
 
   /// Returns their ids. Tables that are new or temporary are nobody's concern.
-  public static SortedSet<Integer> tables(CatalogSnapshot before, CatalogSnapshot after) {
+  public static SortedSet<Integer> tables(CatalogSnapshot from, CatalogSnapshot to) {
+    CatalogSnapshot before = from.whole();
+    CatalogSnapshot after = to.whole();
     SortedSet<Integer> ids = new TreeSet<>();
     for (Descriptor old : before.all()) {
       Descriptor now = after.find(old.id());
@@ -43,11 +46,10 @@ public final class Concerned {
   /// Returns objects with which a role may do less than before; all of them unless that is known.
   private static List<Integer> lost(
       RoleDescriptor old, @Nullable Descriptor changed, CatalogSnapshot after) {
-    List<Integer> all = after.all().stream().map(Descriptor::id).toList();
     if (!(changed instanceof RoleDescriptor now)
         || !now.attributes().containsAll(old.attributes())
         || !now.memberOf().containsAll(old.memberOf())) {
-      return all;
+      return ids(after);
     }
     List<Integer> lost = new ArrayList<>(old.owns());
     lost.removeAll(now.owns());
@@ -57,8 +59,23 @@ public final class Concerned {
             lost.add(object);
           }
         });
-    lost.removeIf(id -> after.find(id) == null);
-    // A view or a schema leads to tables.
-    return lost.stream().allMatch(id -> after.find(id) instanceof TableDescriptor) ? lost : all;
+    List<Integer> reached = new ArrayList<>();
+    Set<Integer> databases = new HashSet<>();
+    for (int id : lost) {
+      switch (after.find(id)) {
+        case null -> {
+          // It is gone.
+        }
+        case TableDescriptor _, DatabaseDescriptor _ -> reached.add(id);
+        // A view or a schema leads to tables.
+        case Descriptor other -> databases.add(after.databaseOf(other));
+      }
+    }
+    databases.forEach(database -> reached.addAll(ids(after.in(database))));
+    return reached;
+  }
+
+  private static List<Integer> ids(CatalogSnapshot catalog) {
+    return catalog.all().stream().map(Descriptor::id).toList();
   }
 }

@@ -6,21 +6,28 @@ import org.jspecify.annotations.Nullable;
 /// A privilege that a role gets on objects when they are made: `ALTER DEFAULT PRIVILEGES`.
 ///
 /// @param owner id of the role that makes them
-/// @param schema id of the one that they are made in; {@link #ANYWHERE} for any
+/// @param schema id of the one that they are made in; {@link #anywhereIn} a database for any of its
 public record DefaultPrivilege(int owner, int schema, Kind kind, Privilege privilege) {
-  public static final int ANYWHERE = 0;
+  /// Returns what stands for all schemas of the database that a catalog is seen in.
+  public static int anywhereIn(CatalogSnapshot catalog) {
+    int database = catalog.database().id();
+    return database == DatabaseDescriptor.FIRST_ID ? 0 : database;
+  }
 
   /// What it is on.
   public enum Kind {
     /// Views of both kinds, too.
     TABLES,
     SEQUENCES,
-    SCHEMAS;
+    SCHEMAS,
+    /// There are no default privileges on these.
+    DATABASES;
 
     /// Returns the kind of an object; null if there are no privileges on it.
     public static @Nullable Kind of(Descriptor object) {
       return switch (object) {
         case SequenceDescriptor _ -> SEQUENCES;
+        case DatabaseDescriptor _ -> DATABASES;
         case SchemaDescriptor _ -> SCHEMAS;
         case Relation _ -> TABLES;
         case OwnType _, RoleDescriptor _ -> null;
@@ -29,14 +36,20 @@ public record DefaultPrivilege(int owner, int schema, Kind kind, Privilege privi
   }
 
   /// Returns whether it is on an object that a role has just made.
-  public boolean isOn(Descriptor object, int madeBy) {
+  public boolean isOn(Descriptor object, int madeBy, CatalogSnapshot catalog) {
     return owner == madeBy
         && kind == Kind.of(object)
-        && (schema == ANYWHERE || (object instanceof Relation made && made.schema() == schema));
+        && (schema == anywhereIn(catalog)
+            || (object instanceof Relation made && made.schema() == schema));
   }
 
-  /// Returns whether it means anything: not when its schema has been dropped.
+  /// Returns whether it means anything in a database: not when its schema has been dropped.
   public boolean holdsIn(CatalogSnapshot catalog) {
-    return schema == ANYWHERE || catalog.find(schema) != null;
+    return schema == anywhereIn(catalog) || catalog.find(schema) instanceof SchemaDescriptor;
+  }
+
+  /// Returns whether it means anything in any database.
+  public boolean holdsSomewhere(CatalogSnapshot catalog) {
+    return schema == 0 || catalog.whole().find(schema) != null;
   }
 }

@@ -68,6 +68,9 @@ public final class Dependencies {
       ids.add(relation.schema());
       ids.addAll(relation.uses());
     }
+    if (object instanceof SchemaDescriptor schema && !SchemaDescriptor.isTemporary(schema)) {
+      ids.add(schema.database());
+    }
     if (object instanceof OwnType type) {
       ids.add(type.schema());
     }
@@ -81,8 +84,11 @@ public final class Dependencies {
           .results()
           .forEach(found -> ids.add((int) Long.parseLong(found.group(1))));
     }
+    int database = catalog.databaseOf(object);
     for (OwnType type : types) {
-      if (isMadeOf(object, type) || texts.stream().anyMatch(text -> names(text, type))) {
+      // Databases that are migrated alike have types of the same names.
+      boolean seen = database == catalog.databaseOf(type);
+      if (seen && (isMadeOf(object, type) || texts.stream().anyMatch(text -> names(text, type)))) {
         ids.add(type.id());
       }
     }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// An object of the catalog. Immutable; stored as JSON, so that fields may be added later.
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
 @JsonSubTypes({
+  @JsonSubTypes.Type(value = DatabaseDescriptor.class, name = "database"),
   @JsonSubTypes.Type(value = SchemaDescriptor.class, name = "schema"),
   @JsonSubTypes.Type(value = TableDescriptor.class, name = "table"),
   @JsonSubTypes.Type(value = ViewDescriptor.class, name = "view"),
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = RoleDescriptor.class, name = "role")
 })
 public sealed interface Descriptor
-    permits SchemaDescriptor,
+    permits DatabaseDescriptor,
+        SchemaDescriptor,
         TableDescriptor,
         ViewDescriptor,
         SequenceDescriptor,

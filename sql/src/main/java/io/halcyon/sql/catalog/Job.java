@@ -59,6 +59,7 @@ public record Job(
       String user,
       boolean authenticated,
       String database,
+      int databaseId,
       List<String> searchPath,
       String zone,
       SessionContext.DateOrder dateOrder,
@@ -67,11 +68,13 @@ public record Job(
       Map<String, String> settings) {
 
     public Asker {
+      // Jobs that were stored before there were databases name none.
+      databaseId = databaseId == 0 ? DatabaseDescriptor.FIRST_ID : databaseId;
       searchPath = List.copyOf(searchPath);
       settings = Map.copyOf(settings);
     }
 
-    public static Asker of(SessionContext session) {
+    public static Asker of(SessionContext session, int databaseId) {
       Map<String, String> settings = new HashMap<>();
       session
           .services()
@@ -81,6 +84,7 @@ public record Job(
           session.user(),
           session.services().authenticated(),
           session.database(),
+          databaseId,
           session.searchPath(),
           session.zone().getId(),
           session.dateOrder(),

@@ -1,6 +1,8 @@
 package io.halcyon.sql.catalog;
 
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keys rights on the keys of the key-value interface, by what the keys begin with, in
 ///   hexadecimal digits
 /// @param defaults privileges that it gets on objects that others make from now on
+/// @param settings that its sessions begin with, in any database
 public record RoleDescriptor(
     int id,
     String name,
@@ -31,6 +34,7 @@ public record RoleDescriptor(
     Set<Integer> owns,
     Map<String, Set<KeyRight>> keys,
     Set<DefaultPrivilege> defaults,
+    Map<String, String> settings,
     @Nullable String comment)
     implements Descriptor {
   public static final int UNLIMITED = -1;
@@ -48,10 +52,11 @@ public record RoleDescriptor(
           UNLIMITED,
           0,
           Set.of(),
-          Map.of(SchemaDescriptor.PUBLIC_ID, Set.of(Privilege.USAGE)),
+          Map.of(SchemaDescriptor.PUBLIC.id(), Set.of(Privilege.USAGE)),
           Set.of(),
           Map.of(),
           Set.of(),
+          Map.of(),
           null);
 
   /// Who may do everything in a new cluster, with the OID of PostgreSQL's first role.
@@ -59,7 +64,7 @@ public record RoleDescriptor(
       new RoleDescriptor(
           10,
           "halcyon",
-          EnumSet.allOf(Attribute.class),
+          Set.of(Attribute.SUPERUSER, Attribute.LOGIN, Attribute.CREATE_ROLE),
           null,
           UNLIMITED,
           0,
@@ -68,6 +73,7 @@ public record RoleDescriptor(
           Set.of(),
           Map.of(),
           Set.of(),
+          Map.of(),
           null);
 
   /// Whose members may read and write all keys of the key-value interface.
@@ -84,13 +90,15 @@ public record RoleDescriptor(
           Set.of(),
           ALL_KEYS,
           Set.of(),
+          Map.of(),
           null);
 
   /// What a role may do by itself; not passed on to members.
   public enum Attribute {
     SUPERUSER,
     LOGIN,
-    CREATE_ROLE
+    CREATE_ROLE,
+    CREATE_DATABASE
   }
 
   /// What a role may do with an object, in PostgreSQL's order.
@@ -103,13 +111,20 @@ public record RoleDescriptor(
     REFERENCES('x'),
     TRIGGER('t'),
     USAGE('U'),
-    CREATE('C');
+    CREATE('C'),
+    TEMPORARY('T'),
+    CONNECT('c');
 
     /// As `aclitem` has it.
     public final char letter;
 
     Privilege(char letter) {
       this.letter = letter;
+    }
+
+    /// @param word in capitals
+    public boolean isCalled(String word) {
+      return name().equals(word) || (this == TEMPORARY && word.equals("TEMP"));
     }
   }
 
@@ -127,6 +142,7 @@ public record RoleDescriptor(
     // Roles that were stored before there were such rights have none.
     keys = keys == null ? (id == KEY_VALUE_ID ? ALL_KEYS : Map.of()) : Map.copyOf(keys);
     defaults = defaults == null ? Set.of() : Set.copyOf(defaults);
+    settings = settings == null ? Map.of() : Map.copyOf(settings);
   }
 
   /// Returns whether it is there without being made, and stays.
@@ -214,6 +230,12 @@ public record RoleDescriptor(
     return draft.done();
   }
 
+  public RoleDescriptor withSettings(Map<String, String> others) {
+    Draft draft = new Draft(this);
+    draft.settings = others;
+    return draft.done();
+  }
+
   /// Returns it without what it owns, and without its privileges on objects.
   RoleDescriptor withoutObjects() {
     Draft draft = new Draft(this);
@@ -222,12 +244,15 @@ public record RoleDescriptor(
     return draft.done();
   }
 
-  /// Returns it without any privilege that it has been granted, on objects or keys.
-  public RoleDescriptor unprivileged() {
+  /// Returns it without the privileges that it has been granted on keys, and on what is seen in a
+  /// database.
+  public RoleDescriptor unprivilegedIn(CatalogSnapshot database) {
     Draft draft = new Draft(this);
-    draft.privileges = Map.of();
+    draft.privileges = new HashMap<>(privileges);
+    draft.privileges.keySet().removeIf(object -> database.find(object) != null);
     draft.keys = Map.of();
-    draft.defaults = Set.of();
+    draft.defaults = new HashSet<>(defaults);
+    draft.defaults.removeIf(each -> each.holdsIn(database));
     return draft.done();
   }
 
@@ -250,6 +275,7 @@ public record RoleDescriptor(
     private Set<Integer> owns;
     private Map<String, Set<KeyRight>> keys;
     private Set<DefaultPrivilege> defaults;
+    private Map<String, String> settings;
     private @Nullable String comment;
 
     Draft(RoleDescriptor from) {
@@ -264,6 +290,7 @@ public record RoleDescriptor(
       owns = from.owns;
       keys = from.keys;
       defaults = from.defaults;
+      settings = from.settings;
       comment = from.comment;
     }
 
@@ -280,6 +307,7 @@ public record RoleDescriptor(
           owns,
           keys,
           defaults,
+          settings,
           comment);
     }
   }

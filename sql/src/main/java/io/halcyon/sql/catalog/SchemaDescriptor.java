@@ -3,13 +3,34 @@ package io.halcyon.sql.catalog;
 import org.jspecify.annotations.Nullable;
 
 /// A schema.
-public record SchemaDescriptor(int id, String name, @Nullable String comment)
+///
+/// @param database id of the one that it is in
+public record SchemaDescriptor(int id, int database, String name, @Nullable String comment)
     implements Descriptor {
-  /// PostgreSQL's OID of `public`, which is always there.
-  public static final int PUBLIC_ID = 2200;
+  /// The schema that a database begins with.
+  public static final String PUBLIC_NAME = "public";
+
+  /// That of the first database, with PostgreSQL's OID.
+  public static final SchemaDescriptor PUBLIC = publicOf(DatabaseDescriptor.FIRST_ID, 2200);
 
   /// The schema of a session's temporary tables, which only that session has.
-  public static final SchemaDescriptor TEMPORARY = new SchemaDescriptor(2201, "pg_temp", null);
+  public static final SchemaDescriptor TEMPORARY =
+      new SchemaDescriptor(2201, DatabaseDescriptor.FIRST_ID, "pg_temp", null);
+
+  public SchemaDescriptor {
+    // Schemas that were stored before there were databases name none.
+    database = database == 0 ? DatabaseDescriptor.FIRST_ID : database;
+  }
+
+  /// Returns the schema that a database begins with.
+  public static SchemaDescriptor publicOf(int database, int id) {
+    return new SchemaDescriptor(id, database, PUBLIC_NAME, "standard public schema");
+  }
+
+  /// Returns the same in another database.
+  public SchemaDescriptor in(int other) {
+    return new SchemaDescriptor(id, other, name, comment);
+  }
 
   /// Returns whether an object is of one session alone.
   public static boolean isTemporary(@Nullable Descriptor object) {

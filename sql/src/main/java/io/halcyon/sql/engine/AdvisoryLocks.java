@@ -41,6 +41,7 @@ final class AdvisoryLocks implements AutoCloseable {
   private static final int TRIES = 50;
 
   private final Storage storage;
+  private final int database;
   private final LongSupplier nanoTime;
   private final long id = Randomness.identity();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -84,7 +85,8 @@ final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  AdvisoryLocks(Storage storage, LongSupplier nanoTime) {
+  AdvisoryLocks(Storage storage, int database, LongSupplier nanoTime) {
+    this.database = database;
     this.storage = storage;
     this.nanoTime = nanoTime;
   }
@@ -143,8 +145,12 @@ final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
+  private Name name(AdvisoryLock lock) {
+    return new Name(AdvisoryLockStore.space(database, lock.space()), lock.number());
+  }
+
   private synchronized boolean tryLock(AdvisoryLock lock) {
-    Name name = new Name(lock.space(), lock.number());
+    Name name = name(lock);
     Held known = held.get(name);
     boolean enough = known != null && (lock.shared() || known.isExclusive());
     if (!enough && !take(name, !lock.shared())) {
@@ -221,7 +227,7 @@ final class AdvisoryLocks implements AutoCloseable {
   ///
   /// @return whether it had it
   synchronized boolean unlock(AdvisoryLock lock) {
-    Name name = new Name(lock.space(), lock.number());
+    Name name = name(lock);
     Held known = held.get(name);
     if (known == null || (lock.shared() ? known.shared : known.exclusive) == 0) {
       return false;

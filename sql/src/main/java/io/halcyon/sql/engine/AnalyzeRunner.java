@@ -8,7 +8,9 @@ import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -46,8 +48,13 @@ final class AnalyzeRunner {
 
   /// Analyzes one table without being asked to; nothing happens if it is no more.
   void run(int id) {
+    CatalogSnapshot catalog = engine.catalog();
+    Descriptor known = catalog.find(id);
+    if (known == null) {
+      return;
+    }
     Map<Integer, TableStatistics> found = new LinkedHashMap<>();
-    EngineTransaction look = engine.begin(TransactionMode.LOOK);
+    EngineTransaction look = engine.look(catalog.databaseOf(known));
     try {
       if (look.snapshot().find(id) instanceof TableDescriptor table) {
         found.put(id, analyze(table, visible(table), look));
@@ -78,7 +85,7 @@ final class AnalyzeRunner {
     Map<Integer, TableStatistics> found = new LinkedHashMap<>();
     List<TableDescriptor> later = new ArrayList<>();
     boolean ownSchema = session.edit().changed();
-    EngineTransaction look = engine.begin(TransactionMode.LOOK);
+    EngineTransaction look = engine.look(session.snapshot().database().id());
     try {
       wanted(all ? null : stored, ownSchema ? own : look.view(context))
           .forEach((table, columns) -> {
@@ -137,6 +144,9 @@ final class AnalyzeRunner {
       return wanted;
     }
     for (MaintenanceStatement.Relation relation : named) {
+      if (Schema.isComputed(view, relation.name())) {
+        continue;
+      }
       TableDescriptor table = Schema.stored(view, relation.name());
       wanted.put(
           table,
@@ -208,25 +218,21 @@ final class AnalyzeRunner {
     return new TableStatistics(sample.seen(), found);
   }
 
-  /// @param all whether what is not found is there no more
+  /// @param all whether to remove those of tables that are no more, too
   private void write(Map<Integer, TableStatistics> found, boolean all) {
     StatisticsCache statistics = engine.statistics();
+    Map<Long, TableStatistics> gone = new HashMap<>();
     if (all) {
       statistics.read();
+      gone.putAll(statistics.all());
+      CatalogSnapshot catalog = engine.catalog();
+      gone.keySet().removeIf(table -> catalog.find(table.intValue()) != null);
     }
     engine
         .storage()
         .change(transaction -> {
           found.forEach((table, each) -> StatisticsStore.write(transaction, table, each));
-          if (all) {
-            statistics
-                .all()
-                .forEach((table, each) -> {
-                  if (!found.containsKey(table.intValue())) {
-                    StatisticsStore.remove(transaction, table, each);
-                  }
-                });
-          }
+          gone.forEach((table, each) -> StatisticsStore.remove(transaction, table, each));
         });
     statistics.read();
   }

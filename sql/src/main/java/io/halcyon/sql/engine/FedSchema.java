@@ -3,8 +3,8 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Relation;
-import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -32,12 +32,14 @@ public final class FedSchema {
     return layouts.snapshot();
   }
 
-  /// Returns the table of a name, as SQL has it: `orders`, `sales.orders`.
+  /// Returns the table of a name, as SQL has it: `orders`, `sales.orders`; and `shop.sales.orders`
+  /// for one that is not in the first database.
   ///
   /// @throws SqlError if there is none, or it is no table
   public FedTable named(String name) {
-    CatalogView view = new CatalogView(layouts.snapshot(), List.of("public"), Map.of());
-    Relation found = view.find(QuotedName.parts(name));
+    List<String> parts = QuotedName.parts(name);
+    CatalogSnapshot seen = catalog().in(catalog().databaseNamedIn(parts).id());
+    Relation found = new CatalogView(seen, List.of("public"), Map.of()).find(parts);
     if (found == null) {
       throw new SqlError(
           SqlState.UNDEFINED_TABLE, "relation \"%s\" does not exist".formatted(name));
@@ -54,9 +56,13 @@ public final class FedSchema {
   }
 
   private FedTable fed(TableDescriptor table) {
-    String name = QuotedName.of(table.name());
-    boolean searched = table.schema() == SchemaDescriptor.PUBLIC_ID;
-    String schema = QuotedName.of(layouts.snapshot().schemaName(table.schema()));
-    return new FedTable(layouts.layout(table.id()), searched ? name : schema + "." + name);
+    LayoutCache own = layouts.in(catalog().databaseOf(table));
+    DatabaseDescriptor database = own.snapshot().database();
+    String schema = catalog().schemaName(table.schema());
+    String name =
+        database.id() == DatabaseDescriptor.FIRST_ID
+            ? QuotedName.along(List.of("public"), schema, table.name())
+            : QuotedName.joined(List.of(database.name(), schema, table.name()));
+    return new FedTable(own.layout(table.id()), name);
   }
 }

@@ -48,6 +48,7 @@ final class JobAttempt implements AutoCloseable {
   private final Patience patience;
   private final Statement statement;
   private final SessionContext asker;
+  private final int database;
   private final List<Integer> positions;
   private final List<StoredServices> served = new ArrayList<>();
 
@@ -75,6 +76,7 @@ final class JobAttempt implements AutoCloseable {
     this.engine = engine;
     this.lease = lease;
     this.asker = job.asker().session();
+    this.database = job.asker().databaseId();
     this.patience =
         new Patience(
             engine.clock(),
@@ -272,7 +274,7 @@ final class JobAttempt implements AutoCloseable {
   }
 
   private EngineTransaction begin() {
-    return engine.begin(TransactionMode.DEFAULT, new TemporaryTables(0), () -> patience);
+    return engine.begin(database, TransactionMode.DEFAULT, new TemporaryTables(0), () -> patience);
   }
 
   /// The sequences of one run of the statement are those of the one before.
@@ -288,7 +290,7 @@ final class JobAttempt implements AutoCloseable {
 
   /// Returns the asker's session, in which names mean what they do in a catalog.
   private SessionContext served(Supplier<CatalogSnapshot> catalog) {
-    StoredServices services = new StoredServices(engine, patience.cancelled());
+    StoredServices services = new StoredServices(engine, database, patience.cancelled());
     services.within(
         asker.services(),
         () -> new CatalogView(catalog.get(), asker.searchPath(), SystemTables.byName()),

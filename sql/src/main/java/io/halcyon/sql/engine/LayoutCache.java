@@ -16,10 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LayoutCache {
   private final CatalogView view;
   private final SessionContext session;
-  private final Map<Integer, TableLayout> layouts = new ConcurrentHashMap<>();
+  private final Map<Integer, TableLayout> layouts;
+  private final Map<Integer, LayoutCache> byDatabase = new ConcurrentHashMap<>();
 
   /// @param session whose settings texts in the catalog are read with
   LayoutCache(CatalogSnapshot snapshot, SessionContext session) {
+    this(snapshot, session, new ConcurrentHashMap<>());
+  }
+
+  private LayoutCache(
+      CatalogSnapshot snapshot, SessionContext session, Map<Integer, TableLayout> layouts) {
+    this.layouts = layouts;
     this.view = new CatalogView(snapshot, List.of("public"), Map.of());
     this.session = session;
   }
@@ -34,6 +41,18 @@ final class LayoutCache {
       }
     });
     return other;
+  }
+
+  /// Returns the same as it is seen in a database; the same object each time. Layouts are to be
+  /// asked of that: the texts of a table are read with the names of its database.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 3D000 if there is no such database
+  LayoutCache in(int database) {
+    LayoutCache known = byDatabase.get(database);
+    return known != null
+        ? known
+        : byDatabase.computeIfAbsent(
+            database, id -> new LayoutCache(snapshot().in(id), session, layouts));
   }
 
   CatalogSnapshot snapshot() {

@@ -65,7 +65,7 @@ record MaterializeRunner(
     if (!mayReadBeside || Uses.locks(query) || readsTemporary(query)) {
       return storing.apply(() -> new Unvalidated(now, now.byIsolation(within)));
     }
-    EngineTransaction beside = engine.beginWithoutLease(TransactionMode.LOOK);
+    EngineTransaction beside = engine.lookWithoutLease(now.snapshot().database().id());
     try {
       if (beside.snapshot().version() != now.snapshot().version()) {
         throw CatalogStore.changedMeanwhile();

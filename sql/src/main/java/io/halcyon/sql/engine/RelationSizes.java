@@ -10,6 +10,7 @@ import io.halcyon.sql.session.SessionServices.Measured;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +40,23 @@ record RelationSizes(Storage storage, CatalogSnapshot catalog) {
             .filter(index -> index.id() == oid && !index.primary() && what != Measured.INDEXES));
   }
 
+  /// Returns the bytes of all tables with their indexes, estimated.
+  long ofAll() {
+    List<byte[]> prefixes = new ArrayList<>();
+    for (Descriptor object : catalog.all()) {
+      if (object instanceof TableDescriptor table && !table.temporary()) {
+        table.indexes().forEach(index -> prefixes.add(prefix(table, index)));
+      }
+    }
+    return storage.bytesOf(prefixes);
+  }
+
   private @Nullable Long of(TableDescriptor table, Stream<IndexDescriptor> indexes) {
     if (table.temporary()) {
       return null;
     }
     List<byte[]> prefixes = indexes.map(index -> prefix(table, index)).toList();
-    return prefixes.isEmpty() ? 0 : storage.bytesOf(prefixes);
+    return storage.bytesOf(prefixes);
   }
 
   private static byte[] prefix(TableDescriptor table, IndexDescriptor index) {

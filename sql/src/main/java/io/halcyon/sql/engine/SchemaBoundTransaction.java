@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by one thread at a time, except {@link #cancel}.
 final class SchemaBoundTransaction extends ForwardingTransaction {
+  private final int database;
   private final CatalogLeases leases;
   private final Function<StorageTransaction, LayoutCache> catalogs;
   private final Claims claims;
@@ -47,20 +48,24 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// Whether a call is under way that may wait for the locks of others.
   private volatile boolean locking;
 
+  /// @param database id of the one that it works in
   /// @param catalogs returns the one that a transaction sees, without validating it
-  /// @param lease entered for this; null to read the version now
+  /// @param lease entered for this, of a catalog with that database; null to read the version now
+  /// @throws io.halcyon.sql.error.SqlError 3D000 if there is no such database
   SchemaBoundTransaction(
       StorageTransaction inner,
+      int database,
       CatalogLeases leases,
       Function<StorageTransaction, LayoutCache> catalogs,
       Claims claims,
       @Nullable Lease lease) {
     super(inner);
+    this.database = database;
     this.leases = leases;
     this.catalogs = catalogs;
     this.claims = claims;
     this.lease = lease;
-    this.latest = lease == null ? catalogs.apply(inner) : lease.layouts();
+    this.latest = (lease == null ? catalogs.apply(inner) : lease.layouts()).in(database);
     this.readUntil = inner.readTimestamp();
   }
 
@@ -96,7 +101,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001, if a table has changed that it has used
   void catchUp() {
-    LayoutCache now = catalogs.apply(inner);
+    LayoutCache now = catalogs.apply(inner).in(database);
     for (int table : used) {
       requireAlike(latest.snapshot(), now.snapshot(), table);
     }

@@ -1,13 +1,18 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.notify.NotificationFeed;
+import io.halcyon.sql.role.Admission;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.statistics.StatisticsCache;
 import io.halcyon.sql.storage.Storage;
@@ -78,11 +83,25 @@ public final class StoredEngine implements SqlEngine {
   }
 
   @Override
-  public EngineSession open() {
-    return new StoredSession(this);
+  public Admission admit(String database, String user, boolean authenticated) {
+    try {
+      CatalogSnapshot catalog = catalog();
+      // At an earlier level any name means the one database, as it does at the routers of then.
+      String name = CatalogLevel.hasDatabases(storage, catalog) ? database : "";
+      return Admission.of(catalog, name, user, authenticated);
+    } catch (HalcyonException e) {
+      throw new SqlError(
+              SqlState.CANNOT_CONNECT_NOW, "the catalog cannot be read: " + e.failure().message())
+          .withHint("Try again; halcyon doctor tells what is wrong with the cluster.");
+    }
   }
 
-  /// Returns the catalog as it is now. Blocks.
+  @Override
+  public EngineSession open(int database) {
+    return new StoredSession(this, database);
+  }
+
+  /// Returns the whole catalog as it is now. Blocks.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if it cannot be read
   public CatalogSnapshot catalog() {
@@ -180,26 +199,29 @@ public final class StoredEngine implements SqlEngine {
     return leases;
   }
 
-  /// Begins a transaction that sees nothing temporary, and that nobody cancels.
-  EngineTransaction begin(TransactionMode mode) {
-    return begin(mode, new TemporaryTables(0), this::endless);
+  /// Begins to look at a database, without anything temporary; nobody cancels that.
+  EngineTransaction look(int database) {
+    return begin(database, TransactionMode.LOOK, new TemporaryTables(0), this::endless);
+  }
+
+  /// As {@link #look}; it reads the catalog's version.
+  EngineTransaction lookWithoutLease(int database) {
+    TransactionMode mode = TransactionMode.LOOK;
+    return begin(storage.begin(mode), database, mode, new TemporaryTables(0), this::endless, false);
   }
 
   /// Begins a transaction of a session.
   EngineTransaction begin(
-      TransactionMode mode, TemporaryTables temporary, Supplier<Patience> patience) {
+      int database, TransactionMode mode, TemporaryTables temporary, Supplier<Patience> patience) {
     upkeep.used();
     // A lease is of the present.
-    return begin(storage.beginForClient(mode), mode, temporary, patience, mode.readAt() == null);
-  }
-
-  /// As {@link #begin(TransactionMode)}; it reads the catalog's version.
-  EngineTransaction beginWithoutLease(TransactionMode mode) {
-    return begin(storage.begin(mode), mode, new TemporaryTables(0), this::endless, false);
+    return begin(
+        storage.beginForClient(mode), database, mode, temporary, patience, mode.readAt() == null);
   }
 
   private EngineTransaction begin(
       StorageTransaction stored,
+      int database,
       TransactionMode mode,
       TemporaryTables temporary,
       Supplier<Patience> patience,
@@ -207,10 +229,16 @@ public final class StoredEngine implements SqlEngine {
     StorageTransaction transaction = temporary.within(stored);
     boolean begun = false;
     try {
+      Claims claims = new Claims(storage);
       Lease lease = leased ? leases.enter() : null;
+      if (lease != null && lease.layouts().snapshot().find(database) == null) {
+        // It may have passed unnoticed, and the database have been made since.
+        leases.left(lease, claims);
+        lease = null;
+      }
       transaction =
           new SchemaBoundTransaction(
-              transaction, leases, this::layoutsUnvalidated, new Claims(storage), lease);
+              transaction, database, leases, this::layoutsUnvalidated, claims, lease);
       EngineTransaction made =
           new EngineTransaction(
               this, (SchemaBoundTransaction) transaction, mode, temporary, patience);

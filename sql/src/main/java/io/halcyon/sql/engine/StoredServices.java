@@ -1,10 +1,10 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.JobReport;
@@ -15,7 +15,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
-import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.PrivilegeQuestion;
@@ -44,6 +43,7 @@ final class StoredServices extends CatalogServices {
   private static final long PAUSE_MILLIS_MAX = 50;
 
   private final StoredEngine engine;
+  private final int database;
   private final SessionSequences sequences;
   private final BooleanSupplier cancelled;
   private final AdvisoryLocks locks;
@@ -54,19 +54,24 @@ final class StoredServices extends CatalogServices {
   private LongSupplier snapshot = SessionServices.NONE::snapshot;
   private @Nullable Authority authority;
 
+  /// @param database id of the session's
   /// @param cancelled asked while something is waited for
-  StoredServices(StoredEngine engine, BooleanSupplier cancelled) {
+  StoredServices(StoredEngine engine, int database, BooleanSupplier cancelled) {
     this.engine = engine;
+    this.database = database;
     this.cancelled = cancelled;
     this.sequences =
         new SessionSequences(
             engine,
             () -> "on".equals(above.setting("transaction_read_only")),
             this::requireNotCancelled);
-    this.locks = new AdvisoryLocks(engine.storage(), engine.clock()::monotonicNanos);
+    this.locks = new AdvisoryLocks(engine.storage(), database, engine.clock()::monotonicNanos);
     this.notifications =
         new SessionNotifications(
-            engine.storage(), engine.notifications(), engine.config().statementBytesMax());
+            engine.storage(),
+            engine.notifications(),
+            database,
+            engine.config().statementBytesMax());
   }
 
   AdvisoryLocks locks() {
@@ -119,13 +124,22 @@ final class StoredServices extends CatalogServices {
   }
 
   @Override
-  public long databaseBytes() {
-    return engine.storage().bytesOf(List.of(new byte[] {StoredKey.SQL}));
+  public @Nullable Long databaseBytes(Object which) {
+    CatalogSnapshot catalog = view().snapshot();
+    Descriptor found =
+        which instanceof Long oid
+            ? catalog.find(oid.intValue())
+            : catalog.requireDatabase(which.toString());
+    if (!(found instanceof DatabaseDescriptor)) {
+      return null;
+    }
+    Objects.requireNonNull(authority).require(Privilege.CONNECT, found.id());
+    return new RelationSizes(engine.storage(), catalog.in(found.id())).ofAll();
   }
 
   @Override
   public void checkIndex(long oid) {
-    EngineTransaction look = engine.beginWithoutLease(TransactionMode.LOOK);
+    EngineTransaction look = engine.lookWithoutLease(database);
     try {
       for (Descriptor object : look.snapshot().all()) {
         if (object instanceof TableDescriptor table) {
@@ -157,7 +171,7 @@ final class StoredServices extends CatalogServices {
 
   @Override
   public void notifyChannel(String channel, String payload) {
-    notifications.tell(new Notification(processId(), channel, payload));
+    notifications.tell(processId(), channel, payload);
   }
 
   @Override

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the statements of one connection over stored tables.
 final class StoredSession implements EngineSession {
   private final StoredEngine engine;
+  private final int database;
   private TransactionMode mode = TransactionMode.DEFAULT;
   private boolean begun;
   private boolean implicit;
@@ -41,11 +42,12 @@ final class StoredSession implements EngineSession {
   // Whether the transaction has seen or done nothing that a later snapshot would not have.
   private boolean blank;
 
-  StoredSession(StoredEngine engine) {
+  StoredSession(StoredEngine engine, int database) {
     this.engine = engine;
+    this.database = database;
     this.losses = new Losses(engine.clock());
     this.temporary = new TemporaryTables(engine.config().statementBytesMax());
-    this.services = new StoredServices(engine, this::isCancelled);
+    this.services = new StoredServices(engine, database, this::isCancelled);
   }
 
   @Override
@@ -69,7 +71,8 @@ final class StoredSession implements EngineSession {
       if (begun) {
         return upToDate(transaction(), look);
       }
-      EngineTransaction own = engine.begin(TransactionMode.LOOK, temporary, this::patience);
+      EngineTransaction own =
+          engine.begin(database, TransactionMode.LOOK, temporary, this::patience);
       try {
         return upToDate(own, look);
       } finally {
@@ -272,7 +275,7 @@ final class StoredSession implements EngineSession {
   private EngineTransaction transaction(TransactionMode ifNew) {
     EngineTransaction now = transaction;
     if (now == null) {
-      now = engine.begin(ifNew, temporary, this::patience);
+      now = engine.begin(database, ifNew, temporary, this::patience);
       now.ofOneStatement(implicit, losses.again());
       losses.begins();
       transaction = now;
@@ -342,7 +345,7 @@ final class StoredSession implements EngineSession {
       // The job has transactions of its own.
       transaction = null;
       now.end();
-      engine.jobs().run(statement, work, Job.Asker.of(context), this::isCancelled);
+      engine.jobs().run(statement, work, Job.Asker.of(context, database), this::isCancelled);
     } else {
       runner.complete(before, changed, null, context);
     }

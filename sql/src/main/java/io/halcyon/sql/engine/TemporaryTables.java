@@ -11,7 +11,6 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.StorageTransaction;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +46,8 @@ public final class TemporaryTables {
     LayoutCache made = over;
     if (made == null || committed != under) {
       CatalogSnapshot catalog = committed.snapshot();
-      List<Descriptor> all = new ArrayList<>(catalog.all());
-      known.stream().filter(object -> typesOf(object, catalog)).forEach(all::add);
-      made = committed.over(new CatalogSnapshot(catalog.version(), all));
+      List<Descriptor> left = known.stream().filter(object -> typesOf(object, catalog)).toList();
+      made = committed.over(catalog.with(left, List.of()));
       under = committed;
       over = made;
     }

@@ -72,6 +72,9 @@ public final class SqlState {
   public static final String FOREIGN_KEY_VIOLATION = "23503";
   public static final String UNIQUE_VIOLATION = "23505";
   public static final String CHECK_VIOLATION = "23514";
+  public static final String INVALID_CATALOG_NAME = "3D000";
+  public static final String DUPLICATE_DATABASE = "42P04";
+  public static final String OBJECT_IN_USE = "55006";
   public static final String ACTIVE_SQL_TRANSACTION = "25001";
   public static final String READ_ONLY_SQL_TRANSACTION = "25006";
   public static final String IN_FAILED_SQL_TRANSACTION = "25P02";

@@ -2,6 +2,7 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.lexer.Keyword;
@@ -65,6 +66,7 @@ final class CatalogFunctions {
     }
     table.any("pg_my_temp_schema", (_, _) -> 0L);
     table.rows("pg_get_keywords", (_, _) -> keywords());
+    table.rows("pg_available_extensions", (_, _) -> extensions());
     table.rows("_pg_expandarray(anyarray)", (a, _) -> numbered((SqlArray) of(a[0])));
     table.any("record_field", (a, _) -> ((Row) of(a[0])).values()[(Integer) of(a[1])]);
     table.typed("row_member", _ -> RowSet.membership());
@@ -72,6 +74,12 @@ final class CatalogFunctions {
     table.oneIn("pg_get_userbyid", CatalogFunctions::roleName);
     table.twoIn("acldefault_sql", CatalogFunctions::defaultPrivileges);
     table.rows("pg_options_to_table", (a, _) -> options((SqlArray) of(a[0])));
+  }
+
+  private static List<Object> extensions() {
+    return Arrays.stream(Extension.values())
+        .<Object>map(each -> new Object[] {each.sqlName(), each.version(), each.comment()})
+        .toList();
   }
 
   private static @Nullable Long lastValue(Long sequence, SessionContext session) {
@@ -118,12 +126,9 @@ final class CatalogFunctions {
         .forEach((name, what) ->
             table.any(name, (a, session) -> session.services().bytesOf((Long) of(a[0]), what)));
     table.twoIn("pg_relation_size", CatalogFunctions::forkBytes);
-    // Every name is that of the one database.
-    table.any("pg_database_size_name", (_, session) -> session.services().databaseBytes());
-    table.oneIn(
-        "pg_database_size_oid",
-        (Long oid, SessionContext session) ->
-            oid == SessionContext.DATABASE_OID ? session.services().databaseBytes() : null);
+    for (String name : List.of("pg_database_size_name", "pg_database_size_oid")) {
+      table.any(name, (a, session) -> session.services().databaseBytes(of(a[0])));
+    }
   }
 
   private static @Nullable Long forkBytes(Long relation, String fork, SessionContext session) {
@@ -136,17 +141,16 @@ final class CatalogFunctions {
   }
 
   private static void comments(KernelTable table) {
-    table.any(
-        "obj_description(oid, name)",
-        (a, session) -> session.services().comment((Long) of(a[0]), (String) of(a[1]), 0));
+    for (String name : List.of("obj_description(oid, name)", "shobj_description(oid, name)")) {
+      table.any(
+          name, (a, session) -> session.services().comment((Long) of(a[0]), (String) of(a[1]), 0));
+    }
     table.any(
         "obj_description(oid)",
         (a, session) -> session.services().comment((Long) of(a[0]), CLASSES, 0));
     table.any(
         "col_description(oid, integer)",
         (a, session) -> session.services().comment((Long) of(a[0]), CLASSES, (Integer) of(a[1])));
-    // Nothing that the databases of a server share can be commented on.
-    table.any("shobj_description(oid, name)", (_, _) -> null);
   }
 
   private static void names(KernelTable table) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe; nothing blocks but {@link #awaitOwn}.
 public final class Listener {
+  private final int database;
   private final long bytesMax;
   private final Runnable arrived;
 
@@ -44,9 +45,11 @@ public final class Listener {
     }
   }
 
+  /// @param database id of the session's
   /// @param bytesMax most that may wait
   /// @param arrived runs when something has come; on an event loop, so it must not block
-  public Listener(long bytesMax, Runnable arrived) {
+  public Listener(int database, long bytesMax, Runnable arrived) {
+    this.database = database;
     this.bytesMax = bytesMax;
     this.arrived = arrived;
   }
@@ -78,7 +81,7 @@ public final class Listener {
 
   private boolean wants(Notification notification, long timestamp) {
     Long from = channels.get(notification.channel());
-    return from != null && timestamp >= from;
+    return notification.database() == database && from != null && timestamp >= from;
   }
 
   /// Takes what has been notified, in the order of commits.

@@ -6,6 +6,7 @@ import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.CatalogIndex;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.charset.StandardCharsets;
@@ -22,9 +23,11 @@ import java.util.List;
 /// not the catalog's shard, but by chance.
 ///
 /// Values: `format 1 (1)`, then for each notification `process id (4) | channel | payload`, each of
-/// these behind its length as a varint. Stateless.
+/// these behind its length as a varint. In other databases than the first they begin with `format 2
+/// (1) | database (4)`. Stateless.
 public final class NotificationStore {
-  private static final int FORMAT = 1;
+  private static final int OF_FIRST = 1;
+  private static final int OF_OTHER = 2;
 
   /// A row that has so many bytes takes no more.
   private static final int ROW_BYTES = 128 * 1024;
@@ -42,23 +45,35 @@ public final class NotificationStore {
   /// which may lie before commits that others have seen. So somebody else reads the key first: the
   /// write must be above that, and with it the commit is above all that was acknowledged by now.
   static void write(
-      Storage storage, StorageTransaction transaction, Collection<Notification> notifications) {
+      Storage storage,
+      StorageTransaction transaction,
+      int database,
+      Collection<Notification> notifications) {
     long id = Randomness.identity();
     var _ = readAt(storage, key(id, 0));
     int part = 0;
     ByteSink row = new ByteSink();
-    row.octet(FORMAT);
+    begin(row, database);
     for (Notification notification : notifications) {
       if (row.length() > ROW_BYTES) {
         transaction.putFor(key(id, part++), row.toBytes(), LIFE);
         row.reset();
-        row.octet(FORMAT);
+        begin(row, database);
       }
       row.fixed32(notification.processId());
       text(notification.channel(), row);
       text(notification.payload(), row);
     }
     transaction.putFor(key(id, part), row.toBytes(), LIFE);
+  }
+
+  private static void begin(ByteSink row, int database) {
+    if (database == DatabaseDescriptor.FIRST_ID) {
+      row.octet(OF_FIRST);
+    } else {
+      row.octet(OF_OTHER);
+      row.fixed32(database);
+    }
   }
 
   private static void text(String text, ByteSink row) {
@@ -71,13 +86,15 @@ public final class NotificationStore {
   public static List<Notification> read(byte[] value) {
     ByteSource row = new ByteSource(value);
     List<Notification> notifications = new ArrayList<>();
-    if (row.remaining() == 0 || row.octet() != FORMAT) {
+    int format = row.remaining() == 0 ? 0 : row.octet();
+    if (format != OF_FIRST && format != OF_OTHER) {
       return notifications;
     }
+    int database = format == OF_FIRST ? DatabaseDescriptor.FIRST_ID : row.fixed32();
     while (row.remaining() > 0) {
       int processId = row.fixed32();
       String channel = text(row);
-      notifications.add(new Notification(processId, channel, text(row)));
+      notifications.add(new Notification(database, processId, channel, text(row)));
     }
     return notifications;
   }

@@ -33,6 +33,7 @@ public final class SessionNotifications implements AutoCloseable {
 
   private final Storage storage;
   private final NotificationFeed feed;
+  private final int database;
   private final long bytesMax;
   private @Nullable Listener listener;
   private boolean followed;
@@ -55,8 +56,10 @@ public final class SessionNotifications implements AutoCloseable {
 
   private record Savepoint(int notified, int changes) {}
 
+  /// @param database id of the session's
   /// @param bytesMax most that one transaction may notify
-  public SessionNotifications(Storage storage, NotificationFeed feed, long bytesMax) {
+  public SessionNotifications(Storage storage, NotificationFeed feed, int database, long bytesMax) {
+    this.database = database;
     this.storage = storage;
     this.feed = feed;
     this.bytesMax = bytesMax;
@@ -70,17 +73,18 @@ public final class SessionNotifications implements AutoCloseable {
   /// Notifies all who listen to a channel, when the transaction commits.
   ///
   /// @throws SqlError 22023 if the channel or the payload is too long
-  public void tell(Notification notification) {
-    int length = notification.channel().getBytes(StandardCharsets.UTF_8).length;
+  public void tell(int processId, String channel, String payload) {
+    int length = channel.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0) {
       throw invalid("channel name cannot be empty");
     }
     if (length > CHANNEL_BYTES_MAX) {
       throw invalid("channel name too long");
     }
-    if (notification.payload().getBytes(StandardCharsets.UTF_8).length > PAYLOAD_BYTES_MAX) {
+    if (payload.getBytes(StandardCharsets.UTF_8).length > PAYLOAD_BYTES_MAX) {
       throw invalid("payload string too long");
     }
+    Notification notification = new Notification(database, processId, channel, payload);
     if (notified.add(notification)) {
       bytes += notification.bytes();
     }
@@ -168,7 +172,7 @@ public final class SessionNotifications implements AutoCloseable {
       }
     }
     if (transaction != null && !readOnly && stores()) {
-      NotificationStore.write(storage, transaction, notified);
+      NotificationStore.write(storage, transaction, database, notified);
       carried = true;
     }
   }
@@ -210,7 +214,7 @@ public final class SessionNotifications implements AutoCloseable {
     for (int attempt = 1; ; attempt++) {
       StorageTransaction transaction = storage.begin(TransactionMode.DEFAULT);
       try {
-        NotificationStore.write(storage, transaction, notified);
+        NotificationStore.write(storage, transaction, database, notified);
         return transaction.commit();
       } catch (HalcyonException e) {
         boolean lost =

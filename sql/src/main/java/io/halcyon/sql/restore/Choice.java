@@ -38,12 +38,14 @@ final class Choice {
   // What stands for an object of the backup, by the id that it had.
   private final Map<Integer, Integer> known = new HashMap<>();
 
+  /// @param saved as it is seen in the tables' database, as is `target`
   /// @param names of tables, as written in SQL
   /// @throws SqlError if one is not there, or is there in the cluster, or refers to what is neither
   ///   restored nor in the cluster
   Choice(CatalogSnapshot saved, List<String> names, CatalogSnapshot target) {
     this.saved = saved;
     this.target = target;
+    known.put(saved.database().id(), target.database().id());
     List<TableDescriptor> tables = names.stream().map(this::find).toList();
     tables.forEach(table -> taken.put(table.id(), table));
     tables.forEach(this::takeAlong);
@@ -52,9 +54,10 @@ final class Choice {
 
   private TableDescriptor find(String name) {
     List<String> parts = QuotedName.parts(name);
-    SchemaDescriptor schema = saved.schema(parts.size() == 1 ? "public" : parts.getFirst());
+    SchemaDescriptor schema =
+        saved.schema(parts.size() == 1 ? "public" : parts.get(parts.size() - 2));
     Relation found =
-        parts.size() > 2 || schema == null ? null : saved.relation(schema.id(), parts.getLast());
+        parts.size() > 3 || schema == null ? null : saved.relation(schema.id(), parts.getLast());
     if (found instanceof TableDescriptor table && table.materialized() == null) {
       return table;
     }

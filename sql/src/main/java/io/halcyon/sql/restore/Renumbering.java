@@ -2,6 +2,7 @@ package io.halcyon.sql.restore;
 
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
@@ -44,13 +45,14 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
   Descriptor of(Descriptor object) {
     return switch (object) {
       case SchemaDescriptor schema ->
-          new SchemaDescriptor(id(schema.id()), schema.name(), schema.comment());
+          new SchemaDescriptor(
+              id(schema.id()), id(schema.database()), schema.name(), schema.comment());
       case EnumDescriptor listed -> enumOf(listed);
       case DomainDescriptor domain -> domain(domain);
       case SequenceDescriptor sequence -> sequence(sequence);
       case TableDescriptor table -> table(table);
       // Of a whole catalog only, whose objects keep their ids.
-      case ViewDescriptor _, RoleDescriptor _ -> object;
+      case ViewDescriptor _, RoleDescriptor _, DatabaseDescriptor _ -> object;
     };
   }
 

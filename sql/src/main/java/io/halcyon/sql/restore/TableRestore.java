@@ -1,17 +1,22 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SavedCatalog;
+import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -21,6 +26,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// Restores tables of a backup: all that its catalog has, into a cluster that has none; or some,
 /// beside those that are there.
@@ -45,8 +51,11 @@ public final class TableRestore {
   /// @return the new numbers, by those in the backup
   /// @throws SqlError if the cluster cannot take the tables
   public Map<Integer, Integer> begin(Storage storage) {
-    NavigableSet<Integer> needed =
-        numbers(storage.look(transaction -> wanted(CatalogStore.load(transaction))).objects());
+    CatalogSnapshot target = storage.look(CatalogStore::load);
+    if (names.isEmpty()) {
+      CatalogLevel.require(storage, target, saved.snapshot());
+    }
+    NavigableSet<Integer> needed = numbers(wanted(target).objects());
     Map<Integer, Integer> numbers = new TreeMap<>();
     if (!needed.isEmpty()) {
       Iterator<Integer> drafts = StorageNumbers.drafts(storage, needed.size()).iterator();
@@ -102,7 +111,9 @@ public final class TableRestore {
       saved.takeIds(transaction);
     }
     List<Descriptor> objects = wanted.objects().stream().map(renumbering::of).toList();
-    CatalogStore.write(transaction, now, objects, List.of());
+    int implied = SchemaDescriptor.PUBLIC.id();
+    boolean dropped = names.isEmpty() && saved.snapshot().find(implied) == null;
+    CatalogStore.write(transaction, now, objects, dropped ? List.of(implied) : List.of());
     return objects.stream().filter(TableDescriptor.class::isInstance).map(Descriptor::id).toList();
   }
 
@@ -122,10 +133,29 @@ public final class TableRestore {
   private Wanted wanted(CatalogSnapshot target) {
     if (names.isEmpty()) {
       requireNone(target);
-      return new Wanted(saved.objects(), Map.of());
+      List<Descriptor> objects = new ArrayList<>(saved.objects());
+      DatabaseDescriptor first = saved.snapshot().database();
+      // It says whether there is a schema public.
+      if (!objects.contains(first) && !first.equals(target.database())) {
+        objects.add(first);
+      }
+      return new Wanted(objects, Map.of());
     }
-    Choice choice = new Choice(saved.snapshot(), names, target);
-    return new Wanted(choice.taken(), choice.known());
+    CatalogSnapshot backup = saved.snapshot();
+    Map<DatabaseDescriptor, List<String>> byDatabase =
+        names.stream()
+            .collect(Collectors.groupingBy(name -> backup.databaseNamedIn(QuotedName.parts(name))));
+    Wanted all = new Wanted(new ArrayList<>(), new HashMap<>());
+    byDatabase.forEach((database, tables) -> {
+      int there =
+          database.id() == DatabaseDescriptor.FIRST_ID
+              ? database.id()
+              : target.requireDatabase(database.name()).id();
+      Choice choice = new Choice(backup.in(database.id()), tables, target.in(there));
+      all.objects().addAll(choice.taken());
+      all.known().putAll(choice.known());
+    });
+    return all;
   }
 
   /// Objects that are always there, as the first role, are no hindrance.

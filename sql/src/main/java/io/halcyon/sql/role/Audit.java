@@ -33,6 +33,7 @@ public final class Audit {
     }
     log.atInfo()
         .addKeyValue("user", user)
+        .addKeyValue("database", after.database().name())
         .addKeyValue("did", did)
         .addKeyValue("objects", names)
         .log("schema changed, if its transaction commits");

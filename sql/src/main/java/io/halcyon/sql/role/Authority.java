@@ -1,6 +1,7 @@
 package io.halcyon.sql.role;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
@@ -34,15 +35,18 @@ public final class Authority {
   /// Returns the authority of a session. Where nobody was asked who he is, a name that is no role's
   /// may do everything, as all could before there were roles.
   public static Authority of(CatalogSnapshot catalog, SessionContext session) {
-    RoleDescriptor role = catalog.role(session.user());
-    boolean trusted = role == null && !session.services().authenticated();
+    return of(catalog, session.user(), session.services().authenticated());
+  }
+
+  static Authority of(CatalogSnapshot catalog, String user, boolean authenticated) {
+    RoleDescriptor role = catalog.role(user);
+    boolean trusted = role == null && !authenticated;
     return new Authority(catalog, role, trusted || (role != null && role.is(Attribute.SUPERUSER)));
   }
 
   /// Returns the authority of a role by name; of everybody if there is none.
   public static Authority of(CatalogSnapshot catalog, String name) {
-    RoleDescriptor role = catalog.role(name);
-    return new Authority(catalog, role, role != null && role.is(Attribute.SUPERUSER));
+    return of(catalog, name, true);
   }
 
   /// Returns the authority of an object's owner. What nobody owns is the first role's.
@@ -93,6 +97,10 @@ public final class Authority {
     return everything || (role != null && role.is(Attribute.CREATE_ROLE));
   }
 
+  public boolean mayMakeDatabases() {
+    return everything || (role != null && role.is(Attribute.CREATE_DATABASE));
+  }
+
   /// Returns what the user may do with keys of the key-value interface.
   public KeyRights keys() {
     return everything ? KeyRights.ALL : KeyRights.of(rights);
@@ -108,7 +116,9 @@ public final class Authority {
     return owns(object)
         || rights.stream()
             .anyMatch(each ->
-                each.privileges().getOrDefault(object, java.util.Set.of()).contains(privilege));
+                each.privileges().getOrDefault(object, java.util.Set.of()).contains(privilege))
+        || (catalog.find(object) instanceof DatabaseDescriptor database
+            && database.ofEverybody().contains(privilege));
   }
 
   /// @throws SqlError 42501 if the user may not
@@ -139,6 +149,7 @@ public final class Authority {
     return switch (found) {
       case null -> "an object that is gone";
       case Relation relation -> relation.described();
+      case DatabaseDescriptor database -> "database " + database.name();
       case SchemaDescriptor schema -> "schema " + schema.name();
       case OwnType type -> "type " + type.name();
       case RoleDescriptor other -> "role " + other.name();

@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.OwnType;
@@ -14,7 +15,6 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,10 +33,19 @@ public final class ChangeGuard {
   /// @throws SqlError 42501 if the user may not do that
   public static void settle(
       Authority authority, Statement statement, CatalogSnapshot before, CatalogEdit edit) {
+    settle(authority, authority.role(), statement, before, edit);
+  }
+
+  /// @param maker whose the new objects are to be; null for the first role's
+  public static void settle(
+      Authority authority,
+      @Nullable RoleDescriptor maker,
+      Statement statement,
+      CatalogSnapshot before,
+      CatalogEdit edit) {
     if (!authority.isSuperuser()) {
       judge(authority, statement, before, edit.snapshot());
     }
-    RoleDescriptor maker = authority.role();
     for (Descriptor now : List.copyOf(edit.snapshot().all())) {
       if (before.find(now.id()) != null || !isOwned(now)) {
         continue;
@@ -52,8 +61,10 @@ public final class ChangeGuard {
     }
   }
 
+  /// The statements about roles and databases have rules of their own.
   private static boolean isOwned(Descriptor object) {
-    return !(object instanceof RoleDescriptor) && !SchemaDescriptor.isTemporary(object);
+    return !(object instanceof RoleDescriptor || object instanceof DatabaseDescriptor)
+        && !SchemaDescriptor.isTemporary(object);
   }
 
   private static void judge(
@@ -117,9 +128,7 @@ public final class ChangeGuard {
           authority.require(Privilege.CREATE, relation.schema());
       case OwnType type when !others.contains(type.schema()) ->
           authority.require(Privilege.CREATE, type.schema());
-      case SchemaDescriptor _ ->
-          throw new SqlError(
-              SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for database halcyon");
+      case SchemaDescriptor schema -> authority.require(Privilege.CREATE, schema.database());
       default -> {
         // In a schema that the same statement has made.
       }

@@ -72,7 +72,7 @@ final class DefaultPrivileges {
 
   private List<Integer> schemas(AlterDefaultPrivileges alter, Kind kind) {
     if (alter.schemas().isEmpty()) {
-      return List.of(DefaultPrivilege.ANYWHERE);
+      return List.of(DefaultPrivilege.anywhereIn(transaction.snapshot()));
     }
     if (kind == Kind.SCHEMAS) {
       throw new SqlError(
@@ -90,7 +90,7 @@ final class DefaultPrivileges {
     for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
       Set<Privilege> due =
           role.defaults().stream()
-              .filter(each -> each.isOn(made, owner))
+              .filter(each -> each.isOn(made, owner, edit.snapshot()))
               .map(DefaultPrivilege::privilege)
               .collect(Collectors.toSet());
       if (!due.isEmpty()) {
@@ -104,15 +104,15 @@ final class DefaultPrivileges {
     return catalog.roles().stream()
         .anyMatch(grantee ->
             grantee.defaults().stream()
-                .filter(each -> each.holdsIn(catalog))
+                .filter(each -> each.holdsSomewhere(catalog))
                 .anyMatch(each -> grantee.id() == role.id() || each.owner() == role.id()));
   }
 
-  /// Ends those on what a role makes.
+  /// Ends those on what a role makes in this database.
   static void endOf(RoleDescriptor owner, CatalogEdit edit) {
     for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
       Set<DefaultPrivilege> left = new HashSet<>(role.defaults());
-      if (left.removeIf(each -> each.owner() == owner.id())) {
+      if (left.removeIf(each -> each.owner() == owner.id() && each.holdsIn(edit.snapshot()))) {
         edit.put(role.withDefaults(left));
       }
     }

@@ -13,6 +13,7 @@ import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,7 +46,7 @@ public final class Owners {
   }
 
   /// Makes objects a role's, whoever has owned them.
-  static void transfer(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
+  public static void transfer(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
     for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
       if (role.owns().stream().anyMatch(given::contains)) {
         edit.put(role.disowning(given));
@@ -62,7 +63,7 @@ public final class Owners {
   /// without a role is as good as the first one.
   ///
   /// @throws SqlError 42501 if he has not; 42704 if there is no such role
-  static RoleDescriptor own(CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
+  public static RoleDescriptor own(CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
     Authority authority = Authority.of(catalog, session);
     boolean self =
         spec.kind() == RoleSpec.Kind.NAMED
@@ -84,18 +85,22 @@ public final class Owners {
     return role;
   }
 
-  /// `REASSIGN OWNED`; privileges stay with those who have them.
+  /// `REASSIGN OWNED`, of databases and of what is in this one; privileges stay with those who have
+  /// them.
   static String reassign(
       EngineTransaction transaction, SessionContext session, RoleStatement.ReassignOwned reassign) {
     RoleDescriptor heir = own(transaction.snapshot(), session, reassign.to());
     for (RoleSpec spec : reassign.from()) {
       RoleDescriptor role = leaving(transaction, session, spec, "reassign ownership of");
-      transfer(transaction.edit(), role.owns(), heir);
+      Set<Integer> here = new HashSet<>(role.owns());
+      here.removeIf(id -> transaction.snapshot().find(id) == null);
+      transfer(transaction.edit(), here, heir);
     }
     return "REASSIGN OWNED";
   }
 
-  /// What `DROP OWNED` does to roles: takes away all that they have been granted.
+  /// What `DROP OWNED` does to roles: takes away all that they have been granted, but in other
+  /// databases.
   ///
   /// @return the objects that they own
   public static List<Descriptor> dispossess(
@@ -114,7 +119,7 @@ public final class Owners {
         throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to drop objects");
       }
       owned.addAll(role.owns());
-      transaction.edit().put(role.unprivileged());
+      transaction.edit().put(role.unprivilegedIn(transaction.snapshot()));
       DefaultPrivileges.endOf(role, transaction.edit());
     }
     return owned.stream()

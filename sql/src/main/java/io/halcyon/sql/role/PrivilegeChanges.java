@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement.GrantPrivileges;
 import io.halcyon.sql.ast.RoleStatement.GrantTarget;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.DefaultPrivilege.Kind;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
@@ -23,14 +24,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 
-/// Runs `GRANT` and `REVOKE` of privileges on tables, views, sequences and schemas.
+/// Runs `GRANT` and `REVOKE` of privileges on tables, views, sequences, schemas and databases.
 final class PrivilegeChanges {
   private static final Set<Privilege> OF_TABLES =
       EnumSet.range(Privilege.INSERT, Privilege.TRIGGER);
   private static final Set<Privilege> OF_SEQUENCES =
       EnumSet.of(Privilege.SELECT, Privilege.UPDATE, Privilege.USAGE);
   private static final Set<Privilege> OF_SCHEMAS = EnumSet.of(Privilege.USAGE, Privilege.CREATE);
+  private static final Set<Privilege> OF_DATABASES =
+      EnumSet.of(Privilege.CREATE, Privilege.TEMPORARY, Privilege.CONNECT);
 
   private final EngineTransaction transaction;
   private final SessionContext session;
@@ -50,16 +54,29 @@ final class PrivilegeChanges {
       Set<Privilege> privileges = privileges(grant, Objects.requireNonNull(Kind.of(object)));
       for (RoleSpec grantee : grant.grantees()) {
         RoleDescriptor role = RoleChanges.role(transaction.snapshot(), session, grantee);
-        EnumSet<Privilege> allowed = EnumSet.noneOf(Privilege.class);
-        allowed.addAll(role.privileges().getOrDefault(object.id(), Set.of()));
-        boolean changes =
-            grant.grant() ? allowed.addAll(privileges) : allowed.removeAll(privileges);
-        if (changes) {
-          transaction.edit().put(role.with(object.id(), allowed));
+        if (role.id() == RoleDescriptor.PUBLIC.id()
+            && transaction.snapshot().find(object.id()) instanceof DatabaseDescriptor database) {
+          change(database.ofEverybody(), privileges, grant, database::grantingEverybody);
+        } else {
+          Set<Privilege> had = role.privileges().getOrDefault(object.id(), Set.of());
+          change(had, privileges, grant, allowed -> role.with(object.id(), allowed));
         }
       }
     }
     return grant.grant() ? "GRANT" : "REVOKE";
+  }
+
+  /// @param holder returns what the privileges are kept with, given others
+  private void change(
+      Set<Privilege> had,
+      Set<Privilege> named,
+      GrantPrivileges grant,
+      Function<Set<Privilege>, Descriptor> holder) {
+    EnumSet<Privilege> allowed = EnumSet.noneOf(Privilege.class);
+    allowed.addAll(had);
+    if (grant.grant() ? allowed.addAll(named) : allowed.removeAll(named)) {
+      transaction.edit().put(holder.apply(allowed));
+    }
   }
 
   private List<Descriptor> objects(GrantTarget target) {
@@ -70,6 +87,7 @@ final class PrivilegeChanges {
       }
       switch (target.kind()) {
         case "TABLE", "SEQUENCE" -> found.add(relation(name, target.kind().equals("SEQUENCE")));
+        case "DATABASE" -> found.add(transaction.snapshot().requireDatabase(name.last()));
         case "SCHEMA" -> found.add(schema(transaction.snapshot(), name.last()));
         case "ALL TABLES IN SCHEMA" ->
             found.addAll(relations(schema(transaction.snapshot(), name.last()), false));
@@ -131,6 +149,7 @@ final class PrivilegeChanges {
         switch (kind) {
           case SEQUENCES -> OF_SEQUENCES;
           case SCHEMAS -> OF_SCHEMAS;
+          case DATABASES -> OF_DATABASES;
           case TABLES -> OF_TABLES;
         };
     if (grant.privileges().isEmpty()) {
@@ -144,7 +163,7 @@ final class PrivilegeChanges {
       String name = each.name().toUpperCase(Locale.ROOT);
       named.add(
           possible.stream()
-              .filter(privilege -> privilege.name().equals(name))
+              .filter(privilege -> privilege.isCalled(name))
               .findFirst()
               .orElseThrow(() ->
                   new SqlError(
@@ -160,6 +179,7 @@ final class PrivilegeChanges {
     return switch (kind) {
       case SEQUENCES -> "sequence";
       case SCHEMAS -> "schema";
+      case DATABASES -> "database";
       case TABLES -> "relation";
     };
   }

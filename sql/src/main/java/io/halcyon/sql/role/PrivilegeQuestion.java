@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param relation finds the OID of a relation by its name; null if there is none
 public record PrivilegeQuestion(
     CatalogSnapshot catalog, Authority own, Function<String, @Nullable Long> relation) {
+  private static final int PG_AUTHID = 1260;
   private static final String GRANTABLE = " WITH GRANT OPTION";
 
   /// @param role name or OID; null for the session's
@@ -32,7 +33,7 @@ public record PrivilegeQuestion(
       String name = each.strip();
       boolean grantable = name.endsWith(GRANTABLE);
       String plain = grantable ? name.substring(0, name.length() - GRANTABLE.length()) : name;
-      if (kind == Asked.DATABASE ? ofDatabase(authority, plain) : of(authority, id, plain)) {
+      if (of(authority, id, plain)) {
         if (!grantable || authority.owns(id)) {
           return true;
         }
@@ -41,18 +42,13 @@ public record PrivilegeQuestion(
     return false;
   }
 
-  /// All may connect; nobody but superusers makes schemas, and there are no temporary tables.
-  private static boolean ofDatabase(Authority authority, String privilege) {
-    return privilege.equals("CONNECT") || authority.isSuperuser();
-  }
-
   private static boolean of(Authority authority, int object, String privilege) {
     for (Privilege each : Privilege.values()) {
-      if (each.name().equals(privilege)) {
+      if (each.isCalled(privilege)) {
         boolean ofSystem =
-            object < CatalogSnapshot.FIRST_USER_ID && object != SchemaDescriptor.PUBLIC_ID;
+            object < CatalogSnapshot.FIRST_USER_ID && object != SchemaDescriptor.PUBLIC.id();
         boolean looks = each == Privilege.SELECT || each == Privilege.USAGE;
-        return (ofSystem && looks) || authority.may(each, object);
+        return (ofSystem && looks && object != PG_AUTHID) || authority.may(each, object);
       }
     }
     throw new SqlError("22023", "unrecognized privilege type: \"%s\"".formatted(privilege));
@@ -98,7 +94,8 @@ public record PrivilegeQuestion(
         }
         yield found.intValue();
       }
-      case DATABASE, ROLE -> 0;
+      case DATABASE -> catalog.requireDatabase(name).id();
+      case ROLE -> 0;
     };
   }
 }

@@ -31,13 +31,17 @@ public final class RoleChanges {
   private static final Set<String> SERVERS = Set.of("node", "router");
   private static final Map<String, Attribute> FLAGS =
       Map.of(
-          "superuser", Attribute.SUPERUSER,
-          "login", Attribute.LOGIN,
-          "createrole", Attribute.CREATE_ROLE);
+          "superuser",
+          Attribute.SUPERUSER,
+          "login",
+          Attribute.LOGIN,
+          "createrole",
+          Attribute.CREATE_ROLE,
+          "createdb",
+          Attribute.CREATE_DATABASE);
 
   /// What all roles lack, so that to deny it is to say nothing new.
-  private static final Set<String> DENIED =
-      Set.of("nocreatedb", "noreplication", "nobypassrls", "inherit");
+  private static final Set<String> DENIED = Set.of("noreplication", "nobypassrls", "inherit");
 
   private final EngineTransaction transaction;
   private final SessionContext session;
@@ -70,7 +74,7 @@ public final class RoleChanges {
           new PrivilegeChanges(transaction, session).run(grant);
       case RoleStatement.GrantKeys grant -> new KeyGrants(transaction, session).run(grant);
       case RoleStatement.AlterSettings settings ->
-          throw SqlError.unsupported("ALTER ROLE with settings", settings.at());
+          new SettingChanges(transaction, session).run(settings);
       case RoleStatement.AlterDefaultPrivileges defaults ->
           new DefaultPrivileges(transaction, session).run(defaults);
       case RoleStatement.ReassignOwned reassign -> Owners.reassign(transaction, session, reassign);
@@ -130,6 +134,7 @@ public final class RoleChanges {
             Set.of(),
             Map.of(),
             Set.of(),
+            Map.of(),
             null);
     RoleDescriptor whole = changed(made, create.options());
     put(whole);
@@ -139,19 +144,10 @@ public final class RoleChanges {
 
   private String alter(AlterRole alter) {
     RoleDescriptor role = role(catalog(), session, alter.role());
-    Authority authority = authority();
-    boolean self = authority.role() != null && authority.role().id() == role.id();
-    boolean onlyPassword =
-        alter.options().stream().allMatch(option -> option.name().equals("password"));
-    boolean allowed =
-        role.is(Attribute.SUPERUSER)
-            ? authority.isSuperuser()
-            : authority.mayMakeRoles() || (self && onlyPassword);
-    if (!allowed) {
-      throw role.is(Attribute.SUPERUSER)
-          ? denied("must be superuser to alter superuser roles or change superuser attribute")
-          : denied("permission denied");
-    }
+    requireAltering(
+        authority(),
+        role,
+        alter.options().stream().allMatch(option -> option.name().equals("password")));
     RoleDescriptor changed = changed(role, alter.options());
     if (role.id() == RoleDescriptor.FIRST.id() && !changed.is(Attribute.SUPERUSER)) {
       throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "the first role must remain a superuser");
@@ -159,6 +155,18 @@ public final class RoleChanges {
     put(changed);
     members(changed, alter.options());
     return "ALTER ROLE";
+  }
+
+  /// @param personal whether it is something that a role may change of itself
+  /// @throws SqlError 42501 if the user may not change a role
+  static void requireAltering(Authority authority, RoleDescriptor role, boolean personal) {
+    boolean self = authority.role() != null && authority.role().id() == role.id();
+    if (role.is(Attribute.SUPERUSER) && !authority.isSuperuser()) {
+      throw denied("must be superuser to alter superuser roles or change superuser attribute");
+    }
+    if (!authority.mayMakeRoles() && !(self && personal)) {
+      throw denied("permission denied");
+    }
   }
 
   /// Returns a role with what options say of itself.
@@ -292,15 +300,15 @@ public final class RoleChanges {
 
   private void drop(RoleDescriptor role) {
     if (role.name().equals(session.user())) {
-      throw new SqlError("55006", "current user cannot be dropped");
+      throw new SqlError(SqlState.OBJECT_IN_USE, "current user cannot be dropped");
     }
     if (role.is(Attribute.SUPERUSER) && !authority().isSuperuser()) {
       throw denied("must be superuser to drop superusers");
     }
     boolean holds =
-        role.owns().stream().anyMatch(object -> catalog().find(object) != null)
+        role.owns().stream().anyMatch(object -> catalog().whole().find(object) != null)
             || role.privileges().keySet().stream()
-                .anyMatch(object -> catalog().find(object) != null);
+                .anyMatch(object -> catalog().whole().find(object) != null);
     if (holds || role.isBuiltIn() || DefaultPrivileges.name(role, catalog())) {
       throw new SqlError(
           SqlState.DEPENDENT_OBJECTS_STILL_EXIST,

@@ -323,8 +323,8 @@ final class Dropper {
       }
     }
     removeAll(inside, true, at);
-    if (found.id() == SchemaDescriptor.PUBLIC_ID) {
-      throw SqlError.unsupported("dropping schema public", at);
+    if (found.id() == SchemaDescriptor.PUBLIC.id()) {
+      schema.transaction().edit().put(schema.snapshot().database().withoutImpliedPublic());
     }
     schema.transaction().edit().remove(found.id());
   }

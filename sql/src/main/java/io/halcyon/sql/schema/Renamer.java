@@ -123,7 +123,7 @@ final class Renamer {
       throw new SqlError(
           SqlState.DUPLICATE_SCHEMA, "schema \"%s\" already exists".formatted(rename.newName()));
     }
-    put(new SchemaDescriptor(found.id(), rename.newName(), found.comment()));
+    put(new SchemaDescriptor(found.id(), found.database(), rename.newName(), found.comment()));
   }
 
   private void renameIndex(QualifiedName name, ObjectStatement.Rename rename) {
@@ -286,7 +286,7 @@ final class Renamer {
         if (found == null) {
           throw noSchema(name.last());
         }
-        put(new SchemaDescriptor(found.id(), found.name(), text));
+        put(new SchemaDescriptor(found.id(), found.database(), found.name(), text));
       }
       default ->
           throw SqlError.unsupported(

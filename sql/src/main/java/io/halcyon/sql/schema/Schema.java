@@ -6,14 +6,18 @@ import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Persistence;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
@@ -24,6 +28,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.ChangeGuard;
+import io.halcyon.sql.role.Owners;
 import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.role.RoleChanges;
 import io.halcyon.sql.session.SessionContext;
@@ -33,6 +38,7 @@ import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.RowWork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +51,8 @@ public final class Schema {
   private final IntSupplier positions;
   private final List<String> cascaded = new ArrayList<>();
   private @Nullable RowPlan plan;
+  // Whose the new objects are to be, if the statement says so.
+  private @Nullable RoleDescriptor maker;
 
   public Schema(EngineTransaction transaction, SessionContext session, Storage storage) {
     this(transaction, session, storage, () -> StorageNumbers.ofPosition(storage));
@@ -80,6 +88,10 @@ public final class Schema {
 
   CatalogView view() {
     return transaction.view(session);
+  }
+
+  Authority authority() {
+    return Authority.of(snapshot(), session);
   }
 
   /// Tells the client something that is no error.
@@ -166,6 +178,17 @@ public final class Schema {
           case TableStatement.CreateView create -> createView(create);
           case TableStatement.CreateSequence create -> new SequenceMaker(this).create(create);
           case TableStatement.AlterSequence alter -> new SequenceMaker(this).alter(alter);
+          case ObjectStatement.CreateDatabase create ->
+              new DatabaseMaker(this).create(create, implicit);
+          case ObjectStatement.AlterDatabase alter -> new DatabaseMaker(this).alter(alter);
+          case ObjectStatement.DropDatabase drop -> new DatabaseMaker(this).drop(drop, implicit);
+          case ObjectStatement.Rename rename when rename.object().kind() == ObjectKind.DATABASE ->
+              new DatabaseMaker(this).rename(rename);
+          case ObjectStatement.SetOwner set when set.object().kind() == ObjectKind.DATABASE ->
+              new DatabaseMaker(this).give(set);
+          case ObjectStatement.Comment comment
+              when comment.target().kind() == ObjectKind.DATABASE ->
+              new DatabaseMaker(this).comment(comment);
           case ObjectStatement.CreateSchema create -> createSchema(create);
           case ObjectStatement.CreateDomain create -> new DomainMaker(this).create(create);
           case ObjectStatement.CreateType create -> new EnumMaker(this).create(create);
@@ -196,7 +219,10 @@ public final class Schema {
     if (plan != null) {
       plan.settle(this);
     }
-    ChangeGuard.settle(Authority.of(before, session), statement, before, transaction.edit());
+    Authority authority = Authority.of(before, session);
+    ChangeGuard.settle(
+        authority, maker == null ? authority.role() : maker, statement, before, transaction.edit());
+    CatalogLevel.require(storage, before, snapshot());
     transaction.catalogChanged();
     UniqueNames.requireSince(before, snapshot());
     new Soundness(this).requireSince(before);
@@ -208,9 +234,17 @@ public final class Schema {
   /// that is left to be checked.
   private String maintain(MaintenanceStatement.Vacuum vacuum) {
     for (MaintenanceStatement.Relation relation : vacuum.relations()) {
-      var _ = stored(relation.name());
+      if (!isComputed(view(), relation.name())) {
+        var _ = stored(relation.name());
+      }
     }
     return "VACUUM";
+  }
+
+  /// Returns whether a name is a system table's. `vacuumdb` names them all, and none needs care.
+  public static boolean isComputed(CatalogView view, QualifiedName name) {
+    RelationDescriptor found = view.relation(name.parts());
+    return found != null && found.kind() == RelationDescriptor.Kind.VIRTUAL;
   }
 
   /// Makes a changed table the next version of itself, which the statement goes by from now on.
@@ -272,8 +306,9 @@ public final class Schema {
           "cannot create temporary relation in non-temporary schema",
           name.at());
     }
+    authority().require(RoleDescriptor.Privilege.TEMPORARY, snapshot().database().id());
     if (snapshot().find(SchemaDescriptor.TEMPORARY.id()) == null) {
-      transaction.edit().put(SchemaDescriptor.TEMPORARY);
+      transaction.edit().put(SchemaDescriptor.TEMPORARY.in(snapshot().database().id()));
     }
     return free(SchemaDescriptor.TEMPORARY, name, ifNot);
   }
@@ -302,12 +337,14 @@ public final class Schema {
   }
 
   private String createSchema(ObjectStatement.CreateSchema create) {
-    String name = create.name();
-    if (name == null || !create.elements().isEmpty()) {
-      throw SqlError.unsupported("CREATE SCHEMA with elements or without a name", create.at());
+    if (!create.elements().isEmpty()) {
+      throw SqlError.unsupported("CREATE SCHEMA with elements", create.at());
     }
+    RoleSpec owner = create.owner();
+    maker = owner == null ? null : Owners.own(snapshot(), session, owner);
+    String name = create.name() == null ? Objects.requireNonNull(maker).name() : create.name();
     if (isFreeForSchema(name)) {
-      transaction.edit().put(new SchemaDescriptor(newId(), name, null));
+      transaction.edit().put(new SchemaDescriptor(newId(), snapshot().database().id(), name, null));
     } else {
       skipIf(
           create.ifNotExists(),

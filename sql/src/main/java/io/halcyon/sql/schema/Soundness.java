@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -46,10 +47,12 @@ record Soundness(Schema schema) {
     }
   }
 
-  /// Any text may name a type, and any view that groups may rest on a primary key.
+  /// Any text may name a type, also with its schema, and any view that groups may rest on a primary
+  /// key.
   private static boolean concernsAll(Descriptor old, @Nullable Descriptor now) {
     return switch (old) {
       case OwnType _ -> !old.equals(now);
+      case SchemaDescriptor was -> now != null && !was.name().equals(now.name());
       case TableDescriptor was when now instanceof TableDescriptor is ->
           was.hasPrimaryKey() && was.primary().id() != is.primary().id();
       default -> false;

@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -60,9 +59,7 @@ final class ViewsOf {
   }
 
   private boolean meansTheSame(Relation view, Relation then, TableDescriptor other) {
-    List<Descriptor> changed = new ArrayList<>(schema.snapshot().all());
-    changed.add(other);
-    CatalogSnapshot catalog = new CatalogSnapshot(schema.snapshot().version(), changed);
+    CatalogSnapshot catalog = schema.snapshot().with(List.of(other), List.of());
     Soundness binder = new Soundness(schema);
     BoundQuery now;
     try {

@@ -2,7 +2,13 @@ package io.halcyon.sql.session;
 
 /// Who is connected.
 ///
+/// @param database the name that the one of `databaseId` had when the session began
 /// @param authenticated whether the user has proved who he is; else he is believed
 /// @param oversight watches over what he does
 public record Identity(
-    String user, String database, int processId, boolean authenticated, Oversight oversight) {}
+    String user,
+    String database,
+    int databaseId,
+    int processId,
+    boolean authenticated,
+    Oversight oversight) {}

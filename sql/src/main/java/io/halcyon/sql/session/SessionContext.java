@@ -28,9 +28,6 @@ public record SessionContext(
     List<String> searchPath,
     RandomGenerator random,
     SessionServices services) {
-  /// Of the one database that there is, whatever a session calls it.
-  public static final long DATABASE_OID = 5;
-
   /// The second part of the setting `DateStyle`.
   public enum DateOrder {
     YMD,

@@ -221,8 +221,10 @@ public interface SessionServices {
     return null;
   }
 
-  /// Returns about how many bytes all of SQL takes.
-  default long databaseBytes() {
+  /// Returns about how many bytes the tables of a database take; null if none has that OID.
+  ///
+  /// @param which its name or OID
+  default @Nullable Long databaseBytes(Object which) {
     throw SqlError.unsupported("the size of the database outside of a session");
   }
 

@@ -8,7 +8,6 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.text.TextFormats;
@@ -61,7 +60,7 @@ final class SessionStatements {
       case SessionStatement.Show show ->
           show.name() == null
               ? List.of(text("name"), text("setting"), text("description"))
-              : List.of(text(canonical(show.name())));
+              : List.of(text(session.settings().canonical(show.name())));
       case SessionStatement.Fetch fetch when !fetch.move() ->
           Objects.requireNonNullElse(session.cursors().columns(fetch.cursor()), List.of());
       case SessionStatement.Execute execute when session.state() != SqlSession.State.FAILED ->
@@ -72,15 +71,6 @@ final class SessionStatements {
 
   private static OutputColumn text(String name) {
     return new OutputColumn(name, Types.TEXT, -1);
-  }
-
-  private String canonical(String name) {
-    for (String known : session.settings().all().keySet()) {
-      if (known.equalsIgnoreCase(name)) {
-        return known;
-      }
-    }
-    return name;
   }
 
   void run(SessionStatement statement) {
@@ -119,7 +109,7 @@ final class SessionStatements {
       case SessionStatement.Notify notify -> {
         int processId = session.context().services().processId();
         String payload = notify.payload() == null ? "" : notify.payload();
-        notifications().tell(new Notification(processId, notify.channel(), payload));
+        notifications().tell(processId, notify.channel(), payload);
         done("NOTIFY");
       }
     }
@@ -167,8 +157,7 @@ final class SessionStatements {
       settings.set(name, value);
     }
     if (value != null && SettingValues.isWish(name)) {
-      String words = "parameter \"%s\" has no effect here".formatted(name);
-      settings.notice(client(), "NOTICE", new SqlError(SqlState.SUCCESSFUL_COMPLETION, words));
+      settings.notice(client(), "NOTICE", SettingValues.noEffect(name));
     }
     done("SET");
   }
@@ -186,7 +175,8 @@ final class SessionStatements {
     }
   }
 
-  private static String text(String name, List<Option.Value> values) {
+  /// Returns the value that `SET` gives a setting.
+  static String text(String name, List<Option.Value> values) {
     List<String> parts = new ArrayList<>();
     boolean list = name.equalsIgnoreCase("search_path");
     for (Option.Value value : values) {

@@ -27,7 +27,13 @@ public interface Sessions {
   record Report(int processId, Peer peer, long openedMillis, Activity activity) {}
 
   /// Who is connected to what.
-  record Peer(String user, String database, String application, String host, String router) {}
+  record Peer(
+      String user,
+      String database,
+      int databaseId,
+      String application,
+      String host,
+      String router) {}
 
   /// What a session is at. Times are since 1970; 0 for none.
   ///

@@ -121,6 +121,7 @@ public final class SettingValues {
       "transaction_deferrable", "off",
       "transaction_isolation", "serializable",
       "transaction_read_only", "off",
+      "transaction_timeout", "0",
       "xmloption", "content",
     };
     for (int i = 0; i < defaults.length; i += 2) {
@@ -158,6 +159,8 @@ public final class SettingValues {
       case ReplicationRole.SETTING -> oneOf(name, text, "origin", "replica", "local");
       case "password_encryption" -> only(name, text, "scram-sha-256");
       case "default_with_oids" -> only(name, truth(name, text), "off");
+      // Every dump by PostgreSQL 17 and later switches it off.
+      case "transaction_timeout" -> only(name, Long.toString(millis(name, text)), "0");
       case "bytea_output" -> only(name, text, "hex");
       case "standard_conforming_strings" -> onlyOn(name, text);
       case "row_security",
@@ -310,5 +313,11 @@ public final class SettingValues {
       throw invalid("extra_float_digits", text);
     }
     throw invalid("extra_float_digits", text);
+  }
+
+  /// Returns what somebody is told who sets a wish.
+  static SqlError noEffect(String name) {
+    return new SqlError(
+        SqlState.SUCCESSFUL_COMPLETION, "parameter \"%s\" has no effect here".formatted(name));
   }
 }

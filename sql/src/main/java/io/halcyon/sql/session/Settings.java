@@ -75,6 +75,11 @@ public final class Settings {
     return value;
   }
 
+  /// Returns a name with the capitals that the setting has.
+  String canonical(String name) {
+    return values.keySet().stream().filter(name::equalsIgnoreCase).findAny().orElse(name);
+  }
+
   @Nullable String find(String name) {
     return Modes.isProperty(name) ? Modes.property(mode(), name) : values.get(name);
   }

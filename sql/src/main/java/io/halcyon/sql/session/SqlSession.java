@@ -474,7 +474,7 @@ public final class SqlSession implements AutoCloseable {
     over(false);
   }
 
-  EngineSession engine() {
+  public EngineSession engine() {
     return engine;
   }
 

@@ -57,6 +57,9 @@ public interface Storage {
   /// Returns whether that bound can be relied on: not while the cluster works at an older level.
   boolean boundsLoads();
 
+  /// Returns whether all routers know of databases: not while the cluster works at an older level.
+  boolean hasDatabases();
+
   /// Removes all keys from `start`, with which they begin, to before `end`. Doing it twice is
   /// harmless.
   ///

@@ -35,7 +35,7 @@ final class ActivityRows {
       RoleDescriptor role = catalog.role(peer.user());
       var _ =
           rows.next()
-              .set("datid", SessionContext.DATABASE_OID)
+              .set("datid", peer.databaseId())
               .set("datname", peer.database())
               .set("pid", report.processId())
               .set("usesysid", role == null ? null : role.id())

@@ -3,7 +3,7 @@ package io.halcyon.sql.system;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.Catalog;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
@@ -11,6 +11,7 @@ import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,7 +72,8 @@ final class ExpressionTexts {
             boolean own =
                 name.parts().size() == 1
                     && Catalog.BUILT_IN.type(name.parts()) == null
-                    && catalog.ownType(SchemaDescriptor.PUBLIC_ID, name.last()) != null;
+                    && new CatalogView(catalog, List.of("public"), Map.of()).ownType(name.parts())
+                        != null;
             return own ? new QualifiedName(name.at(), List.of("public", name.last())) : name;
           }
         });

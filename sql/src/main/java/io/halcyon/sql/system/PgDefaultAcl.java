@@ -23,6 +23,10 @@ final class PgDefaultAcl {
     static Scope of(DefaultPrivilege each) {
       return new Scope(each.owner(), each.schema(), each.kind());
     }
+
+    boolean isAnywhere(CatalogSnapshot catalog) {
+      return schema == DefaultPrivilege.anywhereIn(catalog);
+    }
   }
 
   private PgDefaultAcl() {}
@@ -49,7 +53,7 @@ final class PgDefaultAcl {
           rows.next()
               .set("oid", oid++)
               .set("defaclrole", scope.owner())
-              .set("defaclnamespace", scope.schema())
+              .set("defaclnamespace", scope.isAnywhere(catalog) ? 0 : scope.schema())
               .set("defaclobjtype", letter(scope.kind()))
               .set("defaclacl", SqlArray.of(Types.TEXT, items(scope, catalog, session)));
     }
@@ -60,13 +64,14 @@ final class PgDefaultAcl {
       case TABLES -> "r";
       case SEQUENCES -> "S";
       case SCHEMAS -> "n";
+      case DATABASES -> "d";
     };
   }
 
   /// What holds anywhere takes the place of the owner's own; what holds in a schema adds to that.
   private static List<String> items(Scope scope, CatalogSnapshot catalog, SessionContext session) {
     String owner = String.valueOf(Rights.roleName(scope.owner(), catalog, session));
-    boolean anywhere = scope.schema() == DefaultPrivilege.ANYWHERE;
+    boolean anywhere = scope.isAnywhere(catalog);
     List<String> items =
         anywhere
             ? AclText.ofNew(letter(scope.kind()).toLowerCase(Locale.ROOT), owner)

@@ -2,6 +2,7 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
@@ -14,20 +15,22 @@ import io.halcyon.sql.session.SessionServices.Setting;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of `pg_catalog` about schemas, the database, its settings, and comments. Stateless.
+/// The tables of `pg_catalog` about schemas, databases, settings, and comments. Stateless.
 final class PgServer {
   static final long OWNER = 10;
   static final long PG_CATALOG = 11;
   static final long DEFAULT_COLLATION = 100;
   private static final long INFORMATION_SCHEMA = 13_000;
-  private static final long TABLESPACE = 1663;
+  static final long TABLESPACE = 1663;
 
   private PgServer() {}
 
   static List<SystemTable> tables() {
     return List.of(
         SystemTable.of("pg_catalog.pg_namespace", PgServer::schemas),
-        SystemTable.of("pg_catalog.pg_database", PgServer::databases),
+        SystemTable.of("pg_catalog.pg_database", DatabaseRows::databases),
+        SystemTable.of("pg_catalog.pg_db_role_setting", DatabaseRows::settings),
+        SystemTable.of("pg_catalog.pg_shdescription", DatabaseRows::comments),
         SystemTable.of(
             "pg_catalog.pg_tablespace",
             (_, _, rows) ->
@@ -35,6 +38,7 @@ final class PgServer {
                     .set("oid", TABLESPACE)
                     .set("spcname", "pg_default")
                     .set("spcowner", OWNER)),
+        SystemTable.of("pg_catalog.pg_authid", RoleRows::secrets),
         SystemTable.of("pg_catalog.pg_roles", RoleRows::roles),
         SystemTable.of("pg_catalog.pg_user", RoleRows::users),
         SystemTable.of("pg_catalog.pg_auth_members", RoleRows::members),
@@ -75,22 +79,6 @@ final class PgServer {
 
   private static void schema(SystemRows rows, long id, String name) {
     var _ = rows.next().set("oid", id).set("nspname", name).set("nspowner", OWNER);
-  }
-
-  private static void databases(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    var _ =
-        rows.next()
-            .set("oid", SessionContext.DATABASE_OID)
-            .set("datname", session.database())
-            .set("datdba", OWNER)
-            .set("encoding", 6)
-            .set("datlocprovider", "c")
-            .set("datistemplate", false)
-            .set("datallowconn", true)
-            .set("datconnlimit", -1)
-            .set("dattablespace", TABLESPACE)
-            .set("datcollate", "C")
-            .set("datctype", "C.UTF-8");
   }
 
   private static void settings(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -134,7 +122,9 @@ final class PgServer {
   private static void descriptions(
       CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (Descriptor descriptor : catalog.all()) {
-      comment(rows, descriptor.id(), catalogOf(descriptor), 0, descriptor.comment());
+      if (!(descriptor instanceof DatabaseDescriptor)) {
+        comment(rows, descriptor.id(), catalogOf(descriptor), 0, descriptor.comment());
+      }
       if (descriptor instanceof TableDescriptor table) {
         for (ColumnDescriptor column : table.columns()) {
           comment(rows, table.id(), catalogOf(table), column.id(), column.comment());
@@ -147,9 +137,10 @@ final class PgServer {
   }
 
   /// Returns the OID of the system table that objects of a kind are in.
-  private static long catalogOf(Descriptor descriptor) {
+  static long catalogOf(Descriptor descriptor) {
     return switch (descriptor) {
       case SchemaDescriptor _ -> 2615;
+      case DatabaseDescriptor _ -> 1262;
       case OwnType _ -> 1247;
       case RoleDescriptor _ -> 1260;
       case Relation _ -> 1259;

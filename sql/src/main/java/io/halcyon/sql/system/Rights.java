@@ -1,6 +1,7 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -8,6 +9,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.AclText;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -51,19 +53,41 @@ public final class Rights {
   /// @param kind of the object, as {@link AclText#ofNew} has it
   static @Nullable SqlArray granted(
       int object, String kind, CatalogSnapshot catalog, SessionContext session) {
+    List<String> items = AclText.ofNew(kind, ownerName(object, catalog, session));
+    List<String> others = ofOthers(object, catalog, session);
+    items.addAll(others);
+    // Of the schema public, NULL would be taken to say that it is as it was made: open to all.
+    boolean isPublic =
+        kind.equals("n") && catalog.schemaName(object).equals(SchemaDescriptor.PUBLIC_NAME);
+    return others.isEmpty() && !isPublic ? null : SqlArray.of(Types.TEXT, items);
+  }
+
+  /// Returns the privileges on a database; null if they are those of a new one.
+  static @Nullable SqlArray granted(
+      DatabaseDescriptor database, CatalogSnapshot catalog, SessionContext session) {
+    String grantor = ownerName(database.id(), catalog, session);
+    List<String> usual = AclText.ofNew("d", grantor);
+    List<String> items = new ArrayList<>();
+    if (!database.ofEverybody().isEmpty()) {
+      items.add(item(catalog.everybody(), database.ofEverybody(), grantor, catalog, session));
+    }
+    items.add(usual.getLast());
+    items.addAll(ofOthers(database.id(), catalog, session));
+    return items.equals(usual) ? null : SqlArray.of(Types.TEXT, items);
+  }
+
+  /// Returns what roles other than an object's owner have been granted.
+  private static List<String> ofOthers(
+      int object, CatalogSnapshot catalog, SessionContext session) {
     RoleDescriptor owner = catalog.owner(object);
-    String grantor = name(owner, catalog, session);
-    List<String> items = AclText.ofNew(kind, grantor);
-    int own = items.size();
+    List<String> items = new ArrayList<>();
     for (RoleDescriptor role : catalog.roles()) {
       Set<Privilege> allowed = role.privileges().getOrDefault(object, Set.of());
       if (!allowed.isEmpty() && role.id() != owner.id()) {
-        items.add(item(role, allowed, grantor, catalog, session));
+        items.add(item(role, allowed, name(owner, catalog, session), catalog, session));
       }
     }
-    // Of the schema public, NULL would be taken to say that it is as it was made: open to all.
-    boolean untouched = items.size() == own && object != SchemaDescriptor.PUBLIC_ID;
-    return untouched ? null : SqlArray.of(Types.TEXT, items);
+    return items;
   }
 
   /// Returns an `aclitem`.

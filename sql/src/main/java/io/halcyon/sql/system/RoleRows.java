@@ -5,6 +5,9 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.KeyRights;
 import io.halcyon.sql.session.SessionContext;
 import java.util.List;
@@ -17,19 +20,36 @@ final class RoleRows {
 
   static void roles(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     for (RoleDescriptor role : all(catalog)) {
-      boolean everything = role.is(Attribute.SUPERUSER);
       var _ =
-          rows.next()
-              .set("oid", role.id())
-              .set("rolname", Rights.name(role, catalog, session))
+          role(role, Rights.name(role, catalog, session), rows)
               .set("rolpassword", HIDDEN)
-              .set("rolconnlimit", role.connections())
-              .set("rolinherit", true)
-              .set("rolcanlogin", role.is(Attribute.LOGIN))
-              .set("rolcreaterole", everything || role.is(Attribute.CREATE_ROLE))
-              .all(everything, "rolsuper", "rolcreatedb", "rolbypassrls")
-              .set("rolreplication", false);
+              .set("rolconfig", DatabaseRows.config(role.settings()));
     }
+  }
+
+  /// `pg_authid`, from which `pg_dumpall` takes what passwords are checked with.
+  static void secrets(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    if (!Authority.of(catalog, session).isSuperuser()) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table pg_authid");
+    }
+    for (RoleDescriptor role : all(catalog)) {
+      var _ =
+          role(role, Rights.name(role, catalog, session), rows).set("rolpassword", role.password());
+    }
+  }
+
+  private static SystemRows role(RoleDescriptor role, String name, SystemRows rows) {
+    boolean everything = role.is(Attribute.SUPERUSER);
+    return rows.next()
+        .set("oid", role.id())
+        .set("rolname", name)
+        .set("rolconnlimit", role.connections())
+        .set("rolinherit", true)
+        .set("rolcanlogin", role.is(Attribute.LOGIN))
+        .set("rolsuper", everything)
+        .set("rolcreaterole", everything || role.is(Attribute.CREATE_ROLE))
+        .set("rolcreatedb", everything || role.is(Attribute.CREATE_DATABASE))
+        .all(false, "rolbypassrls", "rolreplication");
   }
 
   static void users(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -40,8 +60,12 @@ final class RoleRows {
                 .set("usename", Rights.name(role, catalog, session))
                 .set("usesysid", role.id())
                 .set("passwd", HIDDEN)
-                .all(role.is(Attribute.SUPERUSER), "usecreatedb", "usesuper", "usebypassrls")
-                .set("userepl", false);
+                .set(
+                    "usecreatedb",
+                    role.is(Attribute.SUPERUSER) || role.is(Attribute.CREATE_DATABASE))
+                .set("useconfig", DatabaseRows.config(role.settings()))
+                .set("usesuper", role.is(Attribute.SUPERUSER))
+                .all(false, "usebypassrls", "userepl");
       }
     }
   }

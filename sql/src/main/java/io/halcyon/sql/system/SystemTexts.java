@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -162,6 +163,7 @@ public final class SystemTexts {
     boolean fits =
         switch (system) {
           case "pg_class" -> found == null || found instanceof Relation;
+          case "pg_database" -> found instanceof DatabaseDescriptor;
           case "pg_type" -> found instanceof OwnType;
           case "pg_namespace" -> found instanceof SchemaDescriptor;
           default -> false;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
@@ -28,9 +29,10 @@ class CancelTest implements Timeouts {
   private final List<Runnable> alarms = new ArrayList<>();
   private final SqlSession session =
       new SqlSession(
-          new StoredEngine(other.storage, EngineConfig.DEFAULT, new FakeClock()).open(),
+          new StoredEngine(other.storage, EngineConfig.DEFAULT, new FakeClock())
+              .open(DatabaseDescriptor.FIRST_ID),
           new Settings("test", Map.of()),
-          new Identity("test", "test", 1, false, Oversight.NONE),
+          new Identity("test", "halcyon", DatabaseDescriptor.FIRST_ID, 1, false, Oversight.NONE),
           () -> 0,
           this,
           Sessions.NONE,

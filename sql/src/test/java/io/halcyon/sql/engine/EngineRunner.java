@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.parser.Parser;
@@ -25,7 +26,7 @@ final class EngineRunner {
           SessionContext.DateOrder.MDY,
           1,
           "test",
-          "test",
+          "halcyon",
           // As by default: the first is of the user's name, and nobody has made it.
           List.of("test", "public"),
           Randomness.seeded(1));
@@ -61,7 +62,30 @@ final class EngineRunner {
     this.storage = storage;
     this.context = context;
     this.engine = engine;
-    this.session = engine.open();
+    this.session = engine.open(databaseId(engine, context.database()));
+  }
+
+  private static int databaseId(StoredEngine engine, String name) {
+    return name.equals(CONTEXT.database())
+        ? DatabaseDescriptor.FIRST_ID
+        : engine.catalog().requireDatabase(name).id();
+  }
+
+  /// Returns another session of the same user, in a database.
+  EngineRunner in(String database) {
+    return new EngineRunner(
+        storage,
+        new SessionContext(
+            ZoneOffset.UTC,
+            0,
+            0,
+            SessionContext.DateOrder.MDY,
+            1,
+            context.user(),
+            database,
+            context.searchPath(),
+            Randomness.seeded(1),
+            context.services()));
   }
 
   /// Returns another session over the same data, of a user who has proved who he is.
@@ -92,7 +116,7 @@ final class EngineRunner {
             SessionContext.DateOrder.MDY,
             1,
             user,
-            "test",
+            context.database(),
             List.of("public"),
             Randomness.seeded(1),
             proved));
@@ -109,7 +133,7 @@ final class EngineRunner {
             SessionContext.DateOrder.MDY,
             1,
             context.user(),
-            "test",
+            context.database(),
             List.of(schema),
             Randomness.seeded(1),
             context.services()));

@@ -105,6 +105,11 @@ final class InMemoryStorage implements Storage {
     return !committed.subMap(prefix, StoredKey.prefixEnd(prefix)).isEmpty();
   }
 
+  @Override
+  public boolean hasDatabases() {
+    return true;
+  }
+
   /// Without versions nothing can be rolled back.
   @Override
   public boolean boundsLoads() {

@@ -8,6 +8,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.TxnConflict;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Identity;
@@ -35,9 +36,9 @@ class LosingStatementTest implements Timeouts {
   private final List<Runnable> alarms = new ArrayList<>();
   private final SqlSession session =
       new SqlSession(
-          new StoredEngine(storage, EngineConfig.DEFAULT, clock).open(),
+          new StoredEngine(storage, EngineConfig.DEFAULT, clock).open(DatabaseDescriptor.FIRST_ID),
           new Settings("alice", Map.of()),
-          new Identity("alice", "test", 1, true, Oversight.NONE),
+          new Identity("alice", "halcyon", DatabaseDescriptor.FIRST_ID, 1, true, Oversight.NONE),
           () -> 0,
           this,
           Sessions.NONE,

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.session.Client;
@@ -53,9 +54,10 @@ public final class SessionRunner implements Client {
     this.storage = storage;
     session =
         new SqlSession(
-            new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE).open(),
+            new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE)
+                .open(DatabaseDescriptor.FIRST_ID),
             new Settings(user, settings),
-            new Identity(user, "test", 1, false, Oversight.NONE),
+            new Identity(user, "halcyon", DatabaseDescriptor.FIRST_ID, 1, false, Oversight.NONE),
             () -> 0,
             NEVER,
             Sessions.NONE,

@@ -3,6 +3,7 @@ package io.halcyon.sql.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Listener.Told;
@@ -16,11 +17,15 @@ class ListenerTest {
   private static final Duration NO_TIME = Duration.ZERO;
 
   private final AtomicInteger arrivals = new AtomicInteger();
-  private final Listener listener = new Listener(2_000, arrivals::incrementAndGet);
+  private final Listener listener =
+      new Listener(DatabaseDescriptor.FIRST_ID, 2_000, arrivals::incrementAndGet);
 
   private static Told told(long timestamp, String channel, String... payloads) {
     return new Told(
-        timestamp, List.of(payloads).stream().map(p -> new Notification(1, channel, p)).toList());
+        timestamp,
+        List.of(payloads).stream()
+            .map(p -> new Notification(DatabaseDescriptor.FIRST_ID, 1, channel, p))
+            .toList());
   }
 
   private List<String> rest() {

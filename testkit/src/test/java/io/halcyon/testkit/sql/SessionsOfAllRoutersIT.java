@@ -127,7 +127,7 @@ class SessionsOfAllRoutersIT {
   private Connection connect(String address, String user) throws SQLException {
     Connection connection =
         DriverManager.getConnection(
-            "jdbc:postgresql://%s/shop?user=%s&ApplicationName=till".formatted(address, user));
+            "jdbc:postgresql://%s/halcyon?user=%s&ApplicationName=till".formatted(address, user));
     connections.add(connection);
     return connection;
   }
@@ -249,7 +249,7 @@ class SessionsOfAllRoutersIT {
             rows(
                 operator,
                 about(pid(other), "datname, usename, application_name, client_addr, router")))
-        .containsExactly("shop|test|till|127.0.0.1|" + far.grpcAddress());
+        .containsExactly("halcyon|test|till|127.0.0.1|" + far.grpcAddress());
     run(other, "select 'secret'");
     assertThat(rows(operator, shown)).containsExactly("idle|null|ClientRead|select ?");
     run(other, "begin");

@@ -316,6 +316,7 @@ class SqlClientIT {
 
   @Test
   void settingsAreTold() {
+    sql.update("CREATE DATABASE shop");
     SqlOptions options =
         new SqlOptions("ada", "shop", Map.of("TimeZone", "Asia/Tokyo", "application_name", "it"));
     try (SqlSession session = sql.with(options).open()) {

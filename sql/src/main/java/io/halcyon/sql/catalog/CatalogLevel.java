@@ -1,0 +1,39 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.Storage;
+import java.util.List;
+
+/// What routers of an earlier level of compatibility could not read of a catalog, or would lose
+/// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
+public final class CatalogLevel {
+  private CatalogLevel() {}
+
+  /// Returns whether the cluster works at the level of databases. A router may find that in the
+  /// catalog before it has been told.
+  public static boolean hasDatabases(Storage storage, CatalogSnapshot committed) {
+    return storage.hasDatabases() || needsDatabases(committed);
+  }
+
+  /// Requires that all routers can work with what a catalog is to become.
+  ///
+  /// @throws SqlError 55000
+  public static void require(Storage storage, CatalogSnapshot before, CatalogSnapshot after) {
+    if (needsDatabases(after) && !hasDatabases(storage, before)) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "this needs a higher level of compatibility than the cluster works at: upgrade all"
+              + " nodes and routers, then run halcyon admin upgrade finalize");
+    }
+  }
+
+  private static boolean needsDatabases(CatalogSnapshot catalog) {
+    return !List.copyOf(catalog.databases()).equals(List.of(DatabaseDescriptor.FIRST))
+        || catalog.roles().stream()
+            .anyMatch(role ->
+                role.is(RoleDescriptor.Attribute.CREATE_DATABASE)
+                    || !role.settings().isEmpty()
+                    || role.privileges().containsKey(DatabaseDescriptor.FIRST_ID));
+  }
+}

@@ -1,0 +1,93 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A database: schemas that its sessions see, and others do not (docs/adr/0071).
+///
+/// @param ofEverybody what `PUBLIC` may do with it. That is not kept with the role, since the first
+///   database grants it without anything being stored
+/// @param settings that its sessions begin with, by the id of their role; those of all are under
+///   that of {@link RoleDescriptor#PUBLIC}
+/// @param impliesPublic whether it has the schema {@link SchemaDescriptor#PUBLIC} though that is
+///   not stored
+public record DatabaseDescriptor(
+    int id,
+    String name,
+    boolean allowsConnections,
+    Set<Privilege> ofEverybody,
+    Map<Integer, Map<String, String>> settings,
+    boolean impliesPublic,
+    @Nullable String comment)
+    implements Descriptor {
+  /// PostgreSQL's OID of `postgres`.
+  public static final int FIRST_ID = 5;
+
+  /// Another name of the first database: tools connect to it in order to make their own.
+  public static final String MAINTENANCE_NAME = "postgres";
+
+  /// What everybody may do with a new one.
+  public static final Set<Privilege> OPEN = Set.of(Privilege.CONNECT, Privilege.TEMPORARY);
+
+  /// The one that is there without being made, and stays.
+  public static final DatabaseDescriptor FIRST =
+      new DatabaseDescriptor(FIRST_ID, "halcyon", true, OPEN, Map.of(), true, null);
+
+  public DatabaseDescriptor {
+    ofEverybody = Set.copyOf(ofEverybody);
+    settings = Map.copyOf(settings);
+  }
+
+  /// Returns a new one.
+  public static DatabaseDescriptor of(int id, String name) {
+    return new DatabaseDescriptor(id, name, true, OPEN, Map.of(), false, null);
+  }
+
+  /// Returns the error for a name that none has.
+  public static SqlError missing(String name) {
+    return new SqlError(
+        SqlState.INVALID_CATALOG_NAME, "database \"%s\" does not exist".formatted(name));
+  }
+
+  public DatabaseDescriptor named(String other) {
+    return new DatabaseDescriptor(
+        id, other, allowsConnections, ofEverybody, settings, impliesPublic, comment);
+  }
+
+  public DatabaseDescriptor allowingConnections(boolean allows) {
+    return new DatabaseDescriptor(id, name, allows, ofEverybody, settings, impliesPublic, comment);
+  }
+
+  public DatabaseDescriptor grantingEverybody(Set<Privilege> allowed) {
+    return new DatabaseDescriptor(
+        id, name, allowsConnections, allowed, settings, impliesPublic, comment);
+  }
+
+  /// Returns the settings that are for a role by itself.
+  public Map<String, String> settingsOf(RoleDescriptor role) {
+    return settings.getOrDefault(role.id(), Map.of());
+  }
+
+  public DatabaseDescriptor withSettings(RoleDescriptor role, Map<String, String> values) {
+    Map<Integer, Map<String, String>> all = new HashMap<>(settings);
+    all.put(role.id(), Map.copyOf(values));
+    all.values().removeIf(Map::isEmpty);
+    return new DatabaseDescriptor(
+        id, name, allowsConnections, ofEverybody, all, impliesPublic, comment);
+  }
+
+  public DatabaseDescriptor withoutImpliedPublic() {
+    return new DatabaseDescriptor(
+        id, name, allowsConnections, ofEverybody, settings, false, comment);
+  }
+
+  public DatabaseDescriptor commented(@Nullable String text) {
+    return new DatabaseDescriptor(
+        id, name, allowsConnections, ofEverybody, settings, impliesPublic, text);
+  }
+}
