@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# differential.sh [--seed N] [--queries N] [--router PORT] - sends random statements to a PostgreSQL 15 and to
+# differential.sh [--seed N] [--queries N] [--router PORT] [--plans [--record]] - sends random statements to a PostgreSQL 15 and to
 # Halcyon's SQL engine, and prints what is not answered alike. Exits with 1 if that has no known reason.
 #
 #   bench/differential.sh --seed 1 --queries 100000    # an engine in the test's process: 300 statements a second
 #   bench/differential.sh --router 7432                # a running cluster, by way of a router's SQL port
+#   bench/differential.sh --plans                      # queries over thousands of rows, for all plans: 30 a second
 #
 # Starts a PostgreSQL of its own on loopback, with nothing durable, and ends it. Needs Debian's postgresql-15,
 # or PGBIN=directory of initdb and pg_ctl, and what a build needs. As root, the server runs as user postgres.
@@ -11,11 +12,14 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=${PGBIN:-/usr/lib/postgresql/15/bin}
 port=${PGPORT:-23941}
+test=DifferentialTest
 flags=()
 while [ $# -gt 0 ]; do
   case $1 in
     --seed | --queries | --router) flags+=("-Dhalcyon.differential.${1#--}=${2:?$1 needs a number}"); shift 2 ;;
-    *) sed -n '2,9s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+    --plans) test=PlansTest; shift ;;
+    --record) flags+=(-Dhalcyon.differential.record=true -Dhalcyon.differential.queries=0); shift ;;
+    *) sed -n '2,10s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac
 done
 [ -x "$bin/initdb" ] || { echo "PostgreSQL 15 not found; on Debian: apt-get install postgresql-15" >&2; exit 1; }
@@ -40,11 +44,10 @@ as_postgres "$bin/initdb" -D "$work/data" -U postgres -A trust --no-instructions
 as_postgres "$bin/pg_ctl" -s -w -D "$work/data" -l "$work/log" \
   -o "-p $port -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off -c jit=off" start
 
-test=DifferentialTest
 JAVA_HOME=$(./halcyon jdk)
 export JAVA_HOME
 failed=0
-mvn -q -B -Dquick -pl sql -am test -Dtest=$test -Dsurefire.failIfNoSpecifiedTests=false \
+mvn -q -B -Dquick -pl sql -am test -Dtest="$test" -Dsurefire.failIfNoSpecifiedTests=false \
   -Dhalcyon.differential.postgres="$port" "${flags[@]}" || failed=1
-cat sql/target/surefire-reports/io.halcyon.sql.random.$test-output.txt
+cat sql/target/surefire-reports/io.halcyon.sql.*."$test"-output.txt
 exit $failed
