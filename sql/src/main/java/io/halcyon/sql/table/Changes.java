@@ -236,11 +236,8 @@ public final class Changes {
     if (catalog.get().referring(table.id()).isEmpty() || asReplica()) {
       return;
     }
-    if (writes.holding() || isolation == Isolation.READ_COMMITTED) {
-      consequences.add(() -> foreignKeys.parentsWent(table, before, after));
-    } else {
-      foreignKeys.parentsWent(table, before, after);
-    }
+    // Not at once: the statement may have read rows that this changes, and be yet to write them.
+    consequences.add(() -> foreignKeys.parentsWent(table, before, after));
   }
 
   /// Removes rows.

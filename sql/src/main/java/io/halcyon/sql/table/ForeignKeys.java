@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// and what is done to rows whose parent changes.
 ///
 /// Checks are collected while a statement runs and made when it has ended, those of constraints
-/// that are deferred when the transaction commits; `RESTRICT` and the actions do not wait.
+/// that are deferred when the transaction commits; `RESTRICT` and the actions come before them,
+/// when the statement has made its own changes.
 ///
 /// In a block a parent that is there is only looked at, and *held*, by a shared lock or by
 /// validation, from the commit on. There is no lock like PostgreSQL's `FOR KEY SHARE`: held from
