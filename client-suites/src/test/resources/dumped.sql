@@ -76,3 +76,17 @@ grant select on starred to public;
 grant usage on sequence zz_numbers to "dump reader";
 alter default privileges for role dump_owner grant select on tables to "dump reader";
 alter default privileges in schema app grant usage on sequences to "dump reader";
+
+create function app.doubled(n int, by int default 2) returns int immutable strict return n * by;
+create function numbered(out id int, out label text) returns setof record stable language plpgsql
+  as $$ begin return query select 1, 'it''s'::text; end $$;
+create function stamp() returns trigger language plpgsql as $$ begin new.b := app.doubled(new.a); return new; end $$;
+create table stamped (a int default app.doubled(1), b int);
+insert into stamped values (1, 0);
+create trigger stamp before insert or update of a on stamped for each row when (new.a > 0) execute function stamp('x');
+create trigger asleep after delete on stamped execute function stamp();
+alter table stamped disable trigger asleep;
+create view called as select app.doubled(id) from numbered();
+comment on function app.doubled(int, int) is 'by two';
+comment on trigger stamp on stamped is 'keeps b';
+alter function numbered() owner to dump_owner;

@@ -88,9 +88,9 @@ class RecordedFormatIT {
                   .client()
                   .sql()
                   .with(SHOP)
-                  .query("SELECT current_setting('lock_timeout') || a FROM t"))
+                  .query("UPDATE t SET a = a RETURNING current_setting('lock_timeout') || a"))
           .extracting(row -> row.getString(0))
-          .containsExactly("3sx");
+          .containsExactly("3sx!");
     }
   }
 
@@ -101,6 +101,7 @@ class RecordedFormatIT {
     for (String statement :
         List.of(
             "CREATE DATABASE shop",
+            "CREATE FUNCTION one() RETURNS int RETURN 1",
             "ALTER ROLE old CREATEDB",
             "ALTER ROLE old SET lock_timeout = 1",
             "GRANT CONNECT ON DATABASE halcyon TO old",
@@ -126,6 +127,14 @@ class RecordedFormatIT {
     sql.update("CREATE USER ada CREATEDB; CREATE DATABASE shop OWNER ada");
     sql.update("ALTER DATABASE shop SET lock_timeout = '3s'");
     sql.with(SHOP).update("CREATE TABLE t AS SELECT 'x' AS a");
+    sql.with(SHOP)
+        .update(
+            """
+            CREATE FUNCTION loud(word text, mark text DEFAULT '!') RETURNS text IMMUTABLE RETURN word || mark;
+            CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql
+              AS 'BEGIN NEW.a := loud(NEW.a); RETURN NEW; END';
+            CREATE TRIGGER shout BEFORE UPDATE OF a ON t FOR EACH ROW WHEN (OLD.a = 'x') EXECUTE FUNCTION shout()
+            """);
   }
 
   /// Writes the archive of a new level: once, by its first build, with

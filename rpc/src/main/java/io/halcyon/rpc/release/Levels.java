@@ -27,7 +27,7 @@ public record Levels(int oldest, int newest) {
   /// From this level on a shard refuses a load that comes later than its sender wants.
   public static final int BOUNDED_LOADS = 2;
 
-  /// From this level on the catalog may have databases, and settings of roles.
+  /// From this level on the catalog may have databases, functions, triggers, and settings of roles.
   public static final int DATABASES = 3;
 
   /// What this build can.

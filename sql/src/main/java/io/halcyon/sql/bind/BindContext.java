@@ -54,4 +54,12 @@ final class BindContext {
   @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
     return targets == null || view != 0 ? null : session.services().variable(name, required, at);
   }
+
+  /// Returns what `$number` stands for: in the body of a function its argument.
+  BoundExpression parameter(int number, Position at) {
+    BoundExpression argument = variable(List.of("$" + number), true, at);
+    return argument != null
+        ? argument
+        : new BoundExpression.Parameter(at, parameters.of(number, at), -1, number);
+  }
 }

@@ -15,6 +15,7 @@ import io.halcyon.sql.value.BitString;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds expressions of one clause of one query: `transformExpr` of PostgreSQL's `parse_expr.c`.
@@ -249,10 +250,31 @@ final class ExpressionBinder {
     return List.copyOf(conditions);
   }
 
+  /// Returns the rows of `VALUES` with the fields of a row in the place of `row.*`.
+  List<List<Expression>> spread(Query.Values values) {
+    return values.rows().stream().map(this::spread).toList();
+  }
+
+  private List<Expression> spread(List<Expression> row) {
+    List<Expression> cells = new ArrayList<>(row.size());
+    for (Expression cell : row) {
+      if (cell instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star)
+          && star) {
+        for (Scope.Named field : RowFields.all(bind(cell))) {
+          cells.add(
+              new Expression.ColumnRef(
+                  at, Stream.concat(parts.stream(), Stream.of(field.name())).toList(), false));
+        }
+      } else {
+        cells.add(cell);
+      }
+    }
+    return cells;
+  }
+
   private BoundExpression term(Expression.Term term) {
     return switch (term) {
-      case Expression.Parameter(Position at, int number) ->
-          new BoundExpression.Parameter(at, context.parameters.of(number, at), -1, number);
+      case Expression.Parameter(Position at, int number) -> context.parameter(number, at);
       case Expression.ColumnRef column -> column(column);
       case Expression.ScalarQuery(Position at, var query) ->
           scope.within(clause, () -> queries.scalar(query, scope, at));
@@ -318,8 +340,8 @@ final class ExpressionBinder {
           SqlState.SYNTAX_ERROR, "row expansion via \"*\" is not supported here", at);
     }
     @Nullable BoundExpression column = reference.star() ? null : scope.find(parts, at);
-    BoundExpression variable =
-        reference.star() ? null : context.variable(parts, column == null, at);
+    boolean ofSource = reference.star() && scope.hasSource(parts.getFirst());
+    BoundExpression variable = ofSource ? null : context.variable(parts, column == null, at);
     if (column != null && variable != null) {
       throw new SqlError(
               SqlState.AMBIGUOUS_COLUMN,

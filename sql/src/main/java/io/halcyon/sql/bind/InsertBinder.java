@@ -112,12 +112,13 @@ final class InsertBinder {
   private BoundQuery rows(
       Query.Values values, DataStatement.Insert insert, Target target, List<Integer> ordinals) {
     ExpressionBinder expressions = changes.expressions(new Scope(null), Clause.VALUES);
-    int width = values.rows().getFirst().size();
+    List<List<Expression>> written = expressions.spread(values);
+    int width = written.getFirst().size();
     if (width > ordinals.size()) {
       throw new SqlError(
           SqlState.SYNTAX_ERROR,
           "INSERT has more expressions than target columns",
-          values.rows().getFirst().get(ordinals.size()).at());
+          written.getFirst().get(ordinals.size()).at());
     }
     List<OutputColumn> columns = new ArrayList<>();
     for (int i = 0; i < width; i++) {
@@ -125,7 +126,7 @@ final class InsertBinder {
       columns.add(new OutputColumn(column.name(), column.type(), column.modifier()));
     }
     List<List<BoundExpression>> rows = new ArrayList<>();
-    for (List<Expression> row : values.rows()) {
+    for (List<Expression> row : written) {
       if (row.size() != width) {
         throw new SqlError(
             SqlState.SYNTAX_ERROR, "VALUES lists must all be the same length", row.getFirst().at());

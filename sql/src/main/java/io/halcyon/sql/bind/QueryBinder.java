@@ -226,8 +226,9 @@ public final class QueryBinder {
   private BoundQuery rows(Query.Values values, Scope scope) {
     ExpressionBinder expressions = new ExpressionBinder(context, scope, Clause.VALUES, this);
     List<List<BoundExpression>> rows = new ArrayList<>();
-    int width = values.rows().getFirst().size();
-    for (List<Expression> row : values.rows()) {
+    List<List<Expression>> written = expressions.spread(values);
+    int width = written.getFirst().size();
+    for (List<Expression> row : written) {
       if (row.size() != width) {
         throw new SqlError(
             SqlState.SYNTAX_ERROR, "VALUES lists must all be the same length", row.getFirst().at());

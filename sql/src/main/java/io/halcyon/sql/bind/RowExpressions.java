@@ -54,6 +54,15 @@ public final class RowExpressions {
         new BindContext(catalog, session, List.of(), true), scope, Clause.TRANSFORM);
   }
 
+  /// Returns the binder of the conditions of a table's triggers: its input is all columns of the
+  /// `old` row, then those of the `new` one.
+  public RowExpressions ofTriggers(RelationDescriptor relation) {
+    Scope both = new Scope(null);
+    both.add("old", null, relation.outputs());
+    both.add("new", null, relation.outputs());
+    return new RowExpressions(context, both, clause);
+  }
+
   /// Binds a value and converts it as it is when it is stored; null if it cannot be.
   public @Nullable BoundExpression convertible(Expression expression, SqlType type, int modifier) {
     BoundExpression bound = new ExpressionBinder(context, scope, clause, queries).bind(expression);

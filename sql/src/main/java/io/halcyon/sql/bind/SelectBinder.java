@@ -228,6 +228,10 @@ final class SelectBinder {
     @Nullable String table = reference.parts().isEmpty() ? null : reference.parts().getLast();
     @Nullable List<Scope.Named> columns = scope.star(table, reference.at());
     if (columns == null) {
+      BoundExpression row = context.variable(reference.parts(), true, reference.at());
+      columns = row == null ? null : RowFields.all(row);
+    }
+    if (columns == null) {
       throw new SqlError(
           SqlState.UNDEFINED_TABLE,
           "missing FROM-clause entry for table \"" + table + "\"",

@@ -150,6 +150,7 @@ final class CatalogChange {
         switch (object) {
           case Relation relation -> relation.schema();
           case OwnType type -> type.schema();
+          case FunctionDescriptor function -> -function.schema();
           case RoleDescriptor _ -> ROLES;
           case DatabaseDescriptor _ -> DATABASES;
           case SchemaDescriptor schema -> schema.database();

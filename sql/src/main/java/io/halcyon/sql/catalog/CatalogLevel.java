@@ -30,6 +30,7 @@ public final class CatalogLevel {
 
   private static boolean needsDatabases(CatalogSnapshot catalog) {
     return !List.copyOf(catalog.databases()).equals(List.of(DatabaseDescriptor.FIRST))
+        || !catalog.routines().isEmpty()
         || catalog.roles().stream()
             .anyMatch(role ->
                 role.is(RoleDescriptor.Attribute.CREATE_DATABASE)

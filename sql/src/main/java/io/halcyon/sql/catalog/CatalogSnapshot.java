@@ -54,6 +54,7 @@ public final class CatalogSnapshot {
   private final Map<Name, OwnType> types = new HashMap<>();
   private final Map<Integer, SqlType> ownTypes = new HashMap<>();
   private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
+  private final Routines routines;
   // The same version in other scopes, as far as they were asked for; all of them share this.
   private final Map<Integer, CatalogSnapshot> scopes;
 
@@ -82,6 +83,7 @@ public final class CatalogSnapshot {
     byId.replaceAll((_, descriptor) ->
         descriptor instanceof TableDescriptor table ? table.resolved(ownTypes::get) : descriptor);
     byId.values().forEach(this::file);
+    this.routines = new Routines(this, byId.values());
   }
 
   /// Puts objects in, and those that are there without being stored.
@@ -112,6 +114,7 @@ public final class CatalogSnapshot {
       case SchemaDescriptor schema -> schema.database();
       case Relation relation -> databaseOfSchema(relation.schema());
       case OwnType type -> databaseOfSchema(type.schema());
+      case FunctionDescriptor function -> databaseOfSchema(function.schema());
       case RoleDescriptor _, DatabaseDescriptor _ -> CLUSTER;
     };
   }
@@ -252,6 +255,10 @@ public final class CatalogSnapshot {
 
   public @Nullable Descriptor find(int id) {
     return byId.get(id);
+  }
+
+  public Routines routines() {
+    return routines;
   }
 
   public @Nullable SchemaDescriptor schema(String name) {

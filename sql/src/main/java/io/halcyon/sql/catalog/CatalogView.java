@@ -225,7 +225,33 @@ public final class CatalogView implements Catalog {
 
   @Override
   public List<Function> functions(List<String> name) {
-    return Catalog.BUILT_IN.functions(name);
+    List<FunctionDescriptor> own = ownFunctions(name);
+    return own.isEmpty()
+        ? Catalog.BUILT_IN.functions(name)
+        : own.stream().map(each -> snapshot.routines().of(each.id()).signature()).toList();
+  }
+
+  /// Returns the users' functions that a name means: those of the first schema that has any, and
+  /// none if it is a built-in one's. Else whoever may make functions could change what stored texts
+  /// mean, and be handed what a view hides.
+  public List<FunctionDescriptor> ownFunctions(List<String> name) {
+    boolean none =
+        snapshot.routines().isEmpty()
+            || (name.size() == 1 && !Catalog.BUILT_IN.functions(name).isEmpty());
+    return none ? List.of() : madeFunctions(name);
+  }
+
+  /// Returns the users' functions of a name, be it a built-in one's or not.
+  public List<FunctionDescriptor> madeFunctions(List<String> name) {
+    for (String schemaName : schemas(name)) {
+      SchemaDescriptor schema = snapshot.schema(schemaName);
+      List<FunctionDescriptor> found =
+          schema == null ? List.of() : snapshot.routines().named(schema.id(), name.getLast());
+      if (!found.isEmpty()) {
+        return found;
+      }
+    }
+    return List.of();
   }
 
   @Override

@@ -30,7 +30,7 @@ public record DefaultPrivilege(int owner, int schema, Kind kind, Privilege privi
         case DatabaseDescriptor _ -> DATABASES;
         case SchemaDescriptor _ -> SCHEMAS;
         case Relation _ -> TABLES;
-        case OwnType _, RoleDescriptor _ -> null;
+        case OwnType _, FunctionDescriptor _, RoleDescriptor _ -> null;
       };
     }
   }

@@ -22,9 +22,11 @@ public final class Dependencies {
 
   private final CatalogSnapshot catalog;
   private final List<OwnType> types;
+  private final List<FunctionDescriptor> functions;
 
   Dependencies(CatalogSnapshot catalog) {
     this.catalog = catalog;
+    this.functions = catalog.routines().all();
     this.types =
         catalog.all().stream().filter(OwnType.class::isInstance).map(OwnType.class::cast).toList();
   }
@@ -41,6 +43,26 @@ public final class Dependencies {
         && Pattern.compile("(?<![\\w$'])%s(?![\\w$'])".formatted(Pattern.quote(name)))
             .matcher(text)
             .find();
+  }
+
+  /// Returns whether an expression or the query of an object seems to call a function of a name.
+  /// Those of users are kept with their schema.
+  public static boolean calls(
+      Descriptor object, FunctionDescriptor function, CatalogSnapshot catalog) {
+    return texts(object).stream().anyMatch(text -> calls(text, function, catalog));
+  }
+
+  /// Returns whether a text seems to.
+  public static boolean calls(String text, FunctionDescriptor function, CatalogSnapshot catalog) {
+    String name = function.name().replace("\"", "\"\"");
+    if (!text.contains(name)) {
+      return false;
+    }
+    String schema = catalog.schemaName(function.schema()).replace("\"", "\"\"");
+    String call =
+        "(?<![\\w$'\"])\"?%s\"?\\.\"?%s\"?\\("
+            .formatted(Pattern.quote(schema), Pattern.quote(name));
+    return Pattern.compile(call).matcher(text).find();
   }
 
   /// Returns ids with those of all that they rest on, directly or not, and of the tables that their
@@ -84,7 +106,19 @@ public final class Dependencies {
           .results()
           .forEach(found -> ids.add((int) Long.parseLong(found.group(1))));
     }
+    if (object instanceof FunctionDescriptor function) {
+      ids.addAll(List.of(function.schema(), function.rowsOf()));
+    }
+    if (object instanceof TableDescriptor table) {
+      table.triggers().forEach(trigger -> ids.add(trigger.function()));
+    }
     int database = catalog.databaseOf(object);
+    for (FunctionDescriptor function : functions) {
+      if (database == catalog.databaseOf(function)
+          && texts.stream().anyMatch(text -> calls(text, function, catalog))) {
+        ids.add(function.id());
+      }
+    }
     for (OwnType type : types) {
       // Databases that are migrated alike have types of the same names.
       boolean seen = database == catalog.databaseOf(type);
@@ -100,6 +134,7 @@ public final class Dependencies {
       case TableDescriptor table -> table.columns().stream().anyMatch(type::isOf);
       case ViewDescriptor view -> view.types().stream().anyMatch(type::is);
       case DomainDescriptor domain -> type.is(domain.type());
+      case FunctionDescriptor function -> function.has(type);
       default -> false;
     };
   }
@@ -112,6 +147,7 @@ public final class Dependencies {
     if (object instanceof TableDescriptor table) {
       table.columns().forEach(column -> texts.add(column.defaultText()));
       table.checks().forEach(check -> texts.add(check.condition()));
+      table.triggers().forEach(trigger -> texts.add(trigger.condition()));
       for (IndexDescriptor index : table.indexes()) {
         texts.add(index.predicate());
         index.parts().forEach(part -> texts.add(part.expression()));

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = SequenceDescriptor.class, name = "sequence"),
   @JsonSubTypes.Type(value = EnumDescriptor.class, name = "enum"),
   @JsonSubTypes.Type(value = DomainDescriptor.class, name = "domain"),
+  @JsonSubTypes.Type(value = FunctionDescriptor.class, name = "function"),
   @JsonSubTypes.Type(value = RoleDescriptor.class, name = "role")
 })
 public sealed interface Descriptor
@@ -23,6 +24,7 @@ public sealed interface Descriptor
         ViewDescriptor,
         SequenceDescriptor,
         OwnType,
+        FunctionDescriptor,
         RoleDescriptor {
   /// Returns its identity, which is its OID as well, and the number of its keys.
   int id();

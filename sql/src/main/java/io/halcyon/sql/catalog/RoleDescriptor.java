@@ -110,6 +110,8 @@ public record RoleDescriptor(
     TRUNCATE('D'),
     REFERENCES('x'),
     TRIGGER('t'),
+    /// Everybody has it, on all functions: they run with his own rights.
+    EXECUTE('X'),
     USAGE('U'),
     CREATE('C'),
     TEMPORARY('T'),

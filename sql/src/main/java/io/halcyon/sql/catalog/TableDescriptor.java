@@ -1,13 +1,16 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A table.
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nextColumn id of the next column
 /// @param nextIndex number of the next index
 /// @param materialized null unless it is a materialized view, which is stored like a table
+/// @param triggers in the order of their names, in which they fire
 public record TableDescriptor(
     int id,
     int storage,
@@ -33,13 +37,18 @@ public record TableDescriptor(
     int nextColumn,
     int nextIndex,
     @Nullable String comment,
-    @Nullable Materialized materialized)
+    @Nullable Materialized materialized,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers)
     implements Descriptor, Relation {
   public TableDescriptor {
     columns = List.copyOf(columns);
     indexes = List.copyOf(indexes);
     checks = List.copyOf(checks);
     foreignKeys = List.copyOf(foreignKeys);
+    triggers =
+        triggers == null
+            ? List.of()
+            : triggers.stream().sorted(Comparator.comparing(TriggerDescriptor::name)).toList();
   }
 
   /// A table without any index or constraint.
@@ -59,7 +68,8 @@ public record TableDescriptor(
         columns.size() + 1,
         IndexDescriptor.PRIMARY + 1,
         null,
-        null);
+        null,
+        List.of());
   }
 
   @Override
@@ -195,12 +205,29 @@ public record TableDescriptor(
     return withIndexes(changed, nextIndex);
   }
 
-  /// Returns the table with other texts for its checks and the expressions of its indexes.
+  /// Returns the table with other texts for its checks and the expressions of its indexes and
+  /// triggers.
   public TableDescriptor respelled(UnaryOperator<String> respelled) {
     Draft draft = new Draft(this);
     draft.checks =
         checks.stream().map(check -> check.respelled(respelled.apply(check.condition()))).toList();
     draft.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
+    draft.triggers = triggers.stream().map(trigger -> trigger.respelled(respelled)).toList();
+    return draft.done();
+  }
+
+  /// Returns a trigger by its name; null if there is none.
+  public @Nullable TriggerDescriptor trigger(String wanted) {
+    return triggers.stream().filter(each -> each.name().equals(wanted)).findAny().orElse(null);
+  }
+
+  /// Returns the table with a trigger in the place of another; either may be null.
+  public TableDescriptor replacing(
+      @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
+    Draft draft = new Draft(this);
+    draft.triggers =
+        Stream.concat(triggers.stream().filter(each -> !each.equals(old)), Stream.ofNullable(now))
+            .toList();
     return draft.done();
   }
 
@@ -273,6 +300,7 @@ public record TableDescriptor(
     private int nextIndex;
     private @Nullable String comment;
     private @Nullable Materialized materialized;
+    private List<TriggerDescriptor> triggers;
 
     Draft(TableDescriptor from) {
       id = from.id;
@@ -288,6 +316,7 @@ public record TableDescriptor(
       nextIndex = from.nextIndex;
       comment = from.comment;
       materialized = from.materialized;
+      triggers = from.triggers;
     }
 
     TableDescriptor done() {
@@ -304,7 +333,8 @@ public record TableDescriptor(
           nextColumn,
           nextIndex,
           comment,
-          materialized);
+          materialized,
+          triggers);
     }
   }
 }

@@ -58,7 +58,7 @@ final class AnalyzeRunner {
     try {
       if (look.snapshot().find(id) instanceof TableDescriptor table) {
         found.put(id, analyze(table, visible(table), look));
-        look.confirmUnlessRead();
+        look.confirmation().unlessRead();
       }
     } finally {
       look.storage().rollback();
@@ -95,7 +95,7 @@ final class AnalyzeRunner {
               found.put(table.id(), analyze(table, columns, look));
             }
           });
-      look.confirmUnlessRead();
+      look.confirmation().unlessRead();
     } finally {
       look.storage().rollback();
     }

@@ -31,10 +31,6 @@ abstract class CatalogServices implements SessionServices {
   /// Returns the catalog of the statement under way, which is up to date.
   abstract CatalogView view();
 
-  /// Returns the catalog as the last statement saw it, for the values that it has returned; null if
-  /// there was none.
-  abstract @Nullable CatalogView seen();
-
   @Override
   public @Nullable Long relation(String name) {
     List<String> parts = QuotedName.parts(name);
@@ -178,7 +174,7 @@ abstract class CatalogServices implements SessionServices {
   }
 
   @Override
-  public @Nullable String triggerDefinition(long oid) {
-    return PgTriggers.definition(oid, view().searchPath(), view().snapshot());
+  public @Nullable String triggerDefinition(long oid, boolean brief) {
+    return PgTriggers.definition(oid, brief, view());
   }
 }

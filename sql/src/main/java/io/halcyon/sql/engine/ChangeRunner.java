@@ -4,8 +4,10 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.OwnRows;
+import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -14,6 +16,7 @@ import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.Triggers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
@@ -92,21 +95,27 @@ final class ChangeRunner {
         insert.conflict() == null
             ? null
             : new Upsert(transaction, layout, insert.conflict(), context);
-    UnaryOperator<Batch> making = source -> rows(layout, values, source);
-    for (Batch source : gatherOrLoad(insert, making)) {
-      Batch rows = making.apply(source);
+    triggers().statement(table, Event.INSERT, Set.of());
+    if (upsert != null) {
+      upsert.begin();
+    }
+    UnaryOperator<Batch> whole =
+        source -> Generated.fill(layout, rows(layout, values, source), context);
+    for (Batch source : gatherOrLoad(insert, whole)) {
+      Batch rows = rows(layout, values, source);
       if (upsert == null) {
-        transaction.changes().insert(table, rows);
-        done(insert, withRaw(rows));
+        done(insert, withRaw(triggers().insert(table, rows)));
       } else {
-        for (Batch changed : upsert.insert(rows)) {
-          done(insert, withRaw(changed));
-        }
+        upsert.insert(rows, changed -> done(insert, withRaw(changed)));
       }
     }
   }
 
-  /// Returns new rows of a table.
+  private Triggers triggers() {
+    return transaction.changes().triggered();
+  }
+
+  /// Returns new rows of a table, without their generated columns.
   ///
   /// @param values of its columns, over the source's; null for what the system makes
   private Batch rows(TableLayout layout, List<@Nullable CompiledExpression> values, Batch source) {
@@ -119,7 +128,7 @@ final class ChangeRunner {
                   layout.table().columns().get(i).sqlType().carrier(), null, source.size())
               : value.evaluate(source, context));
     }
-    return Generated.fill(layout, new Batch(source.size(), columns), context);
+    return new Batch(source.size(), columns);
   }
 
   /// Returns all rows of an insert's source; none if they are so many that they were loaded as they
@@ -151,7 +160,9 @@ final class ChangeRunner {
         insert.conflict() == null
             && !insert.returning().given()
             && !transaction.changes().ofParts()
-            && !OwnRows.areSourceOf(insert);
+            && !OwnRows.areSourceOf(insert)
+            && !transaction.snapshot().routines().mayWrite(UserCalls.in(insert.source()))
+            && !transaction.snapshot().routines().mayWrite(UserCalls.in(insert.computed()));
     return plain && RowLoad.mayLoad(transaction, table)
         ? RowLoad.ifEmpty(transaction, table, context)
         : null;
@@ -180,11 +191,12 @@ final class ChangeRunner {
   }
 
   private void update(BoundChange.Update update) {
-    TableLayout layout = layout(update);
-    TableDescriptor table = layout.table();
+    TableDescriptor table = layout(update).table();
     int width = table.columns().size();
     int sourceWidth = update.source().columns().size();
     Set<Bytes> seen = new HashSet<>();
+    Set<Integer> assigned = update.assignments().keySet();
+    triggers().statement(table, Event.UPDATE, assigned);
     for (Batch all : executor.all(update.source(), context)) {
       Batch source = firstOfEach(table, all, sourceWidth > width + 1, seen);
       if (source.size() == 0) {
@@ -195,11 +207,11 @@ final class ChangeRunner {
         columns.set(
             entry.getKey(), compiled(entry.getValue(), sourceWidth).evaluate(source, context));
       }
-      Batch after = Generated.fill(layout, new Batch(source.size(), columns), context);
       Batch before = new Batch(source.size(), source.columns().subList(0, width + 1));
-      transaction.changes().update(table, before, after);
-      List<Vector> beside = source.columns().subList(width, sourceWidth);
-      done(update, Batches.beside(after, new Batch(source.size(), beside)));
+      Triggers.Done changed =
+          triggers().update(table, before, new Batch(source.size(), columns), assigned);
+      Batch beside = new Batch(source.size(), source.columns().subList(width, sourceWidth));
+      done(update, Batches.beside(changed.rows(), changed.of(beside)));
     }
   }
 
@@ -208,12 +220,11 @@ final class ChangeRunner {
     int width = table.columns().size();
     boolean joined = delete.source().columns().size() > width + 1;
     Set<Bytes> seen = new HashSet<>();
+    triggers().statement(table, Event.DELETE, Set.of());
     for (Batch all : executor.all(delete.source(), context)) {
       Batch source = firstOfEach(table, all, joined, seen);
-      transaction
-          .changes()
-          .delete(table, new Batch(source.size(), source.columns().subList(0, width + 1)));
-      done(delete, source);
+      Batch own = new Batch(source.size(), source.columns().subList(0, width + 1));
+      done(delete, triggers().delete(table, own).of(source));
     }
   }
 

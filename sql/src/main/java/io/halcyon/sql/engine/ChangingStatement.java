@@ -51,19 +51,19 @@ final class ChangingStatement implements Executor.ChangedRows {
     begin(change instanceof BoundChange.Merge || !beside.isEmpty() || OwnRows.areReadBy(change));
     ChangeRunner runner = new ChangeRunner(transaction, executor, context);
     String tag =
-        transaction.confirmedAfter(() -> {
-          String done = runner.run(change);
-          end();
-          return done;
-        });
+        transaction
+            .confirmation()
+            .after(() -> {
+              String done = runner.run(change);
+              end();
+              return done;
+            });
     return Outcome.of(tag, change.returning().columns(), runner.returned());
   }
 
   /// Runs a query whose `WITH` changes rows.
   Rows run(BoundQuery query) {
-    List<Batch> rows = rows(query);
-    long count = rows.stream().mapToLong(Batch::size).sum();
-    return Outcome.of("SELECT " + count, query.columns(), rows);
+    return Outcome.selected(query.columns(), rows(query));
   }
 
   /// Returns the rows of a query whose `WITH` changes rows.
@@ -93,7 +93,7 @@ final class ChangingStatement implements Executor.ChangedRows {
     for (BoundQuery.Changed changed : beside.reversed()) {
       var _ = rows(changed);
     }
-    transaction.changes().statementEnded();
+    transaction.changes().statementEnded(transaction.callers()::settled);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import static io.halcyon.sql.engine.SchemaBoundTransaction.isShared;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
@@ -41,6 +42,7 @@ public final class EngineTransaction {
   private final StoredTables tables;
   private final Changes changes;
   private final OwnDrafts drafts;
+  private final Confirmation confirmation;
   private TransactionMode mode;
   private LayoutCache committed;
   private LayoutCache layouts;
@@ -51,8 +53,6 @@ public final class EngineTransaction {
   /// If it has closed gates so as not to lose to those who write rows: when it should be done.
   private volatile @Nullable Long precedesUntilNanos;
 
-  private boolean confirmsLate;
-  private boolean confirmationDue;
   private @Nullable SchemaChange room;
 
   /// @param patience that of the statement under way
@@ -72,6 +72,7 @@ public final class EngineTransaction {
     this.edit = new CatalogEdit(committed.snapshot());
     this.ids = new ObjectIds(engine.storage());
     this.drafts = new OwnDrafts(engine);
+    this.confirmation = new Confirmation(storage, this::adopt);
     this.layouts = committed;
     this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
     this.tables.searchAside(this::aside);
@@ -117,6 +118,10 @@ public final class EngineTransaction {
     return temporary;
   }
 
+  Callers callers() {
+    return storage.callers();
+  }
+
   TransactionMode mode() {
     return mode;
   }
@@ -147,6 +152,9 @@ public final class EngineTransaction {
 
   /// A statement begins: it goes by the newest catalog that is known at its snapshot.
   void statementBegins() {
+    if (callers().holdSnapshot()) {
+      return;
+    }
     if (changing) {
       // Until this one, too, turns out to change the schema.
       var _ = storage.validateReads(false);
@@ -203,8 +211,12 @@ public final class EngineTransaction {
     CatalogSnapshot seen = committed.snapshot();
     List<Integer> shared = Lists.filter(ids, id -> isShared(seen, id));
     // Who has closed gates, or will, must not wait at its own, nor at those of one who may be
-    // waiting there.
-    if (mode.readOnly() || changing || precedes() || !storage.claim(shared, patience())) {
+    // waiting there; nor can one go on by another catalog whose snapshot must stay.
+    if (mode.readOnly()
+        || changing
+        || precedes()
+        || callers().holdSnapshot()
+        || !storage.claim(shared, patience())) {
       return true;
     }
     CatalogSnapshot newest = engine.catalog();
@@ -359,6 +371,13 @@ public final class EngineTransaction {
     tables.lockFound(again || (!one && readsAnew()));
   }
 
+  /// Says that its statement writes through functions. So it locks rows as it comes to them, as a
+  /// block does: if it took all at the commit, side by side, it would meet in a cycle those that
+  /// have lost before and take them in turn.
+  void writesInSteps() {
+    tables.lockNamed(true);
+  }
+
   /// Returns the numbers that were drafted for this transaction.
   OwnDrafts drafts() {
     return drafts;
@@ -374,58 +393,30 @@ public final class EngineTransaction {
 
   /// Goes by the newest catalog if it can; returns whether that is another one.
   boolean seeNewestCatalog() {
-    if (mode.readAt() != null || engine.catalog().version() == committed.snapshot().version()) {
+    if (mode.readAt() != null
+        || callers().holdSnapshot()
+        || engine.catalog().version() == committed.snapshot().version()) {
       return false;
     }
     advance();
     return adopt();
   }
 
-  /// Makes sure that the catalog is as the statement under way sees it, unless something was read
-  /// that would have shown that a lease has passed.
-  ///
-  /// @throws io.halcyon.sql.error.SqlError 40001, if it has changed
-  void confirmUnlessRead() {
-    if (storage.unconfirmed() && confirmsLate) {
-      confirmationDue = true;
-    } else if (storage.unconfirmed()) {
-      storage.catchUp();
-      if (adopt()) {
-        throw CatalogStore.changedMeanwhile();
-      }
-    }
-  }
-
-  /// Runs a statement that changes rows, of which nothing is told before its end. What it reads
-  /// will as a rule confirm the lease, so that a `nextval()` before that need not give it up.
-  <R> R confirmedAfter(Supplier<R> statement) {
-    confirmationDue = false;
-    confirmsLate = true;
-    R result;
-    try {
-      result = statement.get();
-    } finally {
-      confirmsLate = false;
-    }
-    if (confirmationDue) {
-      confirmUnlessRead();
-      if (adopt()) {
-        throw CatalogStore.changedMeanwhile();
-      }
-    }
-    return result;
+  /// Returns what makes sure that the catalog is as a statement sees it.
+  Confirmation confirmation() {
+    return confirmation;
   }
 
   /// Returns the timestamp of the snapshot, which it takes if it has none yet.
   long readTimestamp() {
-    confirmUnlessRead();
+    confirmation.unlessRead();
     storage.catchUp();
     return storage.readTimestamp();
   }
 
   /// Returns the catalog for those who look at nothing else.
   CatalogSnapshot confirmedSnapshot() {
-    confirmUnlessRead();
+    confirmation.unlessRead();
     return snapshot();
   }
 
@@ -477,8 +468,8 @@ public final class EngineTransaction {
   }
 
   /// Returns what runs a statement's queries, over stored tables and system tables.
-  Executor executor(MemoryBudget budget, @Nullable PlanRecorder recorder) {
-    return new Executor(new SystemTables(tables, this::confirmedSnapshot), budget, recorder);
+  Executor executor(Tables stored, MemoryBudget budget, @Nullable PlanRecorder recorder) {
+    return new Executor(new SystemTables(stored, this::confirmedSnapshot), budget, recorder);
   }
 
   public StoredTables tables() {

@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rows whose failures are errors of SQL.
-record GuardedRows(StoredSession session, Rows rows) implements Rows {
+record GuardedRows(StoredSession session, Callers callers, Callers.Caller statement, Rows rows)
+    implements Rows {
   @Override
   public List<OutputColumn> columns() {
     return rows.columns();
@@ -17,7 +18,9 @@ record GuardedRows(StoredSession session, Rows rows) implements Rows {
 
   @Override
   public @Nullable Batch next() {
-    return session.guarded(() -> new Next(rows.next())).batch();
+    return session
+        .guarded(() -> new Next(callers.<@Nullable Batch>run(statement, rows::next)))
+        .batch();
   }
 
   @Override

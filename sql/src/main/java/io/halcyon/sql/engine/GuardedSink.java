@@ -3,9 +3,11 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// A sink whose failures are errors of SQL.
-record GuardedSink(StoredSession session, RowSink sink) implements RowSink {
+record GuardedSink(StoredSession session, Callers callers, Callers.Caller statement, RowSink sink)
+    implements RowSink {
   @Override
   public List<OutputColumn> columns() {
     return sink.columns();
@@ -14,7 +16,7 @@ record GuardedSink(StoredSession session, RowSink sink) implements RowSink {
   @Override
   public void add(Batch rows) {
     var _ =
-        session.guarded(() -> {
+        guarded(() -> {
           sink.add(rows);
           return true;
         });
@@ -22,6 +24,10 @@ record GuardedSink(StoredSession session, RowSink sink) implements RowSink {
 
   @Override
   public long finish() {
-    return session.guarded(sink::finish);
+    return guarded(sink::finish);
+  }
+
+  private <T> T guarded(Supplier<T> work) {
+    return session.guarded(() -> callers.run(statement, work));
   }
 }

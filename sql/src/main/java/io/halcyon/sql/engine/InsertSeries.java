@@ -5,6 +5,7 @@ import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -138,6 +139,8 @@ record InsertSeries(
     all.addAll(rows.getFirst());
     boolean apart =
         Effects.areBlind(all)
+            && table.triggers().isEmpty()
+            && UserCalls.in(all).isEmpty()
             && !Lists.any(all, each -> BoundTrees.has(each, BoundExpression.Subquery.class))
             && !Lists.any(shared, each -> BoundTrees.has(each, BoundExpression.Parameter.class))
             // A row could refer to a later one.

@@ -70,7 +70,7 @@ record MaterializeRunner(
       if (beside.snapshot().version() != now.snapshot().version()) {
         throw CatalogStore.changedMeanwhile();
       }
-      Executor executor = beside.executor(budget, null);
+      Executor executor = beside.executor(beside.tables(), budget, null);
       EvaluationContext ofQuery = executor.context(evaluation.session(), parameters);
       return storing.apply(() -> executor.open(query, ofQuery));
     } finally {

@@ -5,14 +5,15 @@ import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.table.Changes;
-import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.Triggers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Bytes;
@@ -95,8 +96,32 @@ final class MergeRunner {
     return layout.table();
   }
 
+  private Triggers triggers() {
+    return transaction.changes().triggered();
+  }
+
+  /// Fires the triggers of the statement, in PostgreSQL's order.
+  private void begin() {
+    if (whens.stream().anyMatch(when -> when.action() instanceof BoundChange.Merge.Add)) {
+      triggers().statement(table(), Event.INSERT, Set.of());
+    }
+    Set<Integer> assigned = new HashSet<>();
+    for (When when : whens) {
+      if (when.action() instanceof BoundChange.Merge.Replace(var set)) {
+        assigned.addAll(set.keySet());
+      }
+    }
+    if (!assigned.isEmpty()) {
+      triggers().statement(table(), Event.UPDATE, assigned);
+    }
+    if (whens.stream().anyMatch(when -> when.action() instanceof BoundChange.Merge.Remove)) {
+      triggers().statement(table(), Event.DELETE, Set.of());
+    }
+  }
+
   /// Returns how many rows were changed.
   long run() {
+    begin();
     try (BatchSource rows = executor.open(merge.source(), context)) {
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
         merge(batch);
@@ -150,11 +175,8 @@ final class MergeRunner {
   }
 
   private void act(When when, Batch rows) {
-    Changes changes = transaction.changes();
     switch (when.action()) {
-      case BoundChange.Merge.Nothing _ -> {
-        return;
-      }
+      case BoundChange.Merge.Nothing _ -> {}
       case BoundChange.Merge.Add _ -> {
         List<Vector> columns = new ArrayList<>();
         for (int i = 0; i < when.values().size(); i++) {
@@ -164,10 +186,11 @@ final class MergeRunner {
                   ? Vector.repeat(table().columns().get(i).sqlType().carrier(), null, rows.size())
                   : value.evaluate(rows, context));
         }
-        changes.insert(table(), Generated.fill(layout, new Batch(rows.size(), columns), context));
+        count += triggers().insert(table(), new Batch(rows.size(), columns)).size();
       }
-      case BoundChange.Merge.Remove _ -> changes.delete(table(), requireFirst(own(rows)));
-      case BoundChange.Merge.Replace _ -> {
+      case BoundChange.Merge.Remove _ ->
+          count += triggers().delete(table(), requireFirst(own(rows))).rows().size();
+      case BoundChange.Merge.Replace(var set) -> {
         Batch before = requireFirst(own(rows));
         List<Vector> columns =
             new ArrayList<>(before.columns().subList(0, table().columns().size()));
@@ -177,11 +200,13 @@ final class MergeRunner {
             columns.set(i, value.evaluate(rows, context));
           }
         }
-        changes.update(
-            table(), before, Generated.fill(layout, new Batch(rows.size(), columns), context));
+        count +=
+            triggers()
+                .update(table(), before, new Batch(rows.size(), columns), set.keySet())
+                .rows()
+                .size();
       }
     }
-    count += rows.size();
   }
 
   /// Returns the table's part of joined rows, with the stored values.

@@ -29,6 +29,8 @@ final class OpenRows implements Rows {
   // Told when the rows before it have been taken, and from then on: to go on would leave some out.
   private @Nullable SqlError failure;
   private boolean settled;
+  // Whether a function that they call is running.
+  private boolean reading;
   private boolean held;
   private boolean closed;
 
@@ -41,7 +43,7 @@ final class OpenRows implements Rows {
 
   /// Reads all that is left. A failure is kept for whoever reads on.
   void settle() {
-    if (settled) {
+    if (settled || reading) {
       return;
     }
     settled = true;
@@ -88,6 +90,7 @@ final class OpenRows implements Rows {
       return kept.remove();
     }
     requireWhole();
+    reading = true;
     try {
       if (!settled) {
         return rows.next();
@@ -97,6 +100,8 @@ final class OpenRows implements Rows {
       failure = e;
       settled = true;
       throw e;
+    } finally {
+      reading = false;
     }
   }
 

@@ -43,7 +43,7 @@ final class OpenStatements {
 
   /// What the transaction sees is about to change.
   void settle() {
-    for (Open each : open) {
+    for (Open each : List.copyOf(open)) {
       if (each.readsTables()) {
         each.rows().settle();
       }
@@ -66,7 +66,7 @@ final class OpenStatements {
   ///
   /// @throws io.halcyon.sql.error.SqlError if one fails
   void committing() {
-    for (Open each : open) {
+    for (Open each : List.copyOf(open)) {
       if (each.rows().isHeld()) {
         each.rows().settle();
         each.rows().requireWhole();

@@ -47,4 +47,9 @@ public final class Outcome implements Rows {
   public void close() {
     batches.clear();
   }
+
+  /// Returns that of a query whose rows are all there.
+  static Rows selected(List<OutputColumn> columns, List<Batch> rows) {
+    return of("SELECT " + rows.stream().mapToLong(Batch::size).sum(), columns, rows);
+  }
 }

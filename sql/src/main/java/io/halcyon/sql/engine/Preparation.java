@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.RefusedStatement;
 import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.ast.TableStatement;
@@ -119,7 +120,13 @@ final class Preparation {
             guard.uses(),
             guard.tables());
       }
-      case TableStatement _, ObjectStatement _, MaintenanceStatement _, RoleStatement _ ->
+      case TableStatement _,
+          ObjectStatement _,
+          MaintenanceStatement _,
+          RoleStatement _,
+          RoutineStatement.CreateFunction _,
+          RoutineStatement.AlterFunction _,
+          RoutineStatement.CreateTrigger _ ->
           PreparedStatement.ofSchema(statement, declared, within.snapshot());
       case RefusedStatement refused ->
           throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, refused.refusal());

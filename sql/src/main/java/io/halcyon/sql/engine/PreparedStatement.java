@@ -1,12 +1,19 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.Routines;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.role.TableUse;
 import io.halcyon.sql.schema.Uses;
 import io.halcyon.sql.type.SqlType;
@@ -91,9 +98,56 @@ record PreparedStatement(
         && Uses.of(query).isEmpty();
   }
 
-  /// Returns whether it is a query that changes nothing.
+  /// Returns whether it is a query that changes nothing, nor calls a function that may.
   boolean onlyReads() {
-    return meaning instanceof OfQuery(_, var changes) && changes.isEmpty();
+    return meaning instanceof OfQuery(var query, var changes)
+        && changes.isEmpty()
+        && !(Lists.any(uses, use -> use.privilege() == Privilege.EXECUTE)
+            && catalog.routines().mayWrite(UserCalls.in(query)));
+  }
+
+  /// Returns whether it may change rows through functions that it calls, or through triggers.
+  boolean writesInSteps() {
+    Routines routines = catalog.routines();
+    if (routines.isEmpty() || onlyReads()) {
+      return false;
+    }
+    return isQuery()
+        || Lists.any(
+            tables,
+            id ->
+                catalog.find(id) instanceof TableDescriptor table
+                    && routines.mayWrite(Lists.map(table.triggers(), TriggerDescriptor::function)));
+  }
+
+  /// Returns whether it is a query that changes nothing by itself, or explains one.
+  boolean isQuery() {
+    return switch (meaning) {
+      case OfQuery(_, var changes) -> changes.isEmpty();
+      case OfExplain(var explained, _) -> explained.isQuery();
+      default -> false;
+    };
+  }
+
+  /// Returns whether it changes rows by itself, and nothing else.
+  boolean changesRows() {
+    return switch (meaning) {
+      case OfQuery(_, var changes) -> !changes.isEmpty();
+      case OfExplain(var explained, _) -> explained.changesRows();
+      default -> meaning instanceof OfChange;
+    };
+  }
+
+  /// Returns what the functions that it calls may do. A change of the schema has tables in states
+  /// that no other statement is to see.
+  Reach allowed() {
+    return switch (meaning) {
+      case OfQuery _ -> onlyReads() ? Reach.READS : Reach.WRITES;
+      case OfChange _ -> Reach.WRITES;
+      case OfExplain(var explained, _) -> explained.allowed();
+      case OfTableAs _, OfRefresh _ -> Reach.READS;
+      case OfLock _, OfSchema _, OfJob _, OfAnalyze _ -> Reach.NONE;
+    };
   }
 
   boolean changesSchema() {

@@ -2,9 +2,13 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.Footprint;
@@ -91,9 +95,16 @@ public final class RowLoad implements AutoCloseable {
         transaction, storage, table, IndexDescriptor.PRIMARY, context, Purpose.INSERT);
   }
 
-  /// Returns what inserts rows into a table; null unless that is new, or seems empty.
+  /// Returns what inserts rows into a table; null unless that is new, or seems empty, and no
+  /// function may come between its rows.
   static @Nullable RowLoad ifEmpty(
       EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
+    Routines routines = transaction.snapshot().routines();
+    if (Lists.any(table.triggers(), TriggerDescriptor::enabled)
+        || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
+        || transaction.callers().holdSnapshot()) {
+      return null;
+    }
     Storage storage = transaction.beside();
     if (transaction.isFresh(table)) {
       return inserting(transaction, storage, table.id(), context);

@@ -43,6 +43,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// Up to which `latest` is current, without a lease.
   private long readUntil;
 
+  private final Callers callers = new Callers();
   private boolean hasLocked;
 
   /// Whether a call is under way that may wait for the locks of others.
@@ -67,6 +68,17 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     this.lease = lease;
     this.latest = (lease == null ? catalogs.apply(inner) : lease.layouts()).in(database);
     this.readUntil = inner.readTimestamp();
+  }
+
+  Callers callers() {
+    return callers;
+  }
+
+  @Override
+  public void newSnapshot() {
+    if (!callers.holdSnapshot()) {
+      inner.newSnapshot();
+    }
   }
 
   /// Returns the last catalog that it knows of; the tables used so far are the same there.

@@ -1,5 +1,8 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.engine.Callers.Caller;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -24,13 +27,36 @@ record StatementRun(
     SessionContext context,
     boolean implicit,
     boolean alone) {
-  Rows run(PreparedStatement statement, @Nullable Object[] parameters, MemoryBudget budget) {
+  /// @param above the context as the session has given it
+  Rows run(
+      PreparedStatement statement,
+      @Nullable Object[] parameters,
+      MemoryBudget budget,
+      SessionContext above) {
+    Reach allowed = statement.allowed();
+    boolean usesTables = !statement.tables().isEmpty() || !statement.isQuery();
+    Caller caller = new Caller(usesTables, allowed, above, new OvertakenScans(budget));
+    now.tables()
+        .onlyReads(
+            now.mode().readOnly() || (implicit && statement.isQuery() && allowed != Reach.WRITES));
+    if (implicit && statement.writesInSteps()) {
+      now.writesInSteps();
+    }
+    return now.callers().run(caller, () -> run(statement, parameters, budget, caller));
+  }
+
+  private Rows run(
+      PreparedStatement statement,
+      @Nullable Object[] parameters,
+      MemoryBudget budget,
+      Caller caller) {
     PlanRecorder recorder =
         statement.meaning() instanceof PreparedStatement.OfExplain explain
             ? new PlanRecorder(engine.clock()::monotonicNanos, explain.options().analyze())
             : null;
-    now.tables().onlyReads(now.mode().readOnly() || (implicit && isQuery(statement)));
-    Executor executor = now.executor(budget, recorder);
+    Tables tables =
+        now.snapshot().routines().isEmpty() ? now.tables() : caller.scans().watching(now.tables());
+    Executor executor = now.executor(tables, budget, recorder);
     List<@Nullable Object> values = new ArrayList<>();
     for (Object parameter : parameters) {
       values.add(parameter);
@@ -41,9 +67,14 @@ record StatementRun(
         WriteAccess.require(now, statement.statement());
         yield new ChangingStatement(now, executor, evaluation, changes).run(query);
       }
+      case PreparedStatement.OfQuery(var query, _) when !statement.onlyReads() ->
+          Outcome.selected(statement.columns(), executor.all(query, evaluation));
       case PreparedStatement.OfQuery(var query, _) ->
           new GuardedRows(
-              session, new QueryRows(statement.columns(), executor.open(query, evaluation)));
+              session,
+              now.callers(),
+              caller,
+              new QueryRows(statement.columns(), executor.open(query, evaluation)));
       case PreparedStatement.OfChange(var change, var beside) -> {
         WriteAccess.require(now, statement.statement());
         yield new ChangingStatement(now, executor, evaluation, beside).run(change);
@@ -77,14 +108,6 @@ record StatementRun(
             .control(order, Authority.of(now.confirmedSnapshot(), context), context.user());
         yield Outcome.of(order.command() + " JOB");
       }
-    };
-  }
-
-  private static boolean isQuery(PreparedStatement statement) {
-    return switch (statement.meaning()) {
-      case PreparedStatement.OfQuery(_, var changes) -> changes.isEmpty();
-      case PreparedStatement.OfExplain(var explained, _) -> isQuery(explained);
-      default -> false;
     };
   }
 }

@@ -6,10 +6,12 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -21,6 +23,7 @@ import io.halcyon.sql.role.PrivilegeQuestion;
 import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.role.SessionRights;
 import io.halcyon.sql.session.AdvisoryLock;
+import io.halcyon.sql.session.Firing;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
@@ -53,6 +56,9 @@ final class StoredServices extends CatalogServices {
   private Runnable confirm = () -> {};
   private LongSupplier snapshot = SessionServices.NONE::snapshot;
   private @Nullable Authority authority;
+  // Of the last statement of a session; null for a job.
+  private @Nullable EngineTransaction transaction;
+  private Runnable onSnapshot = () -> {};
 
   /// @param database id of the session's
   /// @param cancelled asked while something is waited for
@@ -219,6 +225,64 @@ final class StoredServices extends CatalogServices {
     locks.unlockAll();
   }
 
+  /// Returns the context of a session's statement, with these services.
+  ///
+  /// @param looked is run when the statement is told of its snapshot
+  SessionContext serve(SessionContext session, EngineTransaction within, Runnable looked) {
+    if (session.services() == this) {
+      return session;
+    }
+    transaction = within;
+    onSnapshot = looked;
+    within(
+        session.services(),
+        () -> within.view(session),
+        Authority.of(within.snapshot(), session),
+        within.confirmation()::unlessRead,
+        () -> {
+          looked.run();
+          return within.readTimestamp();
+        });
+    return session.with(this);
+  }
+
+  @Override
+  public @Nullable Object call(
+      int function, @Nullable Object[] arguments, @Nullable Firing firing) {
+    EngineTransaction now = transaction;
+    if (now == null) {
+      return super.call(function, arguments, firing);
+    }
+    Routine routine = now.snapshot().routines().of(function);
+    // Its statements must not begin the transaction anew.
+    onSnapshot.run();
+    return now.callers()
+        .<@Nullable Object>call(
+            routine,
+            caller -> {
+              Supplier<@Nullable Object> body =
+                  () -> caller.context().services().run(routine, arguments, firing);
+              boolean freely = now.tables().readsFreely();
+              try {
+                Object result =
+                    routine.reach() == Reach.WRITES
+                        ? now.changes()
+                            .<@Nullable Object>interrupt(caller.scans()::beforeWrite, body)
+                        : body.get();
+                now.confirmation().unlessRead();
+                return result;
+              } finally {
+                now.tables().onlyReads(freely);
+                var _ = serve(caller.context(), now, onSnapshot);
+              }
+            });
+  }
+
+  @Override
+  public int triggerDepth() {
+    return transaction == null ? 0 : transaction.callers().triggerDepth();
+  }
+
   /// A statement is bound or run.
   ///
   /// @param names the catalog as the statement has made it by then
@@ -256,7 +320,7 @@ final class StoredServices extends CatalogServices {
   }
 
   @Override
-  @Nullable CatalogView seen() {
+  public @Nullable CatalogView seen() {
     return catalog.get();
   }
 

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.Job;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -12,7 +13,6 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
-import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.schema.Schema;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
@@ -103,19 +103,7 @@ final class StoredSession implements EngineSession {
 
   /// Returns a session's context with what functions may ask of this engine.
   private SessionContext served(SessionContext above, EngineTransaction within) {
-    if (above.services() != services) {
-      services.within(
-          above.services(),
-          () -> within.view(above),
-          Authority.of(within.snapshot(), above),
-          within::confirmUnlessRead,
-          () -> {
-            blank = false;
-            return within.readTimestamp();
-          });
-      return above.with(services);
-    }
-    return above;
+    return services.serve(above, within, () -> blank = false);
   }
 
   @Override
@@ -137,7 +125,10 @@ final class StoredSession implements EngineSession {
     return guarded(() -> {
       services.requireNotCancelled();
       Oversight oversight = above.services().oversight();
-      for (int i = 0; i < runs; i++) {
+      EngineTransaction under = transaction;
+      boolean nested = under != null && under.callers().inFunction();
+      alone &= !nested;
+      for (int i = 0; !nested && i < runs; i++) {
         oversight.begins();
       }
       services.locks().requireHeld();
@@ -147,13 +138,14 @@ final class StoredSession implements EngineSession {
       // What a change of the schema reads is validated in any case, and only so can it load rows.
       EngineTransaction now =
           transaction(implicit && given.changesSchema() ? mode.serializable() : mode);
+      now.callers().admit(given);
       if (now.readsAnew() || !given.onlyReads()) {
         open.settle();
       }
       now.statementBegins();
       if (given.meaning() instanceof PreparedStatement.OfSchema(var change)) {
         new SchemaRunner(engine, now, change).makeRoom(above);
-      } else {
+      } else if (!nested) {
         losses.takePrecedence(now, above);
       }
       PreparedStatement statement = claimed(cached, now, above);
@@ -173,9 +165,9 @@ final class StoredSession implements EngineSession {
       boolean tableless = statement.isAlone();
       blank &= tableless;
       MemoryBudget budget = memory();
-      StatementRun run = new StatementRun(engine, this, now, context, implicit, alone);
+      StatementRun run = new StatementRun(engine, this, now, context, implicit && !nested, alone);
       PreparedStatement all = runs == 1 ? statement : InsertSeries.repeated(statement, runs);
-      return open.open(budget, !tableless, () -> run.run(all, parameters, budget));
+      return open.open(budget, !tableless, () -> run.run(all, parameters, budget, above));
     });
   }
 
@@ -224,7 +216,10 @@ final class StoredSession implements EngineSession {
       }
       SessionContext context = served(above, now);
       last = context;
-      return new GuardedSink(this, TableSink.open(now, table, columns, context));
+      Callers.Caller copy =
+          new Callers.Caller(true, Reach.WRITES, above, new OvertakenScans(MemoryBudget.alone(0)));
+      RowSink sink = now.callers().run(copy, () -> TableSink.open(now, table, columns, context));
+      return new GuardedSink(this, now.callers(), copy, sink);
     });
   }
 

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
@@ -21,6 +22,7 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Inserts rows that come from outside, batch by batch.
@@ -89,6 +91,7 @@ final class TableSink implements RowSink {
         new Executor(transaction.tables(), MemoryBudget.alone(transaction.bytesMax()));
     EvaluationContext context = executor.context(session, List.of());
     transaction.changes().statement(context);
+    transaction.changes().triggered().statement(table, Event.INSERT, Set.of());
     RowLoad load = RowLoad.ifEmpty(transaction, table, context);
     return new TableSink(transaction, transaction.layout(table.id()), given, context, load);
   }
@@ -125,13 +128,13 @@ final class TableSink implements RowSink {
       int at = given.indexOf(i);
       columns.add(at >= 0 ? rows.columns().get(at) : defaultOf(i, rows.size()));
     }
-    Batch whole = Generated.fill(layout, new Batch(rows.size(), columns), context);
+    Batch wide = new Batch(rows.size(), columns);
     if (load == null) {
-      transaction.changes().insert(table, whole);
+      count += transaction.changes().triggered().insert(table, wide).size();
     } else {
-      load.add(whole);
+      load.add(Generated.fill(layout, wide, context));
+      count += rows.size();
     }
-    count += rows.size();
   }
 
   private Vector defaultOf(int ordinal, int size) {
@@ -150,7 +153,7 @@ final class TableSink implements RowSink {
       load.finish();
       load.close();
     }
-    transaction.changes().statementEnded();
+    transaction.changes().statementEnded(transaction.callers()::settled);
     return count;
   }
 }

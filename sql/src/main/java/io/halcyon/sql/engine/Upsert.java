@@ -4,13 +4,14 @@ import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.Triggers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// `INSERT … ON CONFLICT`: finds out by the unique indexes that were named (or by all of them)
@@ -84,21 +86,37 @@ final class Upsert {
     return found;
   }
 
-  /// Inserts rows.
+  /// The statement begins.
+  void begin() {
+    if (update != null) {
+      triggers().statement(table, Event.UPDATE, update.assignments().keySet());
+    }
+  }
+
+  private Triggers triggers() {
+    return transaction.changes().triggered();
+  }
+
+  /// Inserts rows, which lack their generated columns.
   ///
-  /// @return the rows that were inserted, and those that were changed, as they are now
-  List<Batch> insert(Batch rows) {
+  /// @param changed takes the rows that were inserted, and those that were changed, as they are now
+  void insert(Batch rows, Consumer<Batch> changed) {
+    for (Batch portion : triggers().portions(table, rows)) {
+      place(triggers().proposed(table, portion), changed);
+    }
+  }
+
+  private void place(Batch rows, Consumer<Batch> changed) {
     // A row that may not be there is an error even where another is in its place.
     transaction.changes().requireValid(table, rows);
     boolean[] conflicts = new boolean[rows.size()];
     Map<Integer, byte[]> keyOf = new HashMap<>();
     IndexDescriptor first = arbiters.getFirst();
     find(rows, conflicts, keyOf);
-    List<Batch> changed = new ArrayList<>();
     Batch fresh = chosen(rows, conflicts, false);
     if (fresh.size() > 0) {
-      transaction.changes().insert(table, fresh);
-      changed.add(fresh);
+      triggers().add(table, fresh);
+      changed.accept(fresh);
     }
     if (update != null) {
       Batch excluded = chosen(rows, conflicts, true);
@@ -114,11 +132,10 @@ final class Upsert {
         requireUnchanged(before);
         Batch after = update(update, before, excluded);
         if (after.size() > 0) {
-          changed.add(after);
+          changed.accept(after);
         }
       }
     }
-    return changed;
   }
 
   /// Another part of the statement may have changed a row without its entry in the arbiter.
@@ -205,10 +222,10 @@ final class Upsert {
     for (Map.Entry<Integer, BoundExpression> entry : assignments.entrySet()) {
       columns.set(entry.getKey(), compiled(entry.getValue(), width).evaluate(both, context));
     }
-    Batch after = Generated.fill(layout, new Batch(both.size(), columns), context);
     Batch before = new Batch(both.size(), both.columns().subList(0, own + 1));
-    transaction.changes().update(table, before, after);
-    return after;
+    return triggers()
+        .update(table, before, new Batch(both.size(), columns), assignments.keySet())
+        .rows();
   }
 
   private CompiledExpression compiled(BoundExpression expression, int width) {

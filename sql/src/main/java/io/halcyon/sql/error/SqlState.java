@@ -52,6 +52,10 @@ public final class SqlState {
   public static final String COLLATION_MISMATCH = "42P21";
   public static final String INDETERMINATE_COLLATION = "42P22";
   public static final String CANNOT_COERCE = "42846";
+  public static final String DUPLICATE_FUNCTION = "42723";
+  public static final String INVALID_FUNCTION_DEFINITION = "42P13";
+  public static final String TRIGGERED_DATA_CHANGE_VIOLATION = "27000";
+  public static final String NO_RETURN_STATEMENT = "2F005";
   public static final String UNDEFINED_FUNCTION = "42883";
   public static final String UNDEFINED_TABLE = "42P01";
   public static final String UNDEFINED_PARAMETER = "42P02";

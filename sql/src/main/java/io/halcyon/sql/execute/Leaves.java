@@ -8,6 +8,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
@@ -99,7 +100,12 @@ final class Leaves {
       BoundExpression expression, EvaluationContext context) {
     if (!(expression instanceof BoundExpression.Call call) || !call.function().returnsSet()) {
       List<@Nullable Object[]> one = new ArrayList<>();
-      one.add(new @Nullable Object[] {CompiledExpression.value(expression, context)});
+      Object value = CompiledExpression.value(expression, context);
+      int width = setWidth(expression);
+      one.add(
+          width == 1
+              ? new @Nullable Object[] {value}
+              : value instanceof Row row ? row.values() : new @Nullable Object[width]);
       return one.iterator();
     }
     @Nullable Object[] arguments = new @Nullable Object[call.arguments().size()];

@@ -32,6 +32,9 @@ public record Function(
     List<String> argumentNames,
     List<String> defaults,
     int directArguments) {
+  /// The implementation of all that users have made: their session runs them.
+  public static final String OF_USERS = "user";
+
   /// Returns a function that SQL cannot name, for what the binder makes of other forms.
   ///
   /// @param strict whether it is NULL where an argument is
@@ -82,6 +85,10 @@ public record Function(
     outputs = List.copyOf(outputs);
     argumentNames = List.copyOf(argumentNames);
     defaults = List.copyOf(defaults);
+  }
+
+  public boolean isOfUsers() {
+    return implementation.equals(OF_USERS);
   }
 
   public boolean isAggregate() {

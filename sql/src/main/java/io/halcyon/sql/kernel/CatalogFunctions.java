@@ -10,6 +10,7 @@ import io.halcyon.sql.lexer.Keywords;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SessionServices.Measured;
+import io.halcyon.sql.system.FunctionText;
 import io.halcyon.sql.text.AclText;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -34,9 +35,14 @@ final class CatalogFunctions {
     names(table);
     table.any(
         "pg_type_is_visible", (a, session) -> session.services().typeVisible((Long) of(a[0])));
+    table.oneIn(
+        "pg_function_is_visible",
+        (Long oid, SessionContext session) -> {
+          FunctionText own = FunctionText.of(oid, session);
+          return own == null || own.isVisible();
+        });
     // All that there is of these is in pg_catalog.
-    for (String kind :
-        List.of("function", "operator", "collation", "opclass", "opfamily", "conversion")) {
+    for (String kind : List.of("operator", "collation", "opclass", "opfamily", "conversion")) {
       table.any("pg_" + kind + "_is_visible", (_, _) -> true);
     }
     sizes(table);
@@ -49,11 +55,21 @@ final class CatalogFunctions {
         });
     table.one("pg_size_pretty", CatalogFunctions::pretty);
     table.any("PG_char_to_encoding", (a, _) -> encoding((String) of(a[0])));
-    table.any("pg_get_function_result", (a, _) -> result((Long) of(a[0])));
-    for (String arguments :
-        List.of("pg_get_function_arguments", "pg_get_function_identity_arguments")) {
-      table.any(arguments, (a, _) -> arguments((Long) of(a[0])));
-    }
+    ofFunction(table, "pg_get_function_result", FunctionText::result, CatalogFunctions::result);
+    ofFunction(
+        table,
+        "pg_get_function_arguments",
+        own -> own.arguments(true),
+        CatalogFunctions::arguments);
+    ofFunction(
+        table,
+        "pg_get_function_identity_arguments",
+        own -> own.arguments(false),
+        CatalogFunctions::arguments);
+    ofFunction(table, "pg_get_functiondef", FunctionText::definition, _ -> null);
+    // All bodies are kept as strings.
+    table.any("pg_get_function_sqlbody", (_, _) -> null);
+    table.any("pg_trigger_depth", (_, session) -> session.services().triggerDepth());
     table.any("oidvectortypes", (a, session) -> typeNames((SqlArray) of(a[0]), session));
     table.any(
         "pg_index_column_has_property",
@@ -62,7 +78,12 @@ final class CatalogFunctions {
                 .services()
                 .indexProperty((Long) of(a[0]), (Integer) of(a[1]), (String) of(a[2])));
     for (String name : List.of("pg_get_triggerdef", "pg_get_triggerdef_ext")) {
-      table.any(name, (a, session) -> session.services().triggerDefinition((Long) of(a[0])));
+      table.any(
+          name,
+          (a, session) ->
+              session
+                  .services()
+                  .triggerDefinition((Long) of(a[0]), a.length > 1 && (Boolean) of(a[1])));
     }
     table.any("pg_my_temp_schema", (_, _) -> 0L);
     table.rows("pg_get_keywords", (_, _) -> keywords());
@@ -195,6 +216,19 @@ final class CatalogFunctions {
       case "SQL_ASCII" -> 0;
       default -> -1;
     };
+  }
+
+  private static void ofFunction(
+      KernelTable table,
+      String name,
+      RowFunction.One<FunctionText> own,
+      RowFunction.One<Long> builtIn) {
+    table.oneIn(
+        name,
+        (Long oid, SessionContext session) -> {
+          FunctionText text = FunctionText.of(oid, session);
+          return text == null ? builtIn.apply(oid) : own.apply(text);
+        });
   }
 
   private static @Nullable String result(long oid) {

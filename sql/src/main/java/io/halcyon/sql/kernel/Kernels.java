@@ -3,6 +3,8 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.Carrier;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Finds what a function does: the entrance of the package.
@@ -49,7 +51,7 @@ public final class Kernels {
 
   private Kernels() {}
 
-  /// Returns whether a function is implemented.
+  /// Returns whether a function is built in, and implemented.
   public static boolean has(Function function) {
     return TABLE.has(function.implementation());
   }
@@ -58,6 +60,11 @@ public final class Kernels {
   ///
   /// @throws SqlError if it is not implemented (0A000)
   public static Kernel of(Function function, CallTypes types) {
+    if (function.isOfUsers()) {
+      RowFunction call =
+          (arguments, session) -> session.services().call(function.id(), arguments, null);
+      return new RowKernel(call, function.strict(), types.result().carrier());
+    }
     @Nullable Kernel kernel = TABLE.kernel(function.implementation());
     if (kernel != null) {
       return kernel;
@@ -78,6 +85,10 @@ public final class Kernels {
   ///
   /// @throws SqlError if it is not implemented (0A000)
   public static RowFunction.Rows rows(Function function) {
+    if (function.isOfUsers()) {
+      return (arguments, session) ->
+          (List<?>) Objects.requireNonNull(session.services().call(function.id(), arguments, null));
+    }
     RowFunction.@Nullable Rows rows = TABLE.rows(function.implementation());
     if (rows == null) {
       throw SqlError.unsupported("function " + function.signature());

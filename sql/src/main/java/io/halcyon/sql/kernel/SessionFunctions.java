@@ -92,8 +92,7 @@ final class SessionFunctions {
             "pg_get_partition_constraintdef",
             "pg_get_statisticsobjdef",
             "pg_get_statisticsobjdef_columns",
-            "pg_tablespace_location",
-            "pg_get_functiondef")) {
+            "pg_tablespace_location")) {
       table.any(definition, (_, _) -> null);
     }
     table.any("pg_relation_is_publishable", (_, _) -> false);

@@ -313,7 +313,7 @@ final class ExpressionPrinter {
 
   private void call(Call call) {
     Arguments arguments = call.arguments();
-    out.name(call.function()).raw("(");
+    out.name(out.spelling().function(call.function())).raw("(");
     out.raw(
         switch (arguments.quantifier()) {
           case NONE -> "";

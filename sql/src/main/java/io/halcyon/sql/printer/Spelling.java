@@ -18,6 +18,10 @@ public interface Spelling {
     return name;
   }
 
+  default QualifiedName function(QualifiedName name) {
+    return name;
+  }
+
   /// Returns what stands for a table or view in `FROM`; not asked for queries of a `WITH`.
   default TableRef table(TableRef.Relation relation) {
     return relation;

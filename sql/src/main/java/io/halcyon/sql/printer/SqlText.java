@@ -91,7 +91,9 @@ final class SqlText {
         return false;
       }
     }
-    return !name.isEmpty() && Keywords.of(name) == null;
+    // The rows of a trigger are no keywords where a name may stand.
+    return !name.isEmpty()
+        && (Keywords.of(name) == null || name.equals("old") || name.equals("new"));
   }
 
   /// Prints `before` and a name, if there is one.

@@ -12,11 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the text of a `DO`: blocks, choices and loops here, all else by a {@link StepReader}.
-/// Reads one text.
+/// Reads the text of a `DO` or a function: blocks, choices and loops here, all else by a {@link
+/// StepReader}. Reads one text.
 public final class BlockReader {
   private static final int NESTING_MAX = 100;
 
+  private final Returns returns;
   private final Words words;
   private final StepReader simple;
   private final Deque<Around> around = new ArrayDeque<>();
@@ -25,7 +26,17 @@ public final class BlockReader {
   /// A block or loop that is being read.
   private record Around(@Nullable String label, boolean loop) {}
 
-  private BlockReader(String text) {
+  /// What a `RETURN` is followed by.
+  public enum Returns {
+    /// Nothing: there is no result, or it is in parameters.
+    NOTHING,
+    VALUE,
+    /// Nothing, or `NEXT` or `QUERY`.
+    SET
+  }
+
+  private BlockReader(String text, Returns returns) {
+    this.returns = returns;
     this.words = new Words(text);
     this.simple = new StepReader(words);
   }
@@ -33,8 +44,8 @@ public final class BlockReader {
   /// Reads a block.
   ///
   /// @throws SqlError 42601, or 0A000 for what is not run here
-  public static Step.Block read(String text) {
-    BlockReader reader = new BlockReader(text);
+  public static Step.Block read(String text, Returns returns) {
+    BlockReader reader = new BlockReader(text, returns);
     Step.Block block = reader.block(reader.label());
     var _ = reader.words.accept(";");
     if (!reader.words.atEnd()) {
@@ -135,7 +146,10 @@ public final class BlockReader {
     if (words.accept("case")) {
       return cases();
     }
-    return words.is("exit", "continue", "return") ? jump() : simple.step();
+    if (words.accept("return")) {
+      return words.is("next", "query") ? returnMore() : returnAtLast();
+    }
+    return words.is("exit", "continue") ? jump() : simple.step();
   }
 
   private Step.Branch branch() {
@@ -190,9 +204,7 @@ public final class BlockReader {
     List<List<String>> targets = words.paths();
     words.expect("in");
     if (words.accept("execute")) {
-      String text = words.upTo("using", "loop");
-      List<String> using = words.accept("using") ? words.listUpTo("loop") : List.of();
-      return new Step.OverRows(targets, new Step.Source(text, true, using));
+      return new Step.OverRows(targets, dynamic("loop"));
     }
     boolean reverse = words.accept("reverse");
     String first = words.upTo("..", "loop");
@@ -208,16 +220,40 @@ public final class BlockReader {
     return new Step.Range(targets.getFirst().getFirst(), reverse, first, last, by);
   }
 
+  /// Reads what follows `EXECUTE`, up to a word.
+  private Step.Source dynamic(String end) {
+    String text = words.upTo("using", end);
+    return new Step.Source(text, true, words.accept("using") ? words.listUpTo(end) : List.of());
+  }
+
+  private Step returnAtLast() {
+    if (returns != Returns.VALUE && !words.is(";")) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "RETURN cannot have a parameter in function returning "
+              + (returns == Returns.SET ? "set" : "void"));
+    }
+    return new Step.Return(returns == Returns.VALUE ? words.upTo(";") : null);
+  }
+
+  private Step returnMore() {
+    String word = words.name().toUpperCase(Locale.ROOT);
+    if (returns != Returns.SET) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "cannot use RETURN %s in a non-SETOF function".formatted(word));
+    }
+    if (word.equals("NEXT")) {
+      return new Step.ReturnNext(words.is(";") ? null : words.upTo(";"));
+    }
+    return new Step.ReturnQuery(
+        words.accept("execute")
+            ? dynamic(";")
+            : new Step.Source(words.upTo(";"), false, List.of()));
+  }
+
   private Step jump() {
     Step.Jump.Kind kind = Step.Jump.Kind.valueOf(words.name().toUpperCase(Locale.ROOT));
-    if (kind == Step.Jump.Kind.RETURN) {
-      if (!words.is(";")) {
-        throw new SqlError(
-            SqlState.DATATYPE_MISMATCH,
-            "RETURN cannot have a parameter in function returning void");
-      }
-      return new Step.Jump(kind, null, null);
-    }
     String label = words.is("when", ";") ? null : words.name();
     requireAround(kind == Step.Jump.Kind.CONTINUE, label);
     return new Step.Jump(kind, label, words.accept("when") ? words.upTo(";") : null);

@@ -10,6 +10,7 @@ public final class Conditions {
   private static final Map<String, String> STATES =
       Map.ofEntries(
           Map.entry("duplicate_object", SqlState.DUPLICATE_OBJECT),
+          Map.entry("duplicate_function", SqlState.DUPLICATE_FUNCTION),
           Map.entry("duplicate_table", SqlState.DUPLICATE_TABLE),
           Map.entry("duplicate_column", SqlState.DUPLICATE_COLUMN),
           Map.entry("duplicate_schema", SqlState.DUPLICATE_SCHEMA),

@@ -21,10 +21,12 @@ public sealed interface Step {
   ///
   /// @param shape a query that is not run: its only column has the type, or its columns are the
   ///   fields; null for a `record`, which has those of what is put into it
+  /// @param type as it is written, which may be the name of a table
   /// @param row whether it has fields
   record Declaration(
       String name,
       @Nullable String shape,
+      String type,
       boolean row,
       boolean constant,
       boolean notNull,
@@ -83,7 +85,20 @@ public sealed interface Step {
   /// `FOREACH target IN ARRAY expression`.
   record OverElements(List<String> target, String array) implements Rounds {}
 
-  /// `EXIT`, `CONTINUE` and `RETURN`.
+  /// `RETURN`.
+  ///
+  /// @param expression null if the function's kind wants none
+  record Return(@Nullable String expression) implements Step {}
+
+  /// `RETURN NEXT`.
+  ///
+  /// @param expression null for what the parameters have
+  record ReturnNext(@Nullable String expression) implements Step {}
+
+  /// `RETURN QUERY`.
+  record ReturnQuery(Source source) implements Step {}
+
+  /// `EXIT` and `CONTINUE`; and what a `RETURN` comes to.
   ///
   /// @param label of the loop or block; null for the innermost loop, and with `RETURN`
   /// @param condition null for always

@@ -18,7 +18,8 @@ record StepReader(Words words) {
   Step.Declaration declaration() {
     String name = words.name();
     if (words.is("cursor", "scroll", "no", "alias")) {
-      throw SqlError.unsupported("a cursor or alias in DO").withHint("Use FOR … IN query LOOP.");
+      throw SqlError.unsupported("a cursor or alias in PL/pgSQL")
+          .withHint("Use FOR … IN query LOOP.");
     }
     boolean constant = words.accept("constant");
     String type = words.upTo("%", "not", ":=", "=", "default", ";");
@@ -36,7 +37,7 @@ record StepReader(Words words) {
       words.expect("null");
     }
     String initial = words.accept(":=", "=", "default") ? words.upTo(";") : null;
-    return new Step.Declaration(name, shape, row, constant, notNull, initial);
+    return new Step.Declaration(name, shape, type, row, constant, notNull, initial);
   }
 
   private static String columnOrVariable(List<String> name) {
@@ -53,7 +54,7 @@ record StepReader(Words words) {
       return assignment();
     }
     if (words.is("open", "fetch", "move", "close", "call", "commit", "rollback")) {
-      throw SqlError.unsupported(words.name().toUpperCase(Locale.ROOT) + " in DO");
+      throw SqlError.unsupported(words.name().toUpperCase(Locale.ROOT) + " in PL/pgSQL");
     }
     if (words.accept("raise")) {
       return words.is(";") ? new Step.RaiseAgain() : raise();
@@ -73,7 +74,7 @@ record StepReader(Words words) {
   private Step assignment() {
     List<String> target = words.path();
     if (words.is("[")) {
-      throw SqlError.unsupported("assigning to an element in DO");
+      throw SqlError.unsupported("assigning to an element in PL/pgSQL");
     }
     words.expectAssignment();
     return new Step.Assign(target, words.upTo(";"));

@@ -1,4 +1,4 @@
-/// What stands in `DO` of PL/pgSQL, as far as it is run here: read by {@link
+/// PL/pgSQL, of `DO` and of functions, as far as it is run here: read by {@link
 /// io.halcyon.sql.procedural.BlockReader}, run by the session. It knows no transaction.
 @NullMarked
 package io.halcyon.sql.procedural;

@@ -3,15 +3,18 @@ package io.halcyon.sql.restore;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
@@ -82,11 +85,35 @@ final class Choice {
         sequence(Integer.parseInt(used.group()));
       }
     }
+    for (FunctionDescriptor function : saved.routines().all()) {
+      if (Dependencies.calls(table, function, saved)
+          || table.triggers().stream().anyMatch(each -> each.function() == function.id())) {
+        function(table, function);
+      }
+    }
     for (Descriptor object : saved.all()) {
       if (object instanceof SequenceDescriptor sequence && sequence.ownerTable() == table.id()) {
         sequence(sequence.id());
       }
     }
+  }
+
+  /// What its body needs nobody can tell, so the cluster must have one.
+  private void function(TableDescriptor table, FunctionDescriptor function) {
+    SchemaDescriptor schema = target.schema(saved.schemaName(function.schema()));
+    List<Integer> types =
+        function.argumentTypes().stream().map(type -> known.getOrDefault(type, type)).toList();
+    FunctionDescriptor there =
+        schema == null ? null : target.routines().find(schema.id(), function.name(), types);
+    if (there == null
+        || there.result() != known.getOrDefault(function.result(), function.result())) {
+      throw new SqlError(
+          SqlState.UNDEFINED_FUNCTION,
+          "%s calls the function %s, which the cluster does not have: make it first"
+              .formatted(
+                  named(table.schema(), table.name()), named(function.schema(), function.name())));
+    }
+    known.put(function.id(), there.id());
   }
 
   private void schema(int id) {
@@ -284,6 +311,7 @@ final class Choice {
     if (object instanceof TableDescriptor table) {
       ids.addAll(table.indexes().stream().map(IndexDescriptor::id).toList());
       ids.addAll(table.checks().stream().map(CheckDescriptor::id).toList());
+      ids.addAll(table.triggers().stream().map(TriggerDescriptor::id).toList());
       ids.addAll(table.foreignKeys().stream().map(ForeignKeyDescriptor::id).toList());
     }
     return ids;

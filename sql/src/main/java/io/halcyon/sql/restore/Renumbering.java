@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -52,7 +53,7 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
       case SequenceDescriptor sequence -> sequence(sequence);
       case TableDescriptor table -> table(table);
       // Of a whole catalog only, whose objects keep their ids.
-      case ViewDescriptor _, RoleDescriptor _, DatabaseDescriptor _ -> object;
+      case ViewDescriptor _, FunctionDescriptor _, RoleDescriptor _, DatabaseDescriptor _ -> object;
     };
   }
 
@@ -114,7 +115,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.nextColumn(),
         old.nextIndex(),
         old.comment(),
-        old.materialized());
+        old.materialized(),
+        old.triggers().stream().map(trigger -> trigger.renumbered(this::id)).toList());
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {

@@ -3,6 +3,7 @@ package io.halcyon.sql.role;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -152,6 +153,7 @@ public final class Authority {
       case DatabaseDescriptor database -> "database " + database.name();
       case SchemaDescriptor schema -> "schema " + schema.name();
       case OwnType type -> "type " + type.name();
+      case FunctionDescriptor function -> "function " + function.name();
       case RoleDescriptor other -> "role " + other.name();
     };
   }

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -118,20 +119,16 @@ public final class ChangeGuard {
     return switch (object) {
       case Relation relation -> relation.schema();
       case OwnType type -> type.schema();
+      case FunctionDescriptor function -> function.schema();
       default -> 0;
     };
   }
 
   private static void requireMaking(Authority authority, Descriptor made, Set<Integer> others) {
-    switch (made) {
-      case Relation relation when !others.contains(relation.schema()) ->
-          authority.require(Privilege.CREATE, relation.schema());
-      case OwnType type when !others.contains(type.schema()) ->
-          authority.require(Privilege.CREATE, type.schema());
-      case SchemaDescriptor schema -> authority.require(Privilege.CREATE, schema.database());
-      default -> {
-        // In a schema that the same statement has made.
-      }
+    // A schema that the same statement has made is its user's.
+    int place = made instanceof SchemaDescriptor schema ? schema.database() : place(made);
+    if (!others.contains(place)) {
+      authority.require(Privilege.CREATE, place);
     }
   }
 

@@ -9,6 +9,7 @@ import io.halcyon.sql.bind.Catalog;
 import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -213,6 +214,14 @@ public final class ReadingGuard implements Catalog {
 
   @Override
   public List<io.halcyon.sql.function.Function> functions(List<String> name) {
+    List<FunctionDescriptor> own = catalog.ownFunctions(name);
+    if (!own.isEmpty()) {
+      int schema = own.getFirst().schema();
+      authority.require(Privilege.USAGE, schema);
+      uses.add(
+          new TableUse(
+              Privilege.EXECUTE, catalog.snapshot().schemaName(schema) + "." + name.getLast()));
+    }
     return catalog.functions(name);
   }
 

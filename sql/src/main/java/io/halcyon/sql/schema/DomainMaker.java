@@ -147,6 +147,7 @@ final class DomainMaker {
                   schema.session())
               .condition(condition);
       Texts.requireNoSubquery(bound, "check constraint");
+      Soundness.requireNoCalls(List.of(bound));
     } catch (SqlError e) {
       throw e.nowhere();
     }

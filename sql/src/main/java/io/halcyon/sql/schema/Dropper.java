@@ -10,6 +10,7 @@ import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
@@ -67,13 +68,18 @@ final class Dropper {
     return "DROP OWNED";
   }
 
-  /// Removes the relations and types among some objects, which may depend on each other.
+  /// Removes the relations, functions and types among some objects, which may depend on each other.
   private void removeAll(List<Descriptor> objects, boolean cascade, Position at) {
     Set<Integer> together = new HashSet<>();
     objects.forEach(object -> together.add(object.id()));
     for (Descriptor object : objects) {
       if (schema.snapshot().find(object.id()) instanceof Relation relation) {
         remove(relation, cascade, together);
+      }
+    }
+    for (Descriptor object : objects) {
+      if (schema.snapshot().find(object.id()) instanceof FunctionDescriptor function) {
+        new FunctionEditor(schema).remove(function, cascade);
       }
     }
     // A domain is younger than what it is over.
@@ -119,6 +125,12 @@ final class Dropper {
   /// @param together relations that are removed in the same statement
   void remove(Relation relation, boolean cascade, Set<Integer> together) {
     List<String> dependents = cascade ? new ArrayList<>() : viewsOf(relation, together);
+    dependents.addAll(
+        new FunctionEditor(schema)
+            .removeWith(
+                each -> each.rowsOf() == relation.id() && !together.contains(each.id()),
+                relation.described(),
+                cascade));
     for (Descriptor other : List.copyOf(schema.snapshot().all())) {
       switch (other) {
         case Relation view
@@ -159,7 +171,7 @@ final class Dropper {
     remove(dependent, true, together);
   }
 
-  private static void requireNone(List<String> dependents, String of) {
+  static void requireNone(List<String> dependents, String of) {
     if (!dependents.isEmpty()) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -219,13 +231,15 @@ final class Dropper {
     requireNone(keysTo(table, key -> key.index() == index.number(), needed, cascade), part);
   }
 
-  /// Removes the foreign keys that refer to a column, and the views that read it, because it goes.
+  /// Removes the foreign keys that refer to a column, and the views and triggers that read it,
+  /// because it goes.
   ///
   /// @throws SqlError 2BP01 if there are any, unless `cascade`
   void removeUsesOf(TableDescriptor table, ColumnDescriptor column, boolean cascade) {
     String part = "column %s of table %s".formatted(column.name(), table.name());
     List<String> dependents =
         keysTo(table, key -> key.referenced().contains(column.id()), part, cascade);
+    dependents.addAll(new TriggerMaker(schema).removeWith(table, column, part, cascade));
     for (Relation view : new ViewsOf(schema, table).reading(column)) {
       if (!cascade) {
         dependents.add(view.described() + " depends on " + part);
@@ -308,6 +322,8 @@ final class Dropper {
         schema.snapshot().all().stream()
             .filter(other ->
                 (other instanceof Relation relation && relation.schema() == found.id())
+                    || (other instanceof FunctionDescriptor function
+                        && function.schema() == found.id())
                     || (other instanceof OwnType type && type.schema() == found.id()))
             .toList();
     if (!inside.isEmpty() && !cascade) {
@@ -319,7 +335,12 @@ final class Dropper {
     for (Descriptor object : inside) {
       if (!(object instanceof SequenceDescriptor sequence && sequence.ownerTable() != 0)) {
         schema.cascadesTo(
-            object instanceof Relation relation ? relation.described() : "type " + object.name());
+            switch (object) {
+              case Relation relation -> relation.described();
+              case FunctionDescriptor function ->
+                  "function " + schema.snapshot().routines().described(function);
+              default -> "type " + object.name();
+            });
       }
     }
     removeAll(inside, true, at);

@@ -22,6 +22,9 @@ final class OwnerChanger {
 
   String alter(ObjectStatement.SetOwner set) {
     ObjectKind kind = set.object().kind();
+    if (kind == ObjectKind.DATABASE) {
+      return new DatabaseMaker(schema).give(set);
+    }
     switch (set.object()) {
       case ObjectRef.Named(_, ObjectKind named, QualifiedName name)
           when named == ObjectKind.SCHEMA -> {
@@ -37,6 +40,8 @@ final class OwnerChanger {
               || named == ObjectKind.MATERIALIZED_VIEW
               || named == ObjectKind.SEQUENCE ->
           give(name, set.owner());
+      case ObjectRef of when FunctionEditor.edits(kind) ->
+          give(new FunctionEditor(schema).find(of), set.owner());
       case ObjectRef of when TypeEditor.edits(kind) ->
           give(new TypeEditor(schema).find(of), set.owner());
       default ->

@@ -218,6 +218,9 @@ final class Renamer {
       throw noSchema(move.schema());
     }
     requirePermanent(place.id());
+    if (FunctionEditor.edits(move.object().kind())) {
+      return new FunctionEditor(schema).move(move.object(), place, null);
+    }
     if (TypeEditor.edits(move.object().kind())) {
       return new TypeEditor(schema).move(move, place);
     }

@@ -8,10 +8,10 @@ import io.halcyon.sql.ast.Persistence;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleSpec;
 import io.halcyon.sql.ast.RoleStatement;
+import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
-import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -22,14 +22,12 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.ChangeGuard;
 import io.halcyon.sql.role.Owners;
-import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.role.RoleChanges;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.Skips;
@@ -175,36 +173,27 @@ public final class Schema {
           case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->
               new DomainMaker(this).alter(alter);
           case TableStatement.AlterTable alter -> new TableAlterer(this).alter(alter);
-          case TableStatement.CreateView create -> createView(create);
+          case TableStatement.CreateView create -> new ViewMaker(this).create(create);
           case TableStatement.CreateSequence create -> new SequenceMaker(this).create(create);
           case TableStatement.AlterSequence alter -> new SequenceMaker(this).alter(alter);
+          case RoutineStatement.CreateFunction create -> new FunctionMaker(this, create).run();
+          case RoutineStatement.AlterFunction alter -> new FunctionEditor(this).alter(alter);
+          case RoutineStatement.CreateTrigger create -> new TriggerMaker(this).create(create);
           case ObjectStatement.CreateDatabase create ->
               new DatabaseMaker(this).create(create, implicit);
           case ObjectStatement.AlterDatabase alter -> new DatabaseMaker(this).alter(alter);
           case ObjectStatement.DropDatabase drop -> new DatabaseMaker(this).drop(drop, implicit);
-          case ObjectStatement.Rename rename when rename.object().kind() == ObjectKind.DATABASE ->
-              new DatabaseMaker(this).rename(rename);
-          case ObjectStatement.SetOwner set when set.object().kind() == ObjectKind.DATABASE ->
-              new DatabaseMaker(this).give(set);
-          case ObjectStatement.Comment comment
-              when comment.target().kind() == ObjectKind.DATABASE ->
-              new DatabaseMaker(this).comment(comment);
           case ObjectStatement.CreateSchema create -> createSchema(create);
           case ObjectStatement.CreateDomain create -> new DomainMaker(this).create(create);
           case ObjectStatement.CreateType create -> new EnumMaker(this).create(create);
           case ObjectStatement.AddEnumValue add -> new EnumMaker(this).add(add);
           case ObjectStatement.RenameEnumValue rename -> new EnumMaker(this).rename(rename);
           case ObjectStatement.CreateExtension create -> new Extensions(this).create(create);
-          case ObjectStatement.Drop drop when drop.kind() == ObjectKind.EXTENSION ->
-              new Extensions(this).drop(drop);
-          case ObjectStatement.Comment comment
-              when comment.target().kind() == ObjectKind.EXTENSION ->
-              new Extensions(this).comment(comment);
-          case ObjectStatement.Drop drop -> new Dropper(this).drop(drop);
-          case ObjectStatement.Rename rename -> new Renamer(this).rename(rename);
+          case ObjectStatement.Drop drop -> drop(drop);
+          case ObjectStatement.Rename rename -> rename(rename);
           case ObjectStatement.SetSchema move -> new Renamer(this).move(move);
           case ObjectStatement.SetOwner set -> new OwnerChanger(this).alter(set);
-          case ObjectStatement.Comment comment -> new Renamer(this).comment(comment);
+          case ObjectStatement.Comment comment -> comment(comment);
           case DataStatement.Truncate truncate -> new Dropper(this).truncate(truncate);
           case MaintenanceStatement.Vacuum vacuum -> maintain(vacuum);
           default ->
@@ -228,6 +217,35 @@ public final class Schema {
     new Soundness(this).requireSince(before);
     RowWork work = plan == null ? null : plan.work(snapshot());
     return new Changed(tag, work == null || work.isNone() ? null : work);
+  }
+
+  private String drop(ObjectStatement.Drop drop) {
+    return switch (drop.kind()) {
+      case EXTENSION -> new Extensions(this).drop(drop);
+      case FUNCTION, ROUTINE -> new FunctionEditor(this).drop(drop);
+      case TRIGGER -> new TriggerMaker(this).drop(drop);
+      default -> new Dropper(this).drop(drop);
+    };
+  }
+
+  private String rename(ObjectStatement.Rename rename) {
+    return switch (rename.object().kind()) {
+      case DATABASE -> new DatabaseMaker(this).rename(rename);
+      case FUNCTION, ROUTINE ->
+          new FunctionEditor(this).move(rename.object(), null, rename.newName());
+      case TRIGGER -> new TriggerMaker(this).rename(rename);
+      default -> new Renamer(this).rename(rename);
+    };
+  }
+
+  private String comment(ObjectStatement.Comment comment) {
+    return switch (comment.target().kind()) {
+      case DATABASE -> new DatabaseMaker(this).comment(comment);
+      case EXTENSION -> new Extensions(this).comment(comment);
+      case FUNCTION, ROUTINE -> new FunctionEditor(this).comment(comment);
+      case TRIGGER -> new TriggerMaker(this).comment(comment);
+      default -> new Renamer(this).comment(comment);
+    };
   }
 
   /// What `VACUUM` is for is done all the time, without being asked; that the table is there is all
@@ -360,57 +378,6 @@ public final class Schema {
           .withDetail("The prefix \"pg_\" is reserved for system schemas.");
     }
     return snapshot().schema(name) == null && !SystemTables.byName().containsKey(name);
-  }
-
-  private String createView(TableStatement.CreateView create) {
-    if (create.recursive()
-        || create.checkOption() != TableStatement.CheckOption.NONE
-        || !create.options().isEmpty()) {
-      throw SqlError.unsupported("CREATE VIEW with options", create.at());
-    }
-    if (create.query().changesRows()) {
-      throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "views must not contain data-modifying statements in WITH");
-    }
-    Relation there = view().find(create.name().parts());
-    if (create.orReplace() && there != null && !(there instanceof ViewDescriptor)) {
-      throw new SqlError(
-          SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a view".formatted(there.name()));
-    }
-    ViewDescriptor replaced =
-        create.orReplace() && there instanceof ViewDescriptor view ? view : null;
-    SchemaDescriptor schema =
-        replaced == null
-            ? place(create.name(), create.persistence(), false)
-            : (SchemaDescriptor) snapshot().find(replaced.schema());
-    ReadingGuard read = new ReadingGuard(view(), session);
-    List<OutputColumn> columns = QueryBinder.bind(create.query(), read, session).columns();
-    List<String> names = names(columns, create.columns());
-    if (read.readsTemporary()) {
-      throw SqlError.unsupported("a view of a temporary table", create.at());
-    }
-    if (schema == null) {
-      throw new IllegalStateException("no schema");
-    }
-    if (replaced != null) {
-      new Soundness(this).requireReplaceable(replaced, names, columns, read.relations());
-    }
-    transaction
-        .edit()
-        .put(
-            new ViewDescriptor(
-                replaced == null ? newId() : replaced.id(),
-                schema.id(),
-                create.name().last(),
-                names,
-                columns.stream().map(column -> column.type().declaredOid()).toList(),
-                columns.stream().map(OutputColumn::modifier).toList(),
-                Texts.of(create.query(), view()),
-                read.relations(),
-                read.names(),
-                null));
-    return "CREATE VIEW";
   }
 
   /// Returns the names of the columns of a relation that is made of a query.

@@ -1,14 +1,17 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -35,7 +38,14 @@ record Soundness(Schema schema) {
     boolean all = before.all().stream().anyMatch(old -> concernsAll(old, after.find(old.id())));
     for (Descriptor now : after.all()) {
       Descriptor old = before.find(now.id());
-      SqlError broken = all || !now.equals(old) ? problem(now, after) : null;
+      boolean changed = all || !now.equals(old);
+      SqlError broken = changed ? problem(now, after) : null;
+      if (changed
+          && broken == null
+          && !after.routines().isEmpty()
+          && now instanceof TableDescriptor table) {
+        requireNoCalls(layout(table, after).invariants());
+      }
       if (broken != null && (old == null || problem(old, before) == null)) {
         throw new SqlError(
                 SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
@@ -47,11 +57,13 @@ record Soundness(Schema schema) {
     }
   }
 
-  /// Any text may name a type, also with its schema, and any view that groups may rest on a primary
-  /// key.
+  /// Any text may name a type or a function, also with its schema, and any view that groups may
+  /// rest on a primary key.
   private static boolean concernsAll(Descriptor old, @Nullable Descriptor now) {
     return switch (old) {
       case OwnType _ -> !old.equals(now);
+      case FunctionDescriptor was ->
+          now instanceof FunctionDescriptor is && !was.parameters().equals(is.parameters());
       case SchemaDescriptor was -> now != null && !was.name().equals(now.name());
       case TableDescriptor was when now instanceof TableDescriptor is ->
           was.hasPrimaryKey() && was.primary().id() != is.primary().id();
@@ -60,12 +72,9 @@ record Soundness(Schema schema) {
   }
 
   private @Nullable SqlError problem(Descriptor object, CatalogSnapshot catalog) {
-    SessionContext session = SessionContext.FOR_TEXTS;
-    CatalogView names = new CatalogView(catalog, session.searchPath(), SystemTables.byName());
     try {
       if (object instanceof TableDescriptor table) {
-        RelationDescriptor relation = table.relation(catalog.schemaName(table.schema()));
-        var _ = TableLayout.of(table, RowExpressions.over(names, session, relation), session);
+        var _ = layout(table, catalog);
       }
       if (object instanceof Relation view && view.query() != null) {
         var _ = bind(view, catalog);
@@ -73,6 +82,22 @@ record Soundness(Schema schema) {
       return null;
     } catch (SqlError e) {
       return e;
+    }
+  }
+
+  /// Returns the layout of a table as any router would make it.
+  static TableLayout layout(TableDescriptor table, CatalogSnapshot catalog) {
+    SessionContext session = SessionContext.FOR_TEXTS;
+    CatalogView names = new CatalogView(catalog, session.searchPath(), SystemTables.byName());
+    RelationDescriptor relation = table.relation(catalog.schemaName(table.schema()));
+    return TableLayout.of(table, RowExpressions.over(names, session, relation), session);
+  }
+
+  /// A function can be replaced, and what is stored would not follow; nor can jobs call one.
+  static void requireNoCalls(List<? extends @Nullable BoundExpression> invariants) {
+    if (!UserCalls.in(invariants).isEmpty()) {
+      throw SqlError.unsupported("a user's function in a check, an index or a generated column")
+          .withHint("Write its expression there, or have a trigger call it.");
     }
   }
 

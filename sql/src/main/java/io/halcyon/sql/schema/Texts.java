@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.error.SqlError;
@@ -36,8 +37,8 @@ import java.util.regex.Pattern;
 
 /// Expressions and queries as the catalog keeps them: as text, which is bound again by every router
 /// and for every session. So what it means must not depend on the settings of who has written it:
-/// users' types are named with their schema, sequences by their OIDs, and dates and times as they
-/// are read everywhere. Stateless.
+/// users' types and functions are named with their schema, sequences by their OIDs, and dates and
+/// times as they are read everywhere. Stateless.
 final class Texts {
   private static final Pattern NAMED_SEQUENCE =
       Pattern.compile(
@@ -71,6 +72,17 @@ final class Texts {
   /// @throws SqlError 0A000 if it has a query, which would be run with nobody's rights checked
   static String of(Expression written, BoundExpression bound, CatalogView view) {
     requireNoSubquery(bound, "a default or check constraint");
+    return of(written, bound, view, 1);
+  }
+
+  /// Returns the text of a trigger's condition, whose columns say whether they are `old` or `new`.
+  static String ofTrigger(Expression written, BoundExpression bound, CatalogView view) {
+    requireNoSubquery(bound, "trigger WHEN condition");
+    return of(written, bound, view, 2);
+  }
+
+  /// @param kept how many parts of a column's name are
+  private static String of(Expression written, BoundExpression bound, CatalogView view, int kept) {
     Map<Integer, BoundExpression.Constant> constants = constants(bound);
     String text =
         print(
@@ -92,7 +104,12 @@ final class Texts {
               @Override
               public List<String> column(List<String> parts) {
                 // The table may get another name.
-                return parts.size() < 2 ? parts : List.of(parts.getLast());
+                return parts.subList(Math.max(0, parts.size() - kept), parts.size());
+              }
+
+              @Override
+              public QualifiedName function(QualifiedName name) {
+                return functionWithSchema(name, view);
               }
             });
     return NAMED_SEQUENCE
@@ -121,6 +138,11 @@ final class Texts {
           public QualifiedName type(QualifiedName name) {
             return withSchema(name, view);
           }
+
+          @Override
+          public QualifiedName function(QualifiedName name) {
+            return functionWithSchema(name, view);
+          }
         });
   }
 
@@ -137,6 +159,14 @@ final class Texts {
         ? name
         : new QualifiedName(
             name.at(), List.of(view.snapshot().schemaName(own.schema()), own.name()));
+  }
+
+  private static QualifiedName functionWithSchema(QualifiedName name, CatalogView view) {
+    List<FunctionDescriptor> own = view.ownFunctions(name.parts());
+    return own.isEmpty()
+        ? name
+        : new QualifiedName(
+            name.at(), List.of(view.snapshot().schemaName(own.getFirst().schema()), name.last()));
   }
 
   private static boolean isTime(SqlType type) {
@@ -193,7 +223,10 @@ final class Texts {
         new Spelling() {
           @Override
           public List<String> column(List<String> parts) {
-            return !parts.isEmpty() && parts.getLast().equals(name) ? List.of(newName) : parts;
+            if (parts.isEmpty() || !parts.getLast().equals(name)) {
+              return parts;
+            }
+            return parts.size() == 1 ? List.of(newName) : List.of(parts.getFirst(), newName);
           }
         });
   }

@@ -4,25 +4,35 @@ import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.function.UnaryOperator;
 
-/// `ALTER TABLE … DISABLE TRIGGER` and `ENABLE TRIGGER`. The only triggers here are those that
-/// PostgreSQL would have for foreign keys, one on either side; fixtures of tests and `pg_restore`
-/// switch them off to write rows in any order. Nothing is checked when they are switched on again.
+/// `ALTER TABLE … DISABLE TRIGGER` and `ENABLE TRIGGER`. `ALL` includes those that PostgreSQL would
+/// have for foreign keys, one on either side; fixtures of tests and `pg_restore` switch them off to
+/// write rows in any order. Nothing is checked when they are switched on again.
 record TriggerSwitch(Schema schema) {
   void turn(TableDescriptor table, AlterAction.Simple action) {
     QualifiedName name = action.name();
-    if (name != null) {
-      throw new SqlError(
-              SqlState.UNDEFINED_OBJECT,
-              "trigger \"%s\" for table \"%s\" does not exist".formatted(name.last(), table.name()))
-          .withHint("Those of foreign keys are switched together, by TRIGGER ALL.");
+    if (name != null && table.trigger(name.last()) == null) {
+      throw TriggerMaker.missing(name.last(), table);
+    }
+    if (!action.action().matches("(EN|DIS)ABLE TRIGGER.*")) {
+      throw SqlError.unsupported(action.action(), action.at());
+    }
+    boolean off = action.action().startsWith("DISABLE");
+    for (TriggerDescriptor each : table.triggers()) {
+      if (name == null || name.last().equals(each.name())) {
+        schema.put(
+            schema
+                .snapshot()
+                .table(table.id())
+                .replacing(each, each.with(each.name(), !off, each.comment())));
+      }
     }
     if (action.action().endsWith("ALL")) {
-      boolean off = action.action().startsWith("DISABLE");
-      change(table, key -> key.disabled(off, key.parentDisabled()));
+      change(schema.snapshot().table(table.id()), key -> key.disabled(off, key.parentDisabled()));
       for (TableDescriptor child : schema.snapshot().referring(table.id())) {
         change(
             child, key -> key.table() == table.id() ? key.disabled(key.childDisabled(), off) : key);

@@ -81,10 +81,13 @@ final class TypeEditor {
   ///
   /// @param cascade whether the columns, views and domains that are of it go, too
   void remove(OwnType type, boolean cascade, Position at) {
+    List<String> dependents =
+        new FunctionEditor(schema)
+            .removeWith(each -> each.has(type), "type " + type.name(), cascade);
     if (cascade) {
       removeDependents(type, at);
     }
-    List<String> dependents = dependents(type);
+    dependents.addAll(dependents(type));
     if (!dependents.isEmpty()) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,

@@ -20,20 +20,29 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Row;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Has the engine work out the expressions and run the SQL of a `DO`, and puts what they give into
-/// its variables. Each is bound whenever it is run, with the variables as constants. Owned by the
-/// session's thread.
+/// Has the engine work out the expressions and run the SQL of a `DO` or a function, and puts what
+/// they give into its variables. Each is bound whenever it is run, with the variables as constants.
+/// Owned by the session's thread.
 final class BlockQueries {
   private final SqlSession session;
-  private final Client client;
+  private final @Nullable Client client;
   private final Variables variables;
+  private final Map<String, List<Statement>> parsed;
 
-  BlockQueries(SqlSession session, Client client, Variables variables) {
+  /// @param client is told of notices after each statement; null to leave that to the one around
+  /// @param parsed where the texts of the body are kept once they have been read
+  BlockQueries(
+      SqlSession session,
+      @Nullable Client client,
+      Variables variables,
+      Map<String, List<Statement>> parsed) {
     this.session = session;
     this.client = client;
     this.variables = variables;
+    this.parsed = parsed;
   }
 
   /// A value with its type.
@@ -57,8 +66,20 @@ final class BlockQueries {
     return session.engine().prepare(only(query), List.of(), session.context(variables)).columns();
   }
 
-  private static Statement only(String sql) {
-    List<Statement> statements = Scripts.parse(sql).statements();
+  /// Returns the statements of a text that stands in the body.
+  List<Statement> statements(String sql) {
+    return parsed.computeIfAbsent(sql, _ -> Scripts.parse(sql).statements());
+  }
+
+  private List<Statement> statements(Step.Source source) {
+    return source.dynamic() ? Scripts.parse(sql(source)).statements() : statements(source.text());
+  }
+
+  private Statement only(String sql) {
+    return only(statements(sql));
+  }
+
+  private static Statement only(List<Statement> statements) {
     if (statements.size() != 1) {
       throw new SqlError(
           SqlState.INVALID_CURSOR_DEFINITION, "cannot open multi-query plan as cursor");
@@ -68,6 +89,9 @@ final class BlockQueries {
 
   /// Returns the value of an expression, which may go on as a select list does.
   Typed value(String expression) {
+    if (variables.named(expression) instanceof Variables.Single variable) {
+      return variable.typed();
+    }
     Result result = run(only("SELECT " + expression), List.of(), true);
     if (result.columns().size() != 1) {
       throw new SqlError(
@@ -96,10 +120,10 @@ final class BlockQueries {
 
   /// Runs SQL to its end; of several statements the last counts.
   Result run(Step.Source source) {
-    String sql = sql(source);
+    List<Statement> statements = statements(source);
     List<Typed> using = source.using().stream().map(this::value).toList();
     Result result = Result.NONE;
-    for (Statement statement : Scripts.parse(sql).statements()) {
+    for (Statement statement : statements) {
       result = run(statement, using, !source.dynamic());
     }
     return result;
@@ -107,12 +131,12 @@ final class BlockQueries {
 
   /// Opens the rows of a query.
   Rows open(Step.Source source) {
-    Statement query = only(sql(source));
+    Statement query = only(statements(source));
     return open(query, source.using().stream().map(this::value).toList(), !source.dynamic());
   }
 
   private String sql(Step.Source source) {
-    String sql = source.dynamic() ? text(source.text()) : source.text();
+    String sql = text(source.text());
     if (sql == null) {
       throw new SqlError(
           SqlState.NULL_VALUE_NOT_ALLOWED, "query string argument of EXECUTE is null");
@@ -120,7 +144,7 @@ final class BlockQueries {
     return sql;
   }
 
-  private Result run(Statement statement, List<Typed> using, boolean withVariables) {
+  Result run(Statement statement, List<Typed> using, boolean withVariables) {
     if (statement instanceof SessionStatement.Set
         || statement instanceof SessionStatement.Reset
         || statement instanceof SessionStatement.SetConstraints
@@ -134,7 +158,9 @@ final class BlockQueries {
       for (Batch batch = first; batch != null; batch = rows.next()) {
         count += batch.size();
       }
-      session.tellNotices(client);
+      if (client != null) {
+        session.tellNotices(client);
+      }
       String tag = rows.tag(count);
       String last = tag.substring(tag.lastIndexOf(' ') + 1);
       long told = last.matches("[0-9]+") ? Long.parseLong(last) : -1;
@@ -143,9 +169,9 @@ final class BlockQueries {
     }
   }
 
-  private Rows open(Statement statement, List<Typed> using, boolean withVariables) {
+  Rows open(Statement statement, List<Typed> using, boolean withVariables) {
     if (OwnStatements.isOne(statement)) {
-      throw SqlError.unsupported("this statement in DO");
+      throw SqlError.unsupported("this statement in DO or a function");
     }
     // What is kept in the catalog as text must not depend on them.
     boolean lasting = statement instanceof TableStatement.CreateTableAs as && as.materializedView();
@@ -193,7 +219,10 @@ final class BlockQueries {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a record variable");
     }
-    Row row = value == null ? Row.anonymous(List.of(), new Object[0]) : (Row) value;
+    if (!(value instanceof Row row)) {
+      variables.setNull(target);
+      return;
+    }
     List<OutputColumn> columns = new ArrayList<>();
     for (int i = 0; i < row.types().size(); i++) {
       columns.add(new OutputColumn(row.names().get(i), row.types().get(i), -1));
@@ -223,7 +252,7 @@ final class BlockQueries {
 
   /// Converts as for storing, or else by way of text: `exec_cast_value` of PostgreSQL's
   /// `pl_exec.c`.
-  private @Nullable Object converted(Typed given, SqlType type, int modifier) {
+  @Nullable Object converted(Typed given, SqlType type, int modifier) {
     SqlType plain = type.declaredAs(null);
     SessionContext context = session.context();
     Object value = given.value();
@@ -245,5 +274,13 @@ final class BlockQueries {
             context -> String.valueOf(context.services().typeName(type.declaredOid(), -1)));
     Result result = run(only("SELECT $1::" + name), List.of(given), false);
     return cell(result.columns(), result.first(), 0, 0).value();
+  }
+
+  SqlSession session() {
+    return session;
+  }
+
+  Variables variables() {
+    return variables;
   }
 }

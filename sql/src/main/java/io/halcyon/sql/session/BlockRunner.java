@@ -11,7 +11,10 @@ import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.procedural.Step.Jump;
 import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.Types;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a block of PL/pgSQL in the transaction under way. What runs steps returns the {@link Jump}
@@ -20,23 +23,31 @@ final class BlockRunner {
   private static final String OPERAND = "case operand";
 
   private final SqlSession session;
-  private final Client client;
   private final MemoryBudget memory;
   private final Variables variables;
   private final BlockQueries queries;
   private final BlockErrors errors;
+  private final BiConsumer<String, SqlError> notices;
+  private final @Nullable FunctionResult result;
   private final Variables.Single found =
       new Variables.Single(new OutputColumn("found", Types.BOOL, -1));
   private long rowCount;
   private long savepoints;
 
-  private BlockRunner(SqlSession session, Client client, MemoryBudget memory) {
-    this.session = session;
-    this.client = client;
+  /// @param notices takes what is raised and is no error, with its severity
+  /// @param result null for a `DO`
+  BlockRunner(
+      BlockQueries queries,
+      MemoryBudget memory,
+      BiConsumer<String, SqlError> notices,
+      @Nullable FunctionResult result) {
+    this.session = queries.session();
     this.memory = memory;
-    this.variables = new Variables(memory);
-    this.queries = new BlockQueries(session, client, variables);
+    this.variables = queries.variables();
+    this.queries = queries;
     this.errors = new BlockErrors(queries);
+    this.notices = notices;
+    this.result = result;
   }
 
   static void run(RoutineStatement.Do statement, SqlSession session, Client client) {
@@ -48,18 +59,23 @@ final class BlockRunner {
     if (code == null) {
       throw new SqlError(SqlState.SYNTAX_ERROR, "no inline code specified", statement.at());
     }
-    Step.Block block = BlockReader.read(code);
+    Step.Block block = BlockReader.read(code, BlockReader.Returns.NOTHING);
     session.beginImplicit();
     try (MemoryBudget memory = session.engine().memory()) {
-      new BlockRunner(session, client, memory).outermost(block);
+      BlockQueries queries =
+          new BlockQueries(session, client, new Variables(memory, false), new HashMap<>());
+      BiConsumer<String, SqlError> notices =
+          (level, notice) -> session.settings().notice(client, level, notice);
+      var _ = new BlockRunner(queries, memory, notices, null).outermost(block);
     } catch (SqlError e) {
       // Its position would be one in a text that the client has not sent.
       throw e.nowhere();
     }
   }
 
-  private void outermost(Step.Block block) {
-    var _ =
+  /// Returns whether it has ended with a `RETURN`.
+  boolean outermost(Step.Block block) {
+    Jump jump =
         variables.<@Nullable Jump>within(
             null,
             () -> {
@@ -67,6 +83,7 @@ final class BlockRunner {
               variables.set(found, false);
               return block(block);
             });
+    return jump != null;
   }
 
   private @Nullable Jump block(Step.Block block) {
@@ -82,10 +99,34 @@ final class BlockRunner {
 
   private void declare(Step.Declaration declaration) {
     String shape = declaration.shape();
-    List<OutputColumn> columns = shape == null ? null : queries.columns(shape);
+    List<OutputColumn> columns;
+    boolean isRow = declaration.row();
+    try {
+      columns = shape == null ? null : queries.columns(shape);
+    } catch (SqlError noType) {
+      columns = columnsOfTable(declaration.type(), noType);
+      isRow = true;
+    }
+    declare(declaration, columns, isRow);
+  }
+
+  /// Tables are no types here, but for this.
+  private List<OutputColumn> columnsOfTable(String name, SqlError noType) {
+    if (!noType.sqlState().equals(SqlState.UNDEFINED_OBJECT)) {
+      throw noType;
+    }
+    try {
+      return queries.columns("TABLE " + name);
+    } catch (SqlError noTable) {
+      throw noTable.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE) ? noTable : noType;
+    }
+  }
+
+  private void declare(
+      Step.Declaration declaration, @Nullable List<OutputColumn> columns, boolean isRow) {
     String initial = declaration.initial();
     Typed value = initial == null ? new Typed(Types.TEXT, null) : queries.value(initial);
-    if (columns == null || declaration.row()) {
+    if (columns == null || isRow) {
       Variables.Composite row = new Variables.Composite(columns);
       variables.declare(declaration.name(), row);
       if (initial != null) {
@@ -155,6 +196,17 @@ final class BlockRunner {
       case Jump jump -> {
         return jump.condition() == null || queries.holds(jump.condition()) ? jump : null;
       }
+      case Step.Return(String expression) -> {
+        if (expression != null) {
+          Objects.requireNonNull(result).add(expression);
+        }
+        return new Jump(Jump.Kind.RETURN, null, null);
+      }
+      case Step.ReturnNext(String expression) -> Objects.requireNonNull(result).addNext(expression);
+      case Step.ReturnQuery(var source) -> {
+        rowCount = Objects.requireNonNull(result).addAll(queries.open(source), true);
+        variables.set(found, rowCount > 0);
+      }
       case Step.Assign(var target, String expression) ->
           queries.assign(variables.target(target), queries.value(expression));
       case Step.Sql sql -> sql(sql);
@@ -197,34 +249,34 @@ final class BlockRunner {
 
   private void sql(Step.Sql sql) {
     boolean dynamic = sql.source().dynamic();
-    BlockQueries.Result result = queries.run(sql.source());
-    counted(result, !dynamic);
+    BlockQueries.Result done = queries.run(sql.source());
+    counted(done, !dynamic);
     if (sql.into().isEmpty()) {
-      if (result.returnsRows() && !dynamic) {
+      if (done.returnsRows() && !dynamic) {
         throw new SqlError(SqlState.SYNTAX_ERROR, "query has no destination for result data")
             .withHint("If you want to discard the results of a SELECT, use PERFORM instead.");
       }
       return;
     }
-    if (!result.returnsRows()) {
+    if (!done.returnsRows()) {
       throw new SqlError(SqlState.SYNTAX_ERROR, "INTO used with a command that cannot return data");
     }
-    if (result.count() == 0 && sql.strict()) {
+    if (done.count() == 0 && sql.strict()) {
       throw new SqlError(SqlState.NO_DATA_FOUND, "query returned no rows");
     }
-    if (result.count() > 1 && (sql.strict() || (result.changes() && !dynamic))) {
+    if (done.count() > 1 && (sql.strict() || (done.changes() && !dynamic))) {
       SqlError error = new SqlError(SqlState.TOO_MANY_ROWS, "query returned more than one row");
       throw dynamic
           ? error
           : error.withHint("Make sure the query returns a single row, or use LIMIT 1.");
     }
-    queries.assign(sql.into(), result.columns(), result.first(), 0);
+    queries.assign(sql.into(), done.columns(), done.first(), 0);
   }
 
-  private void counted(BlockQueries.Result result, boolean tellsFound) {
-    rowCount = Math.max(0, result.count());
-    if (tellsFound && result.count() >= 0) {
-      variables.set(found, result.count() > 0);
+  private void counted(BlockQueries.Result done, boolean tellsFound) {
+    rowCount = Math.max(0, done.count());
+    if (tellsFound && done.count() >= 0) {
+      variables.set(found, done.count() > 0);
     }
   }
 
@@ -233,7 +285,7 @@ final class BlockRunner {
     if (raise.level().equals("EXCEPTION")) {
       throw raised;
     }
-    session.settings().notice(client, raise.level(), raised);
+    notices.accept(raise.level(), raised);
   }
 
   private @Nullable Jump loop(Step.Loop loop) {

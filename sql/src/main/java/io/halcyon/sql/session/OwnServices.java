@@ -2,6 +2,8 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.error.SqlError;
 import java.util.Collections;
@@ -35,6 +37,17 @@ final class OwnServices implements SessionServices {
   @Override
   public @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
     return variables == null ? null : variables.value(name, required, at);
+  }
+
+  @Override
+  public @Nullable Object run(
+      Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+    return FunctionRunner.run(session, notices, routine, arguments, firing);
+  }
+
+  @Override
+  public @Nullable CatalogView seen() {
+    return engine.names().seen();
   }
 
   @Override

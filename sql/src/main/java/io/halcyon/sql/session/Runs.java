@@ -50,6 +50,7 @@ final class Runs {
         boolean again =
             repeatable && !rows.isSending() && attempt < RETRIES && LOST.contains(e.sqlState());
         if (!again) {
+          session.tellNotices(client);
           throw e;
         }
         session.startsAgain();

@@ -2,7 +2,9 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.JobReport;
+import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.role.SessionRights;
 import io.halcyon.sql.statistics.TableStatistics;
@@ -140,7 +142,9 @@ public interface SessionServices {
   }
 
   /// Returns the statement that would make a trigger; null if there is none.
-  default @Nullable String triggerDefinition(long oid) {
+  ///
+  /// @param brief whether the schema of its table is left out if the search path has it
+  default @Nullable String triggerDefinition(long oid, boolean brief) {
     return null;
   }
 
@@ -255,6 +259,32 @@ public interface SessionServices {
   ///
   /// @param required whether the name can mean nothing else: then a missing field is an error
   default @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return null;
+  }
+
+  /// Calls a function that a user has made, within the statement under way.
+  ///
+  /// @param firing null unless a trigger calls it
+  /// @return its value; a `Row` for several columns; for a set a list, with an array for several
+  ///   columns; for a trigger the values of the row to go on with, or null
+  default @Nullable Object call(
+      int function, @Nullable Object[] arguments, @Nullable Firing firing) {
+    throw SqlError.unsupported("a user's function outside of a session");
+  }
+
+  /// Runs the body of a function that is {@linkplain #call called}.
+  default @Nullable Object run(
+      Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+    throw SqlError.unsupported("a user's function outside of a session");
+  }
+
+  /// Returns how many triggers are running, one within the other.
+  default int triggerDepth() {
+    return 0;
+  }
+
+  /// Returns the catalog as the last statement saw it; null if there is none.
+  default @Nullable CatalogView seen() {
     return null;
   }
 

@@ -28,7 +28,7 @@ final class SessionStatements {
   private final @Nullable Client client;
   private boolean within;
 
-  /// @param client null if only the columns of results are wanted
+  /// @param client null if only the columns of results are wanted, and within a function
   SessionStatements(SqlSession session, @Nullable Client client) {
     this.session = session;
     this.client = client;
@@ -44,7 +44,8 @@ final class SessionStatements {
     }
   }
 
-  /// Runs one that returns no rows as a part of a `DO`, whose transaction counts as a block.
+  /// Runs one that returns no rows as a part of a `DO` or a function, whose transaction counts as a
+  /// block.
   void runWithin(SessionStatement statement) {
     within = true;
     run(statement);
@@ -157,7 +158,11 @@ final class SessionStatements {
       settings.set(name, value);
     }
     if (value != null && SettingValues.isWish(name)) {
-      settings.notice(client(), "NOTICE", SettingValues.noEffect(name));
+      if (client == null) {
+        session.context().services().notice(SettingValues.noEffect(name));
+      } else {
+        settings.notice(client, "NOTICE", SettingValues.noEffect(name));
+      }
     }
     done("SET");
   }

@@ -7,21 +7,28 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The variables of a `DO` that can be seen at the moment, and the memory for their values. Owned
-/// by the session's thread.
+/// The variables of a `DO` or a function that can be seen at the moment, and the memory for their
+/// values. Owned by the session's thread.
 final class Variables {
+  private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
+
   private final MemoryBudget memory;
+  private final boolean yieldToColumns;
   private final Deque<Level> levels = new ArrayDeque<>();
 
   /// Those of one block or loop.
@@ -36,9 +43,14 @@ final class Variables {
     boolean constant;
     boolean notNull;
     private @Nullable Object value;
+    private @Nullable Composite owner;
 
     Single(OutputColumn column) {
       this.column = column;
+    }
+
+    Typed typed() {
+      return new Typed(column.type(), value);
     }
   }
 
@@ -50,13 +62,39 @@ final class Variables {
     // Null as long as it has not had any.
     private @Nullable List<Single> fields;
 
+    // Whether it is NULL itself, as OLD is for an INSERT; its fields are so, too, then.
+    private boolean absent;
+
     Composite(@Nullable List<OutputColumn> columns) {
       this.fixed = columns != null;
-      this.fields = columns == null ? null : columns.stream().map(Single::new).toList();
+      if (columns != null) {
+        shape(columns);
+      }
+    }
+
+    private void shape(List<OutputColumn> columns) {
+      fields = columns.stream().map(Single::new).toList();
+      fields.forEach(field -> field.owner = this);
+    }
+
+    /// Returns whether its fields are just some columns.
+    boolean has(List<OutputColumn> columns) {
+      return fixed
+          && Objects.requireNonNull(fields).stream()
+              .map(field -> field.column)
+              .toList()
+              .equals(columns);
+    }
+
+    /// Returns the values of its fields; null if it is NULL.
+    @Nullable Object @Nullable [] values() {
+      return fields == null || absent ? null : fields.stream().map(field -> field.value).toArray();
     }
   }
 
-  Variables(MemoryBudget memory) {
+  /// @param yieldToColumns whether a name that is a column's means that, as in a function in SQL
+  Variables(MemoryBudget memory, boolean yieldToColumns) {
+    this.yieldToColumns = yieldToColumns;
     this.memory = memory;
   }
 
@@ -92,13 +130,40 @@ final class Variables {
       memory.release(-more);
     }
     variable.value = value;
+    if (variable.owner != null) {
+      variable.owner.absent = false;
+    }
+  }
+
+  /// Declares a row with values that are of its columns' types; null for NULL.
+  Composite declare(String name, List<OutputColumn> columns, @Nullable Object @Nullable [] values) {
+    Composite row = new Composite(columns);
+    declare(name, row);
+    for (int i = 0; values != null && i < values.length; i++) {
+      set(Objects.requireNonNull(row.fields).get(i), values[i]);
+    }
+    row.absent = values == null;
+    return row;
+  }
+
+  /// Makes a row NULL.
+  void setNull(Composite row) {
+    clear(row);
+    row.absent = true;
+  }
+
+  /// Returns the variable that an expression is nothing but the name of; null if it is more.
+  @Nullable Variable named(String expression) {
+    return PLAIN_NAME.matcher(expression).matches()
+        ? find(List.of(expression.toLowerCase(Locale.ROOT)), false)
+        : null;
   }
 
   /// Returns the fields that are to take a row of some columns.
   List<Single> fieldsFor(Composite variable, List<OutputColumn> columns) {
     if (!variable.fixed) {
       clear(variable);
-      variable.fields = columns.stream().map(Single::new).toList();
+      variable.shape(columns);
     }
     return Objects.requireNonNull(variable.fields);
   }
@@ -126,11 +191,18 @@ final class Variables {
 
   /// See {@link SessionServices#variable}.
   @Nullable BoundExpression value(List<String> name, boolean required, Position at) {
-    return switch (find(name, required)) {
+    return switch (yieldToColumns && !required ? null : find(name, required)) {
       case null -> null;
       case Single single -> constant(single, at);
       case Composite row when row.fields == null ->
           new BoundExpression.Constant(at, Types.RECORD, -1, null);
+      case Composite row when row.absent -> {
+        List<TypeDetails.Field> fields =
+            Objects.requireNonNull(row.fields).stream()
+                .map(field -> new TypeDetails.Field(field.column.name(), field.column.type()))
+                .toList();
+        yield new BoundExpression.Constant(at, Types.RECORD.withFields(fields), -1, null);
+      }
       case Composite row -> {
         List<Single> fields = Objects.requireNonNull(row.fields);
         yield new BoundExpression.RowConstructor(

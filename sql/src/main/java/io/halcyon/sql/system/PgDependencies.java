@@ -2,9 +2,11 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
@@ -18,6 +20,7 @@ import java.util.List;
 /// `pg_rewrite`, by way of which views depend on what they read. Stateless.
 final class PgDependencies {
   private static final long TYPES = 1247;
+  private static final long FUNCTIONS = 1255;
   private static final long CLASSES = 1259;
   private static final long DEFAULTS = 2604;
   private static final long CONSTRAINTS = 2606;
@@ -67,6 +70,7 @@ final class PgDependencies {
         }
         case SequenceDescriptor sequence -> ofSequence(rows, sequence, catalog);
         case DomainDescriptor domain -> ofDomain(rows, domain, catalog);
+        case FunctionDescriptor function -> ofFunction(rows, function, catalog);
         default -> {
           // Nothing more has to be there before it.
         }
@@ -138,6 +142,31 @@ final class PgDependencies {
     if (domain.defaultText() != null) {
       ExpressionTexts.sequences(domain.defaultText())
           .forEach(id -> add(rows, own, relation(id), "n"));
+    }
+  }
+
+  /// Dumps have functions before tables and views, unless they say otherwise.
+  private static void ofFunction(
+      SystemRows rows, FunctionDescriptor function, CatalogSnapshot catalog) {
+    Address own = new Address(FUNCTIONS, function.id());
+    add(rows, own, new Address(SCHEMAS, function.schema()), "n");
+    if (function.rowsOf() != 0) {
+      add(rows, own, relation(function.rowsOf()), "n");
+    }
+    for (Descriptor other : catalog.all()) {
+      if (other instanceof OwnType type && function.has(type)) {
+        add(rows, own, new Address(TYPES, type.id()), "n");
+      } else if (other instanceof Relation caller
+          && caller.id() != function.rowsOf()
+          && Dependencies.calls(other, function, catalog)) {
+        add(
+            rows,
+            caller.query() == null
+                ? relation(caller.id())
+                : new Address(RULES, RULES_FROM + caller.id()),
+            own,
+            "n");
+      }
     }
   }
 

@@ -15,7 +15,6 @@ final class PgEmpty {
           "pg_catalog.pg_foreign_table",
           "pg_catalog.pg_inherits",
           "pg_catalog.pg_init_privs",
-          "pg_catalog.pg_language",
           "pg_catalog.pg_largeobject_metadata",
           "pg_catalog.pg_opclass",
           "pg_catalog.pg_opfamily",
@@ -45,9 +44,7 @@ final class PgEmpty {
           "information_schema.attributes",
           "information_schema.column_column_usage",
           "information_schema.parameters",
-          "information_schema.routines",
           "information_schema.triggered_update_columns",
-          "information_schema.triggers",
           "information_schema.user_defined_types");
 
   private PgEmpty() {}

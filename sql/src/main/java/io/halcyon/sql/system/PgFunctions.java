@@ -1,6 +1,9 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
+import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.function.Function;
@@ -13,11 +16,17 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_proc`, `pg_operator` and `pg_cast`: what is built in, and works. Stateless.
+/// `pg_proc` and its kin, `pg_operator` and `pg_cast`: what users have made, and what is built in
+/// and works. Stateless.
 final class PgFunctions {
   private static final int INTERNAL = 12;
+  private static final int SQL = 14;
+  private static final int PLPGSQL = 13_563;
   private static final int CASTS_FROM = 10_000;
 
   private PgFunctions() {}
@@ -25,6 +34,8 @@ final class PgFunctions {
   static List<SystemTable> tables() {
     return List.of(
         SystemTable.of("pg_catalog.pg_proc", PgFunctions::functions),
+        SystemTable.of("pg_catalog.pg_language", PgFunctions::languages),
+        SystemTable.of("information_schema.routines", PgFunctions::routines),
         SystemTable.of("pg_catalog.pg_operator", PgFunctions::operators),
         SystemTable.of("pg_catalog.pg_cast", PgFunctions::casts));
   }
@@ -40,6 +51,79 @@ final class PgFunctions {
       if (works(function)) {
         function(rows, function);
       }
+    }
+    catalog.routines().all().forEach(function -> own(rows, function, catalog));
+  }
+
+  private static void own(SystemRows rows, FunctionDescriptor function, CatalogSnapshot catalog) {
+    function(rows, catalog.routines().of(function.id()).signature());
+    List<Parameter> all = function.parameters();
+    boolean plain = all.stream().allMatch(each -> each.mode() == Mode.IN);
+    boolean named = all.stream().anyMatch(each -> !each.name().isEmpty());
+    var _ =
+        rows.set("pronamespace", function.schema())
+            .set("proowner", catalog.owner(function.id()).id())
+            .set("prolang", function.language() == FunctionDescriptor.Language.SQL ? SQL : PLPGSQL)
+            .set("procost", 100.0)
+            .set("proparallel", "u")
+            .set("prorettype", function.result())
+            .set("proargtypes", vector(function.argumentTypes()))
+            .set(
+                "proallargtypes",
+                plain
+                    ? null
+                    : SqlArray.of(Types.OID, all.stream().map(each -> (long) each.type()).toList()))
+            .set(
+                "proargmodes",
+                plain
+                    ? null
+                    : SqlArray.of(
+                        Types.CHAR, all.stream().map(each -> letter(each.mode())).toList()))
+            .set(
+                "proargnames",
+                named ? SqlArray.of(Types.TEXT, all.stream().map(Parameter::name).toList()) : null)
+            .set("prosrc", function.body());
+  }
+
+  private static String letter(Mode mode) {
+    return mode == Mode.INOUT ? "b" : mode.name().substring(0, 1).toLowerCase(Locale.ROOT);
+  }
+
+  private static void languages(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    new TreeMap<>(Map.of(INTERNAL, "internal", SQL, "sql", PLPGSQL, "plpgsql"))
+        .forEach((oid, name) ->
+            rows.next()
+                .set("oid", oid)
+                .set("lanname", name)
+                .set("lanowner", PgServer.OWNER)
+                .set("lanispl", oid == PLPGSQL)
+                .set("lanpltrusted", oid != INTERNAL)
+                .all(0, "lanplcallfoid", "laninline", "lanvalidator"));
+  }
+
+  private static void routines(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (FunctionDescriptor function : catalog.routines().all()) {
+      boolean sql = function.language() == FunctionDescriptor.Language.SQL;
+      SqlType result = catalog.type(function.result());
+      boolean made = function.rowsOf() != 0 || result.oid() >= CatalogSnapshot.FIRST_USER_ID;
+      var _ =
+          rows.next()
+              .all(session.database(), "specific_catalog", "routine_catalog")
+              .all(catalog.schemaName(function.schema()), "specific_schema", "routine_schema")
+              .set("specific_name", function.name() + "_" + function.id())
+              .set("routine_name", function.name())
+              .set("routine_type", "FUNCTION")
+              .set(
+                  "data_type",
+                  result.isArray() ? "ARRAY" : made ? "USER-DEFINED" : result.displayName())
+              .set("routine_body", sql ? "SQL" : "EXTERNAL")
+              .set("routine_definition", function.body())
+              .set("external_language", function.language().name())
+              .set(
+                  "is_deterministic",
+                  function.volatility() == Function.Volatility.IMMUTABLE ? "YES" : "NO")
+              .set("is_null_call", function.strict() ? "YES" : "NO")
+              .set("security_type", "INVOKER");
     }
   }
 
@@ -71,7 +155,7 @@ final class PgFunctions {
             .set("pronargs", function.arguments().size())
             .set("pronargdefaults", function.defaults().size())
             .set("prorettype", function.result().oid())
-            .set("proargtypes", argumentTypes(function))
+            .set("proargtypes", vector(function.arguments().stream().map(SqlType::oid).toList()))
             .set("proargnames", names.isEmpty() ? null : SqlArray.of(Types.TEXT, names))
             .set("prosrc", function.implementation())
             .all(false, "prosecdef", "proleakproof");
@@ -85,9 +169,8 @@ final class PgFunctions {
     };
   }
 
-  private static SqlArray argumentTypes(Function function) {
-    @Nullable Object[] types =
-        function.arguments().stream().map(type -> (Object) (long) type.oid()).toArray();
+  private static SqlArray vector(List<Integer> oids) {
+    @Nullable Object[] types = oids.stream().map(Integer::longValue).toArray();
     return types.length == 0
         ? SqlArray.empty(Types.OID)
         : new SqlArray(Types.OID, new int[] {types.length}, new int[] {0}, types);

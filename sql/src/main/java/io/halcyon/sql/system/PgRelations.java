@@ -86,7 +86,7 @@ final class PgRelations {
             .set("relchecks", table.checks().size())
             .set("relhasindex", !SystemTexts.indexesOf(table).isEmpty())
             // What psql takes for the sign that there are foreign keys.
-            .set("relhastriggers", keys);
+            .set("relhastriggers", keys || !table.triggers().isEmpty());
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
       int parts = index.parts().size() + index.include().size();
       relation(rows, index.id(), index.name(), table.schema(), "i", parts);

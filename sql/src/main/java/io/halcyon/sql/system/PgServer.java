@@ -4,6 +4,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
@@ -21,6 +22,7 @@ final class PgServer {
   static final long PG_CATALOG = 11;
   static final long DEFAULT_COLLATION = 100;
   private static final long INFORMATION_SCHEMA = 13_000;
+  private static final long TRIGGERS = 2620;
   static final long TABLESPACE = 1663;
 
   private PgServer() {}
@@ -129,6 +131,9 @@ final class PgServer {
         for (ColumnDescriptor column : table.columns()) {
           comment(rows, table.id(), catalogOf(table), column.id(), column.comment());
         }
+        table
+            .triggers()
+            .forEach(trigger -> comment(rows, trigger.id(), TRIGGERS, 0, trigger.comment()));
         for (IndexDescriptor index : table.indexes()) {
           comment(rows, index.id(), catalogOf(table), 0, index.comment());
         }
@@ -141,6 +146,7 @@ final class PgServer {
     return switch (descriptor) {
       case SchemaDescriptor _ -> 2615;
       case DatabaseDescriptor _ -> 1262;
+      case FunctionDescriptor _ -> 1255;
       case OwnType _ -> 1247;
       case RoleDescriptor _ -> 1260;
       case Relation _ -> 1259;

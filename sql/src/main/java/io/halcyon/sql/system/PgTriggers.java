@@ -1,16 +1,20 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_trigger`: two for each foreign key, where PostgreSQL has four, so that one can see whether
-/// it is enforced. Stateless.
+/// `pg_trigger` and its kin: those of users, and two for each foreign key, where PostgreSQL has
+/// four, so that one can see whether it is enforced. Stateless.
 public final class PgTriggers {
   /// They have OIDs of their own, which nothing else is near to.
   private static final long CHILDREN_FROM = 4L << 29;
@@ -19,6 +23,7 @@ public final class PgTriggers {
 
   // Bits of tgtype.
   private static final int ROW = 1;
+  private static final int BEFORE = 2;
   private static final int INSERT = 4;
   private static final int DELETE = 8;
   private static final int UPDATE = 16;
@@ -48,7 +53,56 @@ public final class PgTriggers {
     return List.of(
         SystemTable.of(
             "pg_catalog.pg_trigger",
-            (catalog, _, rows) -> all(catalog).forEach(trigger -> add(trigger, rows))));
+            (catalog, _, rows) -> {
+              all(catalog).forEach(trigger -> add(trigger, rows));
+              TriggerText.all(catalog).forEach(each -> add(each.table(), each.trigger(), rows));
+            }),
+        SystemTable.of("information_schema.triggers", PgTriggers::standard));
+  }
+
+  private static void add(TableDescriptor table, TriggerDescriptor trigger, SystemRows rows) {
+    int type = (trigger.eachRow() ? ROW : 0) | (trigger.before() ? BEFORE : 0);
+    for (TriggerDescriptor.Event event : trigger.events()) {
+      type |=
+          switch (event) {
+            case INSERT -> INSERT;
+            case DELETE -> DELETE;
+            case UPDATE -> UPDATE;
+          };
+    }
+    var _ =
+        rows.next()
+            .set("oid", trigger.id())
+            .set("tgrelid", table.id())
+            .set("tgname", trigger.name())
+            .set("tgfoid", trigger.function())
+            .set("tgtype", type)
+            .set("tgenabled", trigger.enabled() ? "O" : "D")
+            .set("tgnargs", trigger.arguments().size())
+            .all(false, "tgisinternal", "tgdeferrable", "tginitdeferred")
+            .all(0, "tgparentid", "tgconstrrelid", "tgconstrindid", "tgconstraint");
+  }
+
+  private static void standard(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    CatalogView reader = new CatalogView(catalog, session.searchPath(), Map.of());
+    for (TriggerText text : TriggerText.all(catalog)) {
+      for (TriggerDescriptor.Event event : text.events()) {
+        var _ =
+            rows.next()
+                .all(session.database(), "trigger_catalog", "event_object_catalog")
+                .all(
+                    catalog.schemaName(text.table().schema()),
+                    "trigger_schema",
+                    "event_object_schema")
+                .set("trigger_name", text.trigger().name())
+                .set("event_manipulation", event.name())
+                .set("event_object_table", text.table().name())
+                .set("action_condition", text.condition(reader))
+                .set("action_statement", text.action(reader))
+                .set("action_orientation", text.orientation())
+                .set("action_timing", text.timing());
+      }
+    }
   }
 
   private static List<Trigger> all(CatalogSnapshot catalog) {
@@ -84,7 +138,13 @@ public final class PgTriggers {
 
   /// Returns what a trigger does, in the words of `CREATE TRIGGER` as far as they go; null if there
   /// is none of that OID.
-  public static @Nullable String definition(long oid, List<String> path, CatalogSnapshot catalog) {
+  public static @Nullable String definition(long oid, boolean brief, CatalogView reader) {
+    CatalogSnapshot catalog = reader.snapshot();
+    for (TriggerText text : TriggerText.all(catalog)) {
+      if (text.trigger().id() == oid) {
+        return text.definition(brief, reader);
+      }
+    }
     for (Trigger trigger : all(catalog)) {
       if (trigger.id() == oid) {
         TableDescriptor table = catalog.table(trigger.table());
@@ -92,7 +152,8 @@ public final class PgTriggers {
             .formatted(
                 QuotedName.of(trigger.name()),
                 trigger.onChild() ? "INSERT" : "DELETE",
-                QuotedName.along(path, catalog.schemaName(table.schema()), table.name()),
+                QuotedName.along(
+                    reader.searchPath(), catalog.schemaName(table.schema()), table.name()),
                 QuotedName.of(trigger.key().name()));
       }
     }

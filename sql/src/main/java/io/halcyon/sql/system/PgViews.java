@@ -34,7 +34,7 @@ final class PgViews {
                 .set("tablename", table.name())
                 .set("tableowner", Rights.ownerName(table.id(), catalog, session))
                 .set("hasindexes", !SystemTexts.indexesOf(table).isEmpty())
-                .set("hastriggers", keys)
+                .set("hastriggers", keys || !table.triggers().isEmpty())
                 .all(false, "hasrules", "rowsecurity");
       }
     }

@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
@@ -30,6 +31,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Objects of the catalog as SQL: `pg_get_indexdef` and its kin. Stateless.
@@ -159,11 +161,19 @@ public final class SystemTexts {
   /// @param part number of a column; 0 for the object
   public static @Nullable String comment(
       int oid, String system, int part, CatalogSnapshot catalog) {
+    if (system.equals("pg_trigger")) {
+      return TriggerText.all(catalog).stream()
+          .filter(each -> each.trigger().id() == oid)
+          .flatMap(each -> Stream.ofNullable(each.trigger().comment()))
+          .findAny()
+          .orElse(null);
+    }
     Descriptor found = catalog.find(oid);
     boolean fits =
         switch (system) {
           case "pg_class" -> found == null || found instanceof Relation;
           case "pg_database" -> found instanceof DatabaseDescriptor;
+          case "pg_proc" -> found instanceof FunctionDescriptor;
           case "pg_type" -> found instanceof OwnType;
           case "pg_namespace" -> found instanceof SchemaDescriptor;
           default -> false;

@@ -5,8 +5,12 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.engine.TransactionMode.Isolation;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -16,6 +20,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.EntrySource.Manner;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +48,14 @@ public final class Changes {
   private final Isolation isolation;
   private final HeldWrites writes;
   private final ForeignKeys foreignKeys = new ForeignKeys(this);
-  // What else is to be done about rows that went, when the statement has made its own changes.
-  private final Deque<Runnable> consequences = new ArrayDeque<>();
+  private final Triggers triggers = new Triggers(this);
+  // The statements that wait for a function to return, the innermost first.
+  private final Deque<StatementChanges> interrupted = new ArrayDeque<>();
   private final Map<Integer, TableWriter> writers = new HashMap<>();
   // How many rows of each table were inserted, changed or removed.
   private final Map<Integer, Long> touched = new TreeMap<>();
   private final Set<Integer> outdated = new HashSet<>();
+  private StatementChanges now = new StatementChanges();
   private boolean block;
   private @Nullable EvaluationContext context;
 
@@ -82,7 +90,7 @@ public final class Changes {
     context = newContext;
     writers.clear();
     writes.forget();
-    consequences.clear();
+    now = new StatementChanges();
     foreignKeys.forgetStatement();
   }
 
@@ -107,12 +115,94 @@ public final class Changes {
 
   /// A statement has made its changes.
   public void statementEnded() {
+    statementEnded(() -> {});
+  }
+
+  /// @param settled is run when nothing is left of it but to fire triggers
+  public void statementEnded(Runnable settled) {
     writes.release();
-    for (Runnable due = consequences.poll(); due != null; due = consequences.poll()) {
+    now.held.clear();
+    for (Runnable due = now.consequences.poll(); due != null; due = now.consequences.poll()) {
       seeLatest();
       due.run();
     }
     foreignKeys.statementEnded();
+    settled.run();
+    StatementChanges.drain(now.afterRows);
+    StatementChanges.drain(now.afterStatement);
+  }
+
+  /// Has statements make their changes in the midst of the one under way, as those of a function
+  /// do.
+  ///
+  /// @param beforeWrite is told each table before they write to it; may refuse
+  public <R extends @Nullable Object> R interrupt(IntConsumer beforeWrite, Supplier<R> statements) {
+    StatementChanges outer = now;
+    EvaluationContext outerContext = context;
+    Runnable held = writes.setAside();
+    Runnable checks = foreignKeys.setAside();
+    outer.beforeWrite = beforeWrite;
+    interrupted.push(outer);
+    now = new StatementChanges();
+    try {
+      return statements.get();
+    } finally {
+      now = interrupted.pop();
+      context = outerContext;
+      writers.clear();
+      held.run();
+      checks.run();
+    }
+  }
+
+  /// Rows are about to be written.
+  ///
+  /// @param before as the statement has read them, with their stored values; null for new ones
+  /// @throws SqlError 27000 if a function has changed them since: its change would be lost
+  private void writing(TableDescriptor table, @Nullable Batch before) {
+    if (writes.holding()) {
+      now.held.add(table.id());
+    }
+    if (interrupted.isEmpty() && now.overtaken.isEmpty()) {
+      return;
+    }
+    List<Bytes> keys = new ArrayList<>();
+    if (before != null) {
+      for (byte[] key : keys(table, IndexDescriptor.PRIMARY, before)) {
+        keys.add(new Bytes(Objects.requireNonNull(key)));
+      }
+    }
+    for (int row = 0; before != null && row < keys.size(); row++) {
+      if (now.overtaken.contains(keys.get(row))) {
+        byte[] stored = writes.get(List.of(keys.get(row).array())).getFirst();
+        if (stored == null || !new Bytes(stored).equals(before.columns().getLast().get(row))) {
+          throw new SqlError(
+                  SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
+                  "tuple to be changed was already modified by an operation triggered by the current command")
+              .withHint(
+                  "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to other rows.");
+        }
+      }
+    }
+    for (StatementChanges outer : List.copyOf(interrupted)) {
+      if (outer.held.contains(table.id())) {
+        throw SqlError.unsupported(
+                "a function that changes \"%s\" in the midst of a MERGE, or a statement of several parts, that does"
+                    .formatted(table.name()))
+            .withHint("A trigger may do so AFTER the change.");
+      }
+      outer.beforeWrite.accept(table.id());
+      outer.overtaken.addAll(keys);
+    }
+  }
+
+  /// Returns what makes the changes that statements ask for.
+  public Triggers triggered() {
+    return triggers;
+  }
+
+  StatementChanges now() {
+    return now;
   }
 
   /// Says which constraints wait for the commit, and checks what does not any more.
@@ -186,9 +276,10 @@ public final class Changes {
     foreignKeys.committing();
   }
 
-  /// Inserts rows, as wide as the table.
+  /// Inserts rows, as wide as the table; no trigger fires.
   public void insert(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
+      writing(table, null);
       writer(table).insert(rows);
       count(table, rows);
       foreignKeys.childrenCame(table, null, rows);
@@ -223,8 +314,9 @@ public final class Changes {
   /// Replaces rows.
   ///
   /// @param before with their stored values
-  public void update(TableDescriptor table, Batch before, Batch after) {
+  void update(TableDescriptor table, Batch before, Batch after) {
     if (before.size() > 0) {
+      writing(table, before);
       writer(table).update(before, after);
       count(table, before);
       foreignKeys.childrenCame(table, before, after);
@@ -237,14 +329,15 @@ public final class Changes {
       return;
     }
     // Not at once: the statement may have read rows that this changes, and be yet to write them.
-    consequences.add(() -> foreignKeys.parentsWent(table, before, after));
+    now.consequences.add(() -> foreignKeys.parentsWent(table, before, after));
   }
 
   /// Removes rows.
   ///
   /// @param rows with their stored values
-  public void delete(TableDescriptor table, Batch rows) {
+  void delete(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
+      writing(table, rows);
       writer(table).delete(rows);
       count(table, rows);
       parentsWent(table, rows, null);
@@ -253,14 +346,13 @@ public final class Changes {
 
   /// Sets columns of rows to constants.
   void update(TableDescriptor table, Batch before, Map<Integer, @Nullable Object> set) {
-    TableLayout layout = layouts.apply(table.id());
     List<Vector> columns = new ArrayList<>(before.columns().subList(0, table.columns().size()));
     set.forEach((ordinal, value) ->
         columns.set(
             ordinal,
             Vector.repeat(table.columns().get(ordinal).sqlType().carrier(), value, before.size())));
-    Batch after = Generated.fill(layout, new Batch(before.size(), columns), context());
-    update(table, before, after);
+    triggers.statement(table, Event.UPDATE, set.keySet());
+    var _ = triggers.update(table, before, new Batch(before.size(), columns), set.keySet());
   }
 
   @Nullable Object defaultOf(TableDescriptor table, int ordinal) {
@@ -354,7 +446,7 @@ public final class Changes {
     return tables;
   }
 
-  /// Returns whether the statement under way pays no heed to foreign keys.
+  /// Returns whether the statement under way pays no heed to foreign keys and triggers.
   boolean asReplica() {
     return ReplicationRole.isReplica(context().session());
   }
@@ -373,10 +465,6 @@ public final class Changes {
   }
 
   EvaluationContext context() {
-    EvaluationContext now = context;
-    if (now == null) {
-      throw new IllegalStateException("no statement is under way");
-    }
-    return now;
+    return Objects.requireNonNull(context, "no statement is under way");
   }
 }

@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
@@ -44,7 +45,7 @@ final class ForeignKeys {
 
   private final Changes changes;
   private final Violations violations;
-  private final List<Check> ofStatement = new ArrayList<>();
+  private List<Check> ofStatement = new ArrayList<>();
   private final List<Check> ofTransaction = new ArrayList<>();
   // The parents that were only looked at so far, with the constraints.
   private final Set<List<Object>> unheld = new HashSet<>();
@@ -226,9 +227,14 @@ final class ForeignKeys {
       List<Check> checks, ActionKind action, @Nullable Object @Nullable [] replacement) {
     Check check = checks.getFirst();
     TableDescriptor child = check.child();
+    if (!child.triggers().isEmpty()) {
+      // One of them may keep a row as it is.
+      ofStatement.addAll(checks);
+    }
     for (Batch rows : children(checks)) {
       if (action == ActionKind.CASCADE && replacement == null) {
-        changes.delete(child, rows);
+        changes.triggered().statement(child, Event.DELETE, Set.of());
+        var _ = changes.triggered().delete(child, rows);
         continue;
       }
       Map<Integer, @Nullable Object> set = new LinkedHashMap<>();
@@ -297,6 +303,13 @@ final class ForeignKeys {
     List<Check> due = List.copyOf(ofTransaction);
     ofTransaction.clear();
     make(due);
+  }
+
+  /// Leaves the checks of the statement under way alone until the result is run.
+  Runnable setAside() {
+    List<Check> outer = ofStatement;
+    ofStatement = new ArrayList<>();
+    return () -> ofStatement = outer;
   }
 
   /// Forgets what a statement that has failed would have had checked.

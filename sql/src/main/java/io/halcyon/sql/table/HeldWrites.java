@@ -55,6 +55,13 @@ final class HeldWrites implements EntryWrites {
     }
   }
 
+  /// Holds nothing back until the result is run, and then as before.
+  Runnable setAside() {
+    NavigableMap<byte[], Held> outer = held;
+    held = null;
+    return () -> held = outer;
+  }
+
   /// Forgets what was held back.
   void forget() {
     held = null;

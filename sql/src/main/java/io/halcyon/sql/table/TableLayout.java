@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.session.SessionContext;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One version of a table, made ready for reading and writing: how its entries are stored, and what
@@ -29,6 +31,8 @@ public final class TableLayout {
   private final List<BoundExpression> checks;
   // of columns of domains, by where they are
   private final Map<Integer, List<BoundExpression>> domains;
+  // by the triggers' ids
+  private final Map<Integer, BoundExpression> triggerConditions;
 
   /// An index, with its expressions over the table's columns.
   ///
@@ -46,7 +50,9 @@ public final class TableLayout {
       List<IndexLayout> indexes,
       List<@Nullable BoundExpression> defaults,
       List<BoundExpression> checks,
-      Map<Integer, List<BoundExpression>> domains) {
+      Map<Integer, List<BoundExpression>> domains,
+      Map<Integer, BoundExpression> triggerConditions) {
+    this.triggerConditions = triggerConditions;
     this.domains = domains;
     this.table = table;
     this.indexes = indexes;
@@ -96,7 +102,37 @@ public final class TableLayout {
         domains.put(i, expressions.conditions(type));
       }
     }
-    return new TableLayout(table, List.copyOf(indexes), defaults, checks, Map.copyOf(domains));
+    Map<Integer, BoundExpression> conditions = new HashMap<>();
+    for (TriggerDescriptor trigger : table.triggers()) {
+      String text = trigger.condition();
+      if (text != null) {
+        conditions.put(
+            trigger.id(), expressions.ofTriggers(table.relation("")).condition(parse(text)));
+      }
+    }
+    return new TableLayout(
+        table, List.copyOf(indexes), defaults, checks, Map.copyOf(domains), Map.copyOf(conditions));
+  }
+
+  /// Returns a trigger's `WHEN`, over the old row and the new one; null if it has none.
+  public @Nullable BoundExpression conditionOf(TriggerDescriptor trigger) {
+    return triggerConditions.get(trigger.id());
+  }
+
+  /// Returns all expressions that stored rows and entries are to agree with.
+  public List<BoundExpression> invariants() {
+    List<BoundExpression> all = new ArrayList<>(checks);
+    domains.values().forEach(all::addAll);
+    for (IndexLayout index : indexes) {
+      all.addAll(index.expressions());
+      Stream.ofNullable(index.predicate()).forEach(all::add);
+    }
+    for (int i = 0; i < defaults.size(); i++) {
+      if (table.columns().get(i).generated() == ColumnDescriptor.Generated.STORED) {
+        Stream.ofNullable(defaults.get(i)).forEach(all::add);
+      }
+    }
+    return all;
   }
 
   private static @Nullable BoundExpression defaultOf(

@@ -1,11 +1,14 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.system.FunctionText;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -41,7 +44,7 @@ final class ObjectNames {
           found(session.services().schema(text), SqlState.INVALID_SCHEMA_NAME, "schema", text);
       case "regrole" ->
           found(session.services().role(text, session), SqlState.UNDEFINED_OBJECT, "role", text);
-      case "regproc" -> function(text);
+      case "regproc" -> function(text, session);
       case "regprocedure" -> procedure(text, session);
       default -> throw SqlError.unsupported("a name of type " + type);
     };
@@ -69,20 +72,26 @@ final class ObjectNames {
   }
 
   /// Returns the OID of the only function of a name.
-  private static Long function(String text) {
+  private static Long function(String text, SessionContext session) {
     String name = text.startsWith("pg_catalog.") ? text.substring(11) : text;
     if (name.equals("array_in")) {
       // Nobody can call it; that the type of an array is read by it is how drivers know arrays.
       return ARRAY_IN;
     }
-    List<Function> found = Functions.named(name);
+    List<Integer> found = own(text, session).stream().map(FunctionDescriptor::id).toList();
+    found = found.isEmpty() ? Functions.named(name).stream().map(Function::id).toList() : found;
     if (found.size() == 1) {
-      return (long) found.getFirst().id();
+      return (long) found.getFirst();
     }
     throw found.isEmpty()
         ? new SqlError(SqlState.UNDEFINED_FUNCTION, "function \"" + text + "\" does not exist")
         : new SqlError(
             SqlState.AMBIGUOUS_FUNCTION, "more than one function named \"" + text + "\"");
+  }
+
+  private static List<FunctionDescriptor> own(String name, SessionContext session) {
+    CatalogView seen = session.services().seen();
+    return seen == null ? List.of() : seen.madeFunctions(QuotedName.parts(name.strip()));
   }
 
   /// Returns the OID of the function that `name(types)` means.
@@ -102,6 +111,11 @@ final class ObjectNames {
     String name = QuotedName.parts(parts.group(1).strip()).getLast();
     if (name.equals("array_in") && arguments.equals(ARRAY_IN_ARGUMENTS)) {
       return ARRAY_IN;
+    }
+    for (FunctionDescriptor function : own(parts.group(1), session)) {
+      if (function.argumentTypes().stream().map(Integer::longValue).toList().equals(arguments)) {
+        return (long) function.id();
+      }
     }
     for (Function function : Functions.named(name)) {
       if (function.arguments().stream().map(type -> (long) type.oid()).toList().equals(arguments)) {
@@ -131,8 +145,14 @@ final class ObjectNames {
           case "regtype" -> typeName(oid, session);
           case "regnamespace" -> session.services().schemaName(oid);
           case "regrole" -> roleName(oid, session);
-          case "regproc" -> functionName(oid);
-          case "regprocedure" -> signature(oid);
+          case "regproc" -> {
+            FunctionText own = FunctionText.of(oid, session);
+            yield own == null ? functionName(oid) : own.name();
+          }
+          case "regprocedure" -> {
+            FunctionText own = FunctionText.of(oid, session);
+            yield own == null ? signature(oid) : own.signature();
+          }
           default -> Long.toString(oid);
         };
     return name == null ? (oid == 0 ? "-" : Long.toString(oid)) : name;

@@ -69,6 +69,7 @@ public final class Types {
   public static final SqlType CIDR = named("cidr");
   public static final SqlType RECORD = named("record");
   public static final SqlType VOID = named("void");
+  public static final SqlType TRIGGER = named("trigger");
   public static final SqlType ANY = named("any");
   public static final SqlType ANYARRAY = named("anyarray");
   public static final SqlType ANYELEMENT = named("anyelement");

@@ -57,6 +57,8 @@ final class AnswerCorpus {
           "extensions",
           "rewrites",
           "blocks",
+          "routines",
+          "triggers",
           "cursors",
           "settings",
           "unchecked",

@@ -113,7 +113,7 @@ class NoticesTest {
 
   @Test
   void oneThatFailsLeavesNothingToTheNext() {
-    assertThat(noticesOf("alter table p drop if exists x, drop y")).isEmpty();
+    assertThat(noticesOf("alter table p drop if exists x, drop y")).hasSize(1);
     assertThat(noticesOf("select 1")).isEmpty();
   }
 

@@ -1,0 +1,129 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.function.Function.Volatility;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A function that a user has made (docs/adr/0072). Its body is text, whose names are looked up
+/// whenever it runs.
+///
+/// @param result OID of the type that it returns; that of `record` for several columns
+/// @param rowsOf id of the relation whose columns these are; 0 if they are its parameters
+/// @param reach of the body by itself
+/// @param calls all names that stand before a parenthesis in the body
+public record FunctionDescriptor(
+    int id,
+    int schema,
+    String name,
+    List<Parameter> parameters,
+    int result,
+    int rowsOf,
+    boolean returnsSet,
+    Language language,
+    String body,
+    Volatility volatility,
+    boolean strict,
+    Reach reach,
+    Set<String> calls,
+    @Nullable String comment)
+    implements Descriptor {
+  /// What a body is written in.
+  public enum Language {
+    SQL,
+    PLPGSQL
+  }
+
+  /// What a call may do with tables, at most; in ascending order.
+  public enum Reach {
+    NONE,
+    READS,
+    WRITES;
+
+    public boolean exceeds(Reach other) {
+      return compareTo(other) > 0;
+    }
+
+    public Reach max(Reach other) {
+      return exceeds(other) ? this : other;
+    }
+
+    public Reach min(Reach other) {
+      return exceeds(other) ? other : this;
+    }
+  }
+
+  /// In which direction a parameter goes.
+  public enum Mode {
+    IN,
+    OUT,
+    INOUT,
+    VARIADIC,
+    /// A column of `RETURNS TABLE`.
+    TABLE;
+
+    public boolean takes() {
+      return this != OUT && this != TABLE;
+    }
+
+    public boolean gives() {
+      return this != IN && this != VARIADIC;
+    }
+  }
+
+  /// @param name empty if it has none
+  /// @param type OID, as declared
+  public record Parameter(String name, Mode mode, int type, @Nullable String defaultText) {}
+
+  public FunctionDescriptor {
+    parameters = List.copyOf(parameters);
+    calls = Set.copyOf(calls);
+  }
+
+  /// Returns the types by which it differs from others of its name.
+  public List<Integer> argumentTypes() {
+    return parameters.stream().filter(each -> each.mode().takes()).map(Parameter::type).toList();
+  }
+
+  /// Returns whether it takes or returns a type.
+  public boolean has(OwnType type) {
+    return type.is(result) || parameters.stream().anyMatch(each -> type.is(each.type()));
+  }
+
+  public FunctionDescriptor named(int newSchema, String newName) {
+    return new FunctionDescriptor(
+        id,
+        newSchema,
+        newName,
+        parameters,
+        result,
+        rowsOf,
+        returnsSet,
+        language,
+        body,
+        volatility,
+        strict,
+        reach,
+        calls,
+        comment);
+  }
+
+  public FunctionDescriptor with(
+      Volatility newVolatility, boolean isStrict, @Nullable String newComment) {
+    return new FunctionDescriptor(
+        id,
+        schema,
+        name,
+        parameters,
+        result,
+        rowsOf,
+        returnsSet,
+        language,
+        body,
+        newVolatility,
+        isStrict,
+        reach,
+        calls,
+        newComment);
+  }
+}

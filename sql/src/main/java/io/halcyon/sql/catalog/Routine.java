@@ -1,0 +1,30 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+
+/// A user's function, as it is in one version of the catalog.
+///
+/// @param signature as the binder sees it
+/// @param parameters all of them, with their names and types
+/// @param results its one column or several; those of parameters, if any go out
+/// @param reach with that of all that it may call
+public record Routine(
+    FunctionDescriptor descriptor,
+    Function signature,
+    List<OutputColumn> parameters,
+    List<OutputColumn> results,
+    Reach reach) {
+  /// Returns whether it is one that triggers call.
+  public boolean isForTriggers() {
+    return descriptor.result() == Types.TRIGGER.oid();
+  }
+
+  /// Returns whether it returns what its parameters have in the end.
+  public boolean givesParameters() {
+    return descriptor.parameters().stream().anyMatch(each -> each.mode().gives());
+  }
+}

@@ -1,0 +1,169 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.type.Domain;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The users' functions in one version of the catalog. Thread-safe.
+public final class Routines {
+  private final CatalogSnapshot catalog;
+  private final Map<String, List<FunctionDescriptor>> byName = new HashMap<>();
+  private final Map<Integer, Routine> resolved = new ConcurrentHashMap<>();
+
+  Routines(CatalogSnapshot catalog, Collection<Descriptor> objects) {
+    this.catalog = catalog;
+    for (Descriptor object : objects) {
+      if (object instanceof FunctionDescriptor function) {
+        byName.computeIfAbsent(function.name(), _ -> new ArrayList<>()).add(function);
+      }
+    }
+  }
+
+  public boolean isEmpty() {
+    return byName.isEmpty();
+  }
+
+  /// Returns all of them, by id.
+  public List<FunctionDescriptor> all() {
+    return byName.values().stream()
+        .flatMap(List::stream)
+        .sorted(Comparator.comparingInt(FunctionDescriptor::id))
+        .toList();
+  }
+
+  /// Returns those of a name in a schema.
+  public List<FunctionDescriptor> named(int schema, String name) {
+    return Lists.filter(byName.getOrDefault(name, List.of()), each -> each.schema() == schema);
+  }
+
+  /// Returns the one of a name that takes arguments of some types; null if there is none.
+  public @Nullable FunctionDescriptor find(int schema, String name, List<Integer> types) {
+    return named(schema, name).stream()
+        .filter(each -> each.argumentTypes().equals(types))
+        .findAny()
+        .orElse(null);
+  }
+
+  /// Returns the one of an id.
+  ///
+  /// @throws SqlError 42883 if there is none
+  public Routine of(int id) {
+    if (!(catalog.find(id) instanceof FunctionDescriptor function)) {
+      throw new SqlError(
+          SqlState.UNDEFINED_FUNCTION, "function with OID %d does not exist".formatted(id));
+    }
+    return resolved.computeIfAbsent(id, _ -> resolve(function));
+  }
+
+  /// Returns whether a call of one of some may change tables.
+  public boolean mayWrite(Collection<Integer> ids) {
+    return ids.stream().anyMatch(id -> of(id).reach() == Reach.WRITES);
+  }
+
+  /// Returns how messages name one: `add(integer,integer)`.
+  public String described(FunctionDescriptor function) {
+    return function.argumentTypes().stream()
+        .map(type ->
+            catalog.find(type) instanceof DomainDescriptor domain
+                ? domain.name()
+                : catalog.type(type).toString())
+        .collect(Collectors.joining(",", QuotedName.of(function.name()) + "(", ")"));
+  }
+
+  private Routine resolve(FunctionDescriptor function) {
+    List<OutputColumn> parameters = new ArrayList<>();
+    List<OutputColumn> inputs = new ArrayList<>();
+    List<OutputColumn> outputs = new ArrayList<>();
+    List<String> defaults = new ArrayList<>();
+    SqlType variadic = null;
+    for (FunctionDescriptor.Parameter each : function.parameters()) {
+      OutputColumn column = column(each.name(), each.type());
+      parameters.add(column);
+      if (each.mode().takes()) {
+        inputs.add(column);
+      }
+      if (each.mode().gives()) {
+        outputs.add(
+            each.name().isEmpty() ? column("column" + (outputs.size() + 1), each.type()) : column);
+      }
+      if (each.defaultText() != null) {
+        defaults.add(each.defaultText());
+      }
+      variadic =
+          each.mode() == FunctionDescriptor.Mode.VARIADIC
+              ? Types.elementOf(column.type())
+              : variadic;
+    }
+    if (catalog.find(function.rowsOf()) instanceof Relation relation) {
+      catalog.described(relation).columns().stream()
+          .filter(column -> !column.hidden())
+          .forEach(column ->
+              outputs.add(new OutputColumn(column.name(), column.type(), column.modifier())));
+    }
+    List<OutputColumn> results =
+        outputs.isEmpty() ? List.of(column(function.name(), function.result())) : outputs;
+    Function signature =
+        new Function(
+            function.id(),
+            function.name(),
+            Function.Kind.FUNCTION,
+            Function.OF_USERS,
+            variadic,
+            function.strict(),
+            function.returnsSet(),
+            function.volatility(),
+            results.size() == 1 ? plain(results.getFirst()) : Types.RECORD,
+            Lists.map(inputs, Routines::plain),
+            Lists.map(outputs, each -> new Function.Output(each.name(), plain(each))),
+            Lists.map(inputs, OutputColumn::name),
+            defaults,
+            0);
+    return new Routine(
+        function, signature, List.copyOf(parameters), List.copyOf(results), reach(function));
+  }
+
+  private OutputColumn column(String name, int oid) {
+    SqlType type = catalog.type(oid);
+    Domain domain = type.domain();
+    return new OutputColumn(name, type, domain == null ? -1 : domain.modifier());
+  }
+
+  /// What is of a domain is checked when it is called.
+  private static SqlType plain(OutputColumn column) {
+    return column.type().declaredAs(null);
+  }
+
+  /// Any function of a name that a body has may be meant there.
+  private Reach reach(FunctionDescriptor function) {
+    Reach reach = function.reach();
+    Set<String> seen = new HashSet<>(function.calls());
+    Deque<String> left = new ArrayDeque<>(seen);
+    for (String name = left.poll(); name != null; name = left.poll()) {
+      for (FunctionDescriptor called : byName.getOrDefault(name, List.of())) {
+        reach = reach.max(called.reach());
+        called.calls().stream().filter(seen::add).forEach(left::add);
+      }
+    }
+    return function.volatility() == Function.Volatility.VOLATILE ? reach : reach.min(Reach.READS);
+  }
+}

@@ -1,0 +1,142 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.session.SessionContext;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The statements of a transaction that are running, each within a function that the one before has
+/// called; and what the innermost may do without upsetting the others (docs/adr/0072). Owned by the
+/// session's thread.
+final class Callers {
+  /// The stack must never overflow within the transaction, which shares queues with other threads.
+  private static final int FRAMES_MAX = 3_000;
+
+  private static final int CALLS_UNCOUNTED = 2;
+
+  private final Deque<Caller> running = new ArrayDeque<>();
+
+  /// A statement.
+  static final class Caller {
+    private final Thread thread = Thread.currentThread();
+    private final boolean usesTables;
+    private final Reach allowed;
+    private final SessionContext context;
+    private final OvertakenScans scans;
+    private boolean settled;
+    private @Nullable Routine called;
+
+    /// @param allowed what the functions may do that it calls
+    /// @param context of the session above
+    Caller(boolean usesTables, Reach allowed, SessionContext context, OvertakenScans scans) {
+      this.usesTables = usesTables;
+      this.allowed = allowed;
+      this.context = context;
+      this.scans = scans;
+    }
+
+    SessionContext context() {
+      return context;
+    }
+
+    OvertakenScans scans() {
+      return scans;
+    }
+  }
+
+  /// Has a statement do some of its work.
+  <R extends @Nullable Object> R run(Caller statement, Supplier<R> work) {
+    running.push(statement);
+    try {
+      return work.get();
+    } finally {
+      running.pop();
+    }
+  }
+
+  /// Returns whether a statement that began now would be within a function.
+  boolean inFunction() {
+    return !running.isEmpty() && any(each -> each.called != null);
+  }
+
+  /// Returns whether the snapshot must stay: a statement has read rows that it is yet to write, or
+  /// will read more; or a function has promised to see what its caller sees.
+  boolean holdSnapshot() {
+    return !running.isEmpty()
+        && any(each ->
+            each.called != null
+                && (!isVolatile(each.called) || (each.usesTables && !each.settled)));
+  }
+
+  int triggerDepth() {
+    return (int)
+        running.stream().filter(each -> each.called != null && each.called.isForTriggers()).count();
+  }
+
+  private boolean any(Predicate<Caller> test) {
+    return running.stream().anyMatch(test);
+  }
+
+  private static boolean isVolatile(Routine routine) {
+    return routine.descriptor().volatility() == Function.Volatility.VOLATILE;
+  }
+
+  /// The innermost statement has read and written all its rows.
+  void settled() {
+    running.element().settled = true;
+  }
+
+  /// Requires that a statement may run within the functions that are.
+  void admit(PreparedStatement statement) {
+    if (statement.isQuery() || running.isEmpty()) {
+      return;
+    }
+    if (any(each -> each.called != null && each.called.reach() != Reach.WRITES)) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a statement that changes anything is not allowed in a non-volatile function");
+    }
+    if (!statement.changesRows() && any(each -> each.called != null && each.usesTables)) {
+      throw SqlError.unsupported(
+              "this statement in a trigger, or in a function whose caller uses tables,")
+          .withHint("Call the function by itself: SELECT f().");
+    }
+  }
+
+  /// Has the innermost statement call a function.
+  ///
+  /// @param body runs it, given that statement
+  <R extends @Nullable Object> R call(
+      Routine routine, java.util.function.Function<Caller, R> body) {
+    Caller caller = running.peek();
+    if (caller == null || !caller.thread.equals(Thread.currentThread())) {
+      throw SqlError.unsupported(
+          "a call of function \"%s\" here".formatted(routine.descriptor().name()));
+    }
+    if (routine.reach().exceeds(caller.allowed)) {
+      throw SqlError.unsupported(
+          "a call of function \"%s\", which may %s tables, in this statement"
+              .formatted(
+                  routine.descriptor().name(), routine.reach() == Reach.READS ? "read" : "change"));
+    }
+    if (running.size() > CALLS_UNCOUNTED
+        && StackWalker.getInstance().walk(Stream::count) > FRAMES_MAX) {
+      throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+    }
+    Routine before = caller.called;
+    caller.called = routine;
+    try {
+      return body.apply(caller);
+    } finally {
+      caller.called = before;
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.halcyon.sql.procedural;
+
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.type.Types;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the bodies of functions. Stateless.
+public final class Bodies {
+  private Bodies() {}
+
+  /// Returns the block of a function in PL/pgSQL; null for one in SQL.
+  ///
+  /// @throws SqlError 42601, or 0A000 for what is not run here
+  public static Step.@Nullable Block block(FunctionDescriptor function) {
+    return function.language() == FunctionDescriptor.Language.SQL
+        ? null
+        : BlockReader.read(function.body(), returns(function));
+  }
+
+  public static BlockReader.Returns returns(FunctionDescriptor function) {
+    if (function.returnsSet()) {
+      return BlockReader.Returns.SET;
+    }
+    boolean nothing =
+        function.result() == Types.VOID.oid()
+            || function.parameters().stream().anyMatch(each -> each.mode().gives());
+    return nothing ? BlockReader.Returns.NOTHING : BlockReader.Returns.VALUE;
+  }
+}

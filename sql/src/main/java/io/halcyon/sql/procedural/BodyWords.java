@@ -1,0 +1,60 @@
+package io.halcyon.sql.procedural;
+
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.lexer.Lexer;
+import io.halcyon.sql.lexer.TokenKind;
+import io.halcyon.sql.lexer.TokenList;
+import java.util.HashSet;
+import java.util.Set;
+
+/// What the words of a function's body let on about it, in either language. It errs on the side of
+/// more; and what it has missed is refused when it is tried.
+///
+/// @param calls all names that stand before a parenthesis
+public record BodyWords(Reach reach, Set<String> calls) {
+  private static final Set<String> WRITING =
+      Set.of(
+          "insert",
+          "update",
+          "delete",
+          "merge",
+          "execute",
+          "share",
+          "lock",
+          "truncate",
+          "create",
+          "alter",
+          "drop",
+          "grant",
+          "revoke",
+          "comment",
+          "refresh",
+          "analyze",
+          "reassign");
+
+  public static BodyWords of(String body) {
+    TokenList tokens = Lexer.scan(body);
+    Reach reach = Reach.NONE;
+    Set<String> calls = new HashSet<>();
+    String before = "";
+    for (int i = 0; i + 1 < tokens.count(); i++) {
+      TokenKind kind = tokens.kind(i);
+      String word = kind == TokenKind.KEYWORD || kind == TokenKind.IDENTIFIER ? tokens.text(i) : "";
+      // `NEW.comment` is a column.
+      boolean plain = !before.equals(".");
+      if (plain && WRITING.contains(word)) {
+        reach = Reach.WRITES;
+      } else if (plain
+          && (word.equals("table") || (word.equals("from") && !before.equals("distinct")))) {
+        reach = reach.max(Reach.READS);
+      }
+      if (!word.isEmpty()
+          && tokens.kind(i + 1) == TokenKind.SYMBOL
+          && tokens.text(i + 1).equals("(")) {
+        calls.add(word);
+      }
+      before = kind == TokenKind.SYMBOL ? tokens.text(i) : word;
+    }
+    return new BodyWords(reach, Set.copyOf(calls));
+  }
+}

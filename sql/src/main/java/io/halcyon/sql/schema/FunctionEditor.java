@@ -1,0 +1,263 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.FunctionParameter;
+import io.halcyon.sql.ast.ObjectKind;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.bind.UserCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// `ALTER`, `DROP` and `COMMENT` of functions.
+record FunctionEditor(Schema schema) {
+  static boolean edits(ObjectKind kind) {
+    return kind == ObjectKind.FUNCTION || kind == ObjectKind.ROUTINE;
+  }
+
+  /// Returns the function that a statement speaks of.
+  FunctionDescriptor find(ObjectRef object) {
+    FunctionDescriptor found = lookUp(object);
+    if (found == null) {
+      throw missing(object);
+    }
+    return found;
+  }
+
+  private @Nullable FunctionDescriptor lookUp(ObjectRef object) {
+    if (!(object
+            instanceof ObjectRef.Routine(_, ObjectKind kind, QualifiedName name, var parameters))
+        || !edits(kind)) {
+      throw SqlError.unsupported("this kind of routine", object.at());
+    }
+    List<FunctionDescriptor> named = schema.view().madeFunctions(name.parts());
+    if (parameters == null && named.size() > 1) {
+      throw new SqlError(
+              SqlState.AMBIGUOUS_FUNCTION,
+              "function name \"%s\" is not unique".formatted(name.last()))
+          .withHint("Specify the argument list to select the function unambiguously.");
+    }
+    return named.stream()
+        .filter(each ->
+            parameters == null
+                || each.argumentTypes().equals(Lists.map(types(parameters), SqlType::declaredOid)))
+        .findAny()
+        .orElse(null);
+  }
+
+  private List<SqlType> types(List<FunctionParameter> parameters) {
+    return parameters.stream()
+        .filter(each -> each.mode() != FunctionParameter.Mode.OUT)
+        .map(each -> new TypeBinder(schema.view()).bind(each.type()).type())
+        .toList();
+  }
+
+  private SqlError missing(ObjectRef object) {
+    ObjectRef.Routine routine = (ObjectRef.Routine) object;
+    String name = String.join(".", routine.name().parts());
+    List<FunctionParameter> parameters = routine.parameters();
+    return new SqlError(
+        SqlState.UNDEFINED_FUNCTION,
+        parameters == null
+            ? "could not find a function named \"%s\"".formatted(name)
+            : types(parameters).stream()
+                .map(SqlType::toString)
+                .collect(Collectors.joining(", ", "function " + name + "(", ") does not exist")));
+  }
+
+  /// Puts a function in, new or changed. It must not take the calls that views and defaults make of
+  /// another of its name: they would hand it what its maker may not see.
+  void put(FunctionDescriptor function) {
+    List<FunctionDescriptor> others =
+        Lists.filter(
+            schema.snapshot().routines().named(function.schema(), function.name()),
+            each -> each.id() != function.id());
+    List<List<Descriptor>> before = Lists.map(others, this::callers);
+    schema.transaction().edit().put(function);
+    schema.transaction().catalogChanged();
+    for (int i = 0; i < others.size(); i++) {
+      FunctionDescriptor other = others.get(i);
+      for (Descriptor caller : before.get(i)) {
+        if (bound(caller).contains(function.id()) || !bound(caller).contains(other.id())) {
+          throw SqlError.unsupported(
+              "a function that \"%s\" would call in the place of %s"
+                  .formatted(caller.name(), schema.snapshot().routines().described(other)));
+        }
+      }
+    }
+  }
+
+  /// Returns the views, tables and domains whose texts call a function.
+  private List<Descriptor> callers(FunctionDescriptor function) {
+    CatalogSnapshot catalog = schema.snapshot();
+    boolean only = catalog.routines().named(function.schema(), function.name()).size() == 1;
+    return catalog.all().stream()
+        .filter(each -> Dependencies.calls(each, function, catalog))
+        .filter(each -> only || bound(each).contains(function.id()))
+        .toList();
+  }
+
+  /// Returns the ids of the functions that an object's texts mean by now.
+  private Set<Integer> bound(Descriptor object) {
+    Soundness binder = new Soundness(schema);
+    return switch (object) {
+      case Relation view when view.query() != null ->
+          UserCalls.in(binder.bind(view, schema.snapshot()));
+      case TableDescriptor table -> {
+        TableLayout layout = Soundness.layout(table, schema.snapshot());
+        List<@Nullable BoundExpression> all = new ArrayList<>(layout.defaults());
+        table.triggers().forEach(trigger -> all.add(layout.conditionOf(trigger)));
+        yield UserCalls.in(all);
+      }
+      default -> Set.of();
+    };
+  }
+
+  String alter(RoutineStatement.AlterFunction alter) {
+    FunctionDescriptor function = find(alter.routine());
+    FunctionAttributes said =
+        new FunctionAttributes(
+            schema, alter.attributes(), function.volatility(), function.strict());
+    schema
+        .transaction()
+        .edit()
+        .put(function.with(said.volatility, said.strict, function.comment()));
+    return "ALTER " + alter.routine().kind().words();
+  }
+
+  String comment(ObjectStatement.Comment comment) {
+    FunctionDescriptor function = find(comment.target());
+    schema
+        .transaction()
+        .edit()
+        .put(function.with(function.volatility(), function.strict(), comment.text()));
+    return "COMMENT";
+  }
+
+  /// Gives it another name, or puts it into another schema; null for what stays.
+  String move(ObjectRef object, @Nullable SchemaDescriptor place, @Nullable String name) {
+    FunctionDescriptor old = find(object);
+    FunctionDescriptor moved =
+        old.named(place == null ? old.schema() : place.id(), name == null ? old.name() : name);
+    FunctionDescriptor there =
+        schema.snapshot().routines().find(moved.schema(), moved.name(), moved.argumentTypes());
+    if (there != null && (name != null || there.id() != old.id())) {
+      throw new SqlError(
+          SqlState.DUPLICATE_FUNCTION,
+          "function %s already exists in schema \"%s\""
+              .formatted(
+                  schema.snapshot().routines().described(there),
+                  schema.snapshot().schemaName(there.schema())));
+    }
+    List<Descriptor> callers = callers(old);
+    if (!callers.isEmpty() && !moved.equals(old)) {
+      throw SqlError.unsupported(
+          "renaming function \"%s\", which an expression of \"%s\" names,"
+              .formatted(old.name(), callers.getFirst().name()));
+    }
+    put(moved);
+    return "ALTER " + object.kind().words();
+  }
+
+  String drop(ObjectStatement.Drop drop) {
+    for (ObjectRef object : drop.objects()) {
+      FunctionDescriptor found = lookUp(object);
+      if (found == null) {
+        schema.skipIf(drop.ifExists(), missing(object));
+      } else {
+        remove(found, drop.cascade());
+      }
+    }
+    return "DROP " + drop.kind().words();
+  }
+
+  /// Removes those that return the rows of a relation, or have a type, because that goes; without
+  /// `cascade` it only names them.
+  ///
+  /// @param what goes, in words
+  List<String> removeWith(Predicate<FunctionDescriptor> needing, String what, boolean cascade) {
+    List<String> dependents = new ArrayList<>();
+    for (FunctionDescriptor function : Lists.filter(schema.snapshot().routines().all(), needing)) {
+      String described = "function " + schema.snapshot().routines().described(function);
+      if (!cascade) {
+        dependents.add(described + " depends on " + what);
+      } else if (schema.snapshot().find(function.id()) != null) {
+        schema.cascadesTo(described);
+        remove(function, true);
+      }
+    }
+    return dependents;
+  }
+
+  /// Removes a function.
+  ///
+  /// @param cascade whether the triggers, views and defaults go, too, that call it
+  void remove(FunctionDescriptor function, boolean cascade) {
+    String what = "function " + schema.snapshot().routines().described(function);
+    List<Descriptor> callers = callers(function);
+    List<String> dependents = new ArrayList<>();
+    for (Descriptor object : List.copyOf(schema.snapshot().all())) {
+      boolean calls = callers.contains(object);
+      switch (schema.snapshot().find(object.id())) {
+        case Relation view when calls && view.query() != null && cascade ->
+            new Dropper(schema).cascadeTo(view, Set.of());
+        case Relation view when calls && view.query() != null -> dependents.add(view.described());
+        case TableDescriptor table ->
+            dependents.addAll(removeUses(table, function, calls, cascade));
+        case DomainDescriptor domain when calls -> dependents.add("type " + domain.name());
+        case null, default -> {}
+      }
+    }
+    Dropper.requireNone(Lists.map(dependents, each -> each + " depends on " + what), what);
+    schema.transaction().edit().remove(function.id());
+  }
+
+  /// Returns what would have to be removed of a table; nothing if `cascade` has done it.
+  private List<String> removeUses(
+      TableDescriptor table, FunctionDescriptor function, boolean inTexts, boolean cascade) {
+    Predicate<@Nullable String> calls =
+        text -> inTexts && text != null && Dependencies.calls(text, function, schema.snapshot());
+    List<String> parts = new ArrayList<>();
+    TableDescriptor left = table;
+    for (TriggerDescriptor trigger : table.triggers()) {
+      if (trigger.function() == function.id() || calls.test(trigger.condition())) {
+        parts.add("trigger %s on table %s".formatted(trigger.name(), table.name()));
+        left = left.replacing(trigger, null);
+      }
+    }
+    for (ColumnDescriptor column : table.columns()) {
+      if (calls.test(column.defaultText())) {
+        parts.add("default value for column %s of table %s".formatted(column.name(), table.name()));
+        left = left.changing(column.id(), known -> known.withDefault(null, known.generated()));
+      }
+    }
+    if (!cascade || parts.isEmpty()) {
+      return parts;
+    }
+    parts.forEach(schema::cascadesTo);
+    schema.transaction().edit().put(left.next());
+    return List.of();
+  }
+}

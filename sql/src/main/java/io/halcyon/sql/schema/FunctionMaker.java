@@ -1,0 +1,337 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.FunctionParameter;
+import io.halcyon.sql.ast.Query;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.Catalog;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.bind.UserCalls;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Language;
+import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
+import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Function.Volatility;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.procedural.Bodies;
+import io.halcyon.sql.procedural.BodyWords;
+import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.session.Scripts;
+import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// `CREATE FUNCTION` (docs/adr/0072).
+record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
+  private static final int PARAMETERS_MAX = 100;
+
+  /// @param rowsOf id of the relation whose rows it is; 0 for none
+  private record Result(int type, int rowsOf) {}
+
+  String run() {
+    if (create.procedure()) {
+      throw SqlError.unsupported("CREATE PROCEDURE", create.at())
+          .withHint("Make a function that returns void.");
+    }
+    SchemaDescriptor place = schema.view().schemaForNew(create.name().parts());
+    String name = create.name().last();
+    List<Parameter> parameters = parameters();
+    List<Integer> types =
+        parameters.stream().filter(each -> each.mode().takes()).map(Parameter::type).toList();
+    FunctionDescriptor old = schema.snapshot().routines().find(place.id(), name, types);
+    if (old != null && !create.orReplace()) {
+      throw new SqlError(
+          SqlState.DUPLICATE_FUNCTION,
+          "function \"%s\" already exists with same argument types".formatted(name));
+    }
+    FunctionDescriptor made = described(old, place, parameters);
+    check(made);
+    if (old != null) {
+      requireAlike(old, made);
+    } else if (!Catalog.BUILT_IN.functions(List.of(name)).isEmpty()) {
+      schema.remark(
+          "\"%s\" by itself means the built-in function: call this one as %s"
+              .formatted(name, QuotedName.joined(List.of(place.name(), name))));
+    }
+    new FunctionEditor(schema).put(made);
+    return "CREATE FUNCTION";
+  }
+
+  private FunctionDescriptor described(
+      @Nullable FunctionDescriptor old, SchemaDescriptor place, List<Parameter> parameters) {
+    FunctionAttributes attributes =
+        new FunctionAttributes(schema, create.attributes(), Volatility.VOLATILE, false);
+    String body = body(attributes);
+    BodyWords words = BodyWords.of(body);
+    Result result = result(parameters);
+    TypeName returns = create.returns();
+    return new FunctionDescriptor(
+        old == null ? schema.newId() : old.id(),
+        place.id(),
+        create.name().last(),
+        parameters,
+        result.type(),
+        result.rowsOf(),
+        !create.returnsTable().isEmpty() || (returns != null && returns.setOf()),
+        language(attributes),
+        body,
+        attributes.volatility,
+        attributes.strict,
+        words.reach(),
+        words.calls(),
+        old == null ? null : old.comment());
+  }
+
+  private Language language(FunctionAttributes attributes) {
+    String language =
+        attributes.language == null && create.body() != null ? "sql" : attributes.language;
+    if (create.body() != null && !"sql".equals(language)) {
+      throw invalid("inline SQL function body only valid for language SQL");
+    }
+    return switch (language) {
+      case null -> throw invalid("no language specified");
+      case "sql" -> Language.SQL;
+      case "plpgsql" -> Language.PLPGSQL;
+      default ->
+          throw SqlError.unsupported("language \"%s\"".formatted(language))
+              .withHint("There are sql and plpgsql.");
+    };
+  }
+
+  /// One that is written in SQL itself is kept like any other.
+  private String body(FunctionAttributes attributes) {
+    if ((attributes.body == null) == (create.body() == null)) {
+      throw invalid(
+          create.body() == null
+              ? "no function body specified"
+              : "duplicate function body specified");
+    }
+    return switch (create.body()) {
+      case null -> Objects.requireNonNull(attributes.body);
+      case RoutineStatement.ReturnBody(Expression value) -> "SELECT " + Printer.print(value);
+      case RoutineStatement.AtomicBody(List<Statement> statements) ->
+          statements.stream()
+              .map(each ->
+                  each instanceof RoutineStatement.Return(_, Expression value)
+                      ? "SELECT " + Printer.print(value)
+                      : Printer.print(each))
+              .collect(Collectors.joining(";\n"));
+    };
+  }
+
+  private List<Parameter> parameters() {
+    List<Parameter> all = new ArrayList<>();
+    for (FunctionParameter written : create.parameters()) {
+      Mode mode =
+          written.mode() == FunctionParameter.Mode.DEFAULT
+              ? Mode.IN
+              : Mode.valueOf(written.mode().name());
+      SqlType type = type(written.type());
+      Parameter before =
+          all.stream().filter(each -> each.mode().takes()).reduce((_, last) -> last).orElse(null);
+      if (mode == Mode.VARIADIC && !type.isArray()) {
+        throw invalid("VARIADIC parameter must be an array");
+      }
+      if (mode.takes() && before != null && before.mode() == Mode.VARIADIC) {
+        throw invalid("VARIADIC parameter must be the last input parameter");
+      }
+      if (mode.takes()
+          && before != null
+          && before.defaultText() != null
+          && written.defaultValue() == null) {
+        throw invalid("input parameters after one with a default value must also have defaults");
+      }
+      all.add(
+          new Parameter(
+              Objects.requireNonNullElse(written.name(), ""),
+              mode,
+              type.declaredOid(),
+              defaultOf(written, mode, type)));
+    }
+    if (!create.returnsTable().isEmpty() && Lists.any(all, each -> each.mode().gives())) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR, "OUT and INOUT arguments aren't allowed in TABLE functions");
+    }
+    create
+        .returnsTable()
+        .forEach(column ->
+            all.add(
+                new Parameter(column.name(), Mode.TABLE, type(column.type()).declaredOid(), null)));
+    if (all.size() > PARAMETERS_MAX) {
+      throw new SqlError(
+          SqlState.TOO_MANY_ARGUMENTS,
+          "functions cannot have more than %d arguments".formatted(PARAMETERS_MAX));
+    }
+    return all;
+  }
+
+  private @Nullable String defaultOf(FunctionParameter written, Mode mode, SqlType type) {
+    Expression value = written.defaultValue();
+    if (value == null) {
+      return null;
+    }
+    if (!mode.takes()) {
+      throw invalid("only input parameters can have default values");
+    }
+    RowExpressions expressions = RowExpressions.over(schema.view(), schema.session(), null);
+    BoundExpression bound =
+        expressions.assigned(value, Objects.requireNonNullElse(written.name(), ""), type, -1);
+    // It is bound with each call that leaves it out, and so could be without end.
+    if (!UserCalls.in(List.of(bound)).isEmpty()) {
+      throw SqlError.unsupported("a user's function in the default of a parameter", value.at());
+    }
+    String text = Texts.of(value, bound, schema.view());
+    SqlType own = expressions.bind(value).type();
+    return own.equals(type)
+        ? text
+        : "(%s)::%s".formatted(text, SystemTexts.typeName(type, List.of(), schema.snapshot()));
+  }
+
+  private SqlType type(TypeName name) {
+    if (isRelation(name)) {
+      throw SqlError.unsupported("a row of a table as a parameter", name.at())
+          .withHint("Pass its columns, or to_jsonb() of it.");
+    }
+    SqlType type = new TypeBinder(schema.view()).bind(name).type();
+    if (type.category() == 'P' || type.equals(Types.UNKNOWN)) {
+      throw SqlError.unsupported(
+          "the type %s in the signature of a function".formatted(type), name.at());
+    }
+    return type;
+  }
+
+  private boolean isRelation(TypeName name) {
+    List<String> parts = name.name().parts();
+    return !name.percentType()
+        && schema.view().type(parts) == null
+        && schema.view().find(parts) != null;
+  }
+
+  private Result result(List<Parameter> parameters) {
+    List<Parameter> outputs = Lists.filter(parameters, each -> each.mode().gives());
+    TypeName returns = create.returns();
+    if (!outputs.isEmpty()) {
+      int type = outputs.size() == 1 ? outputs.getFirst().type() : Types.RECORD.oid();
+      if (returns != null
+          && new TypeBinder(schema.view()).bind(returns).type().declaredOid() != type) {
+        throw invalid(
+            "function result type must be %s because of OUT parameters"
+                .formatted(schema.snapshot().type(type)));
+      }
+      return new Result(type, 0);
+    }
+    if (returns == null) {
+      throw invalid("function result type must be specified");
+    }
+    if (isRelation(returns) && returns.arrayBounds().isEmpty()) {
+      Relation relation = Objects.requireNonNull(schema.view().find(returns.name().parts()));
+      if (SchemaDescriptor.isTemporary((Descriptor) relation)) {
+        throw SqlError.unsupported(
+            "a function that returns rows of a temporary table", returns.at());
+      }
+      return new Result(Types.RECORD.oid(), relation.id());
+    }
+    SqlType type = new TypeBinder(schema.view()).bind(returns).type();
+    boolean special = (type.equals(Types.VOID) || type.equals(Types.TRIGGER)) && !returns.setOf();
+    return new Result(special ? type.oid() : type(returns).declaredOid(), 0);
+  }
+
+  /// Only the grammar of the body is checked, and not even that while a dump is restored.
+  private void check(FunctionDescriptor function) {
+    if (function.result() == Types.TRIGGER.oid() && function.language() == Language.SQL) {
+      throw invalid("SQL functions cannot return type trigger");
+    }
+    if (function.result() == Types.TRIGGER.oid() && !function.parameters().isEmpty()) {
+      throw invalid("trigger functions cannot have declared arguments");
+    }
+    Set<String> names = new HashSet<>();
+    for (Parameter each : function.parameters()) {
+      boolean apart = function.language() == Language.SQL && !each.mode().takes();
+      if (!each.name().isEmpty() && !names.add((apart ? "out " : "in ") + each.name())) {
+        throw invalid("parameter name \"%s\" used more than once".formatted(each.name()));
+      }
+    }
+    try {
+      Step.Block block = Bodies.block(function);
+      if (block != null) {
+        BlockGrammar.check(block);
+      } else {
+        requireResult(function, Scripts.parse(function.body()).statements());
+      }
+    } catch (SqlError e) {
+      if (!"off".equals(schema.session().services().setting("check_function_bodies"))) {
+        throw e.nowhere();
+      }
+      schema.remark(
+          "function \"%s\" will fail when it is called: %s"
+              .formatted(function.name(), e.message()));
+    }
+  }
+
+  private static void requireResult(FunctionDescriptor function, List<Statement> statements) {
+    boolean mayGive =
+        !statements.isEmpty()
+            && (statements.getLast() instanceof Query
+                || statements.getLast() instanceof DataStatement);
+    if (!mayGive && function.result() != Types.VOID.oid()) {
+      throw invalid("return type mismatch in function")
+          .withDetail(
+              "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
+    }
+  }
+
+  /// Those who call it have gone by its signature.
+  private static void requireAlike(FunctionDescriptor old, FunctionDescriptor made) {
+    if (old.result() != made.result()
+        || old.rowsOf() != made.rowsOf()
+        || old.returnsSet() != made.returnsSet()
+        || (old.result() == Types.RECORD.oid() && !outputs(old).equals(outputs(made)))) {
+      throw mustDrop("cannot change return type of existing function");
+    }
+    List<Parameter> before = Lists.filter(old.parameters(), each -> each.mode().takes());
+    List<Parameter> now = Lists.filter(made.parameters(), each -> each.mode().takes());
+    for (int i = 0; i < before.size(); i++) {
+      String name = before.get(i).name();
+      if (!name.isEmpty() && !name.equals(now.get(i).name())) {
+        throw mustDrop("cannot change name of input parameter \"%s\"".formatted(name));
+      }
+      if (before.get(i).defaultText() != null && now.get(i).defaultText() == null) {
+        throw mustDrop("cannot remove parameter defaults from existing function");
+      }
+    }
+  }
+
+  private static List<String> outputs(FunctionDescriptor function) {
+    return function.parameters().stream()
+        .filter(each -> each.mode().gives())
+        .map(each -> each.name() + " " + each.type())
+        .toList();
+  }
+
+  private static SqlError mustDrop(String message) {
+    return invalid(message).withHint("Use DROP FUNCTION first.");
+  }
+
+  private static SqlError invalid(String message) {
+    return new SqlError(SqlState.INVALID_FUNCTION_DEFINITION, message);
+  }
+}

@@ -1,0 +1,223 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.ObjectRef;
+import io.halcyon.sql.ast.ObjectStatement;
+import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The statements about triggers (docs/adr/0072).
+record TriggerMaker(Schema schema) {
+  String create(RoutineStatement.CreateTrigger create) {
+    requireSupported(create);
+    TableDescriptor table = schema.table(create.table());
+    TriggerDescriptor old = table.trigger(create.name());
+    if (old != null && !create.orReplace()) {
+      throw taken(create.name(), table);
+    }
+    Set<Event> events = EnumSet.noneOf(Event.class);
+    List<Integer> columns = new ArrayList<>();
+    for (RoutineStatement.TriggerEvent event : create.events()) {
+      events.add(Event.valueOf(event.event()));
+      for (String name : event.columns()) {
+        ColumnDescriptor column = table.column(name);
+        if (column == null) {
+          throw TableAlterer.noColumn(table, name);
+        }
+        columns.add(column.id());
+      }
+    }
+    TriggerDescriptor made =
+        new TriggerDescriptor(
+            old == null ? schema.newId() : old.id(),
+            create.name(),
+            function(create.function()).id(),
+            create.timing().equals("BEFORE"),
+            create.forEachRow(),
+            events,
+            columns,
+            condition(create, events, table),
+            Lists.map(create.arguments(), word -> ((Option.Text) word).text()),
+            true,
+            old == null ? null : old.comment());
+    schema.put(table.replacing(old, made));
+    return "CREATE TRIGGER";
+  }
+
+  private static void requireSupported(RoutineStatement.CreateTrigger create) {
+    Map<String, Boolean> lacking =
+        Map.of(
+            "a constraint trigger", create.constraint(),
+            "a trigger INSTEAD OF a change", create.timing().equals("INSTEAD OF"),
+            "a trigger with transition tables", !create.transitions().isEmpty(),
+            "a trigger of TRUNCATE",
+                Lists.any(create.events(), each -> each.event().equals("TRUNCATE")));
+    new TreeMap<>(lacking)
+        .forEach((what, wanted) -> {
+          if (wanted) {
+            throw SqlError.unsupported(what, create.at());
+          }
+        });
+  }
+
+  private FunctionDescriptor function(QualifiedName name) {
+    String written = String.join(".", name.parts());
+    FunctionDescriptor function =
+        schema.view().madeFunctions(name.parts()).stream()
+            .filter(each -> each.argumentTypes().isEmpty())
+            .findAny()
+            .orElseThrow(() ->
+                new SqlError(
+                    SqlState.UNDEFINED_FUNCTION,
+                    "function %s() does not exist".formatted(written)));
+    schema.authority().require(Privilege.USAGE, function.schema());
+    if (function.result() != Types.TRIGGER.oid()) {
+      throw new SqlError(
+          SqlState.INVALID_OBJECT_DEFINITION,
+          "function %s must return type trigger".formatted(written));
+    }
+    return function;
+  }
+
+  private @Nullable String condition(
+      RoutineStatement.CreateTrigger create, Set<Event> events, TableDescriptor table) {
+    Expression written = create.when();
+    if (written == null) {
+      return null;
+    }
+    BoundExpression bound =
+        RowExpressions.over(schema.view(), schema.session(), null)
+            .ofTriggers(table.relation(""))
+            .condition(written);
+    String text = Texts.ofTrigger(written, bound, schema.view());
+    int width = table.columns().size();
+    for (int column : columnsIn(bound)) {
+      boolean old = column < width;
+      if (!create.forEachRow()) {
+        throw wrong("statement trigger's WHEN condition cannot reference column values");
+      }
+      if (events.contains(old ? Event.INSERT : Event.DELETE)) {
+        throw wrong(
+            old
+                ? "INSERT trigger's WHEN condition cannot reference OLD values"
+                : "DELETE trigger's WHEN condition cannot reference NEW values");
+      }
+      if (!old
+          && create.timing().equals("BEFORE")
+          && table.columns().get(column - width).generated() == ColumnDescriptor.Generated.STORED) {
+        throw wrong("BEFORE trigger's WHEN condition cannot reference NEW generated columns");
+      }
+    }
+    return text;
+  }
+
+  private static Set<Integer> columnsIn(BoundExpression expression) {
+    Set<Integer> found = new TreeSet<>();
+    if (expression instanceof BoundExpression.Column column) {
+      found.add(column.index());
+    }
+    BoundTrees.children(expression).forEach(child -> found.addAll(columnsIn(child)));
+    return found;
+  }
+
+  private static SqlError wrong(String message) {
+    return new SqlError(SqlState.INVALID_OBJECT_DEFINITION, message);
+  }
+
+  private static SqlError taken(String name, TableDescriptor table) {
+    return new SqlError(
+        SqlState.DUPLICATE_OBJECT,
+        "trigger \"%s\" for relation \"%s\" already exists".formatted(name, table.name()));
+  }
+
+  static SqlError missing(String name, TableDescriptor table) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT,
+        "trigger \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
+  }
+
+  String drop(ObjectStatement.Drop drop) {
+    ObjectRef.OnTable named = (ObjectRef.OnTable) drop.objects().getFirst();
+    if (schema.view().find(named.table().parts()) == null) {
+      schema.skipIf(drop.ifExists(), Schema.missing(named.table()));
+    } else if (schema.table(named.table()).trigger(named.name()) == null) {
+      schema.skipIf(drop.ifExists(), missing(named.name(), schema.table(named.table())));
+    } else {
+      change(named, _ -> null);
+    }
+    return "DROP TRIGGER";
+  }
+
+  String rename(ObjectStatement.Rename rename) {
+    ObjectRef.OnTable named = (ObjectRef.OnTable) rename.object();
+    TableDescriptor table = schema.table(named.table());
+    if (table.trigger(rename.newName()) != null) {
+      throw taken(rename.newName(), table);
+    }
+    change(named, old -> old.with(rename.newName(), old.enabled(), old.comment()));
+    return "ALTER TRIGGER";
+  }
+
+  String comment(ObjectStatement.Comment comment) {
+    change(
+        (ObjectRef.OnTable) comment.target(),
+        old -> old.with(old.name(), old.enabled(), comment.text()));
+    return "COMMENT";
+  }
+
+  private void change(
+      ObjectRef.OnTable named, Function<TriggerDescriptor, @Nullable TriggerDescriptor> change) {
+    TableDescriptor table = schema.table(named.table());
+    TriggerDescriptor old = table.trigger(named.name());
+    if (old == null) {
+      throw missing(named.name(), table);
+    }
+    schema.put(table.replacing(old, change.apply(old)));
+  }
+
+  /// Removes the triggers that name a column, because it goes; without `cascade` it only names
+  /// them.
+  ///
+  /// @param part the column, in words
+  List<String> removeWith(
+      TableDescriptor table, ColumnDescriptor column, String part, boolean cascade) {
+    List<String> dependents = new ArrayList<>();
+    for (TriggerDescriptor trigger : table.triggers()) {
+      String text = trigger.condition();
+      boolean names =
+          text != null
+              && !Texts.renamingColumn(text, column.name(), column.name() + "_").equals(text);
+      String what = "trigger %s on table %s".formatted(trigger.name(), table.name());
+      if ((names || trigger.columns().contains(column.id())) && cascade) {
+        schema.cascadesTo(what);
+        schema.put(schema.snapshot().table(table.id()).replacing(trigger, null));
+      } else if (names || trigger.columns().contains(column.id())) {
+        dependents.add(what + " depends on " + part);
+      }
+    }
+    return dependents;
+  }
+}

@@ -1,0 +1,180 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.procedural.BlockReader;
+import io.halcyon.sql.procedural.Bodies;
+import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the body of a user's function, once, in the transaction under way (docs/adr/0072). Owned by
+/// the session's thread.
+final class FunctionRunner {
+  /// For as long as a catalog has the function; for all sessions.
+  private static final Map<FunctionDescriptor, Body> BODIES =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private final Routine routine;
+  private final Body body;
+  private final Notices notices;
+  private final MemoryBudget memory;
+  private final Variables variables;
+  private final BlockQueries queries;
+
+  /// What has been read of a function's text.
+  ///
+  /// @param block null if it is in SQL
+  private record Body(Step.@Nullable Block block, Map<String, List<Statement>> statements) {}
+
+  private FunctionRunner(
+      SqlSession session, Notices notices, Routine routine, MemoryBudget memory) {
+    this.routine = routine;
+    this.notices = notices;
+    this.memory = memory;
+    this.body =
+        BODIES.computeIfAbsent(
+            routine.descriptor(),
+            function -> new Body(Bodies.block(function), new ConcurrentHashMap<>()));
+    this.variables = new Variables(memory, body.block() == null);
+    this.queries = new BlockQueries(session, null, variables, body.statements());
+  }
+
+  /// See {@link SessionServices#call}.
+  static @Nullable Object run(
+      SqlSession session,
+      Notices notices,
+      Routine routine,
+      @Nullable Object[] arguments,
+      @Nullable Firing firing) {
+    try (MemoryBudget memory = session.engine().memory()) {
+      FunctionRunner runner = new FunctionRunner(session, notices, routine, memory);
+      return runner.variables.<@Nullable Object>within(
+          routine.descriptor().name(),
+          () -> firing == null ? runner.call(arguments) : runner.fire(firing));
+    } catch (SqlError e) {
+      // Its position would be one in a text that the client has not sent.
+      throw e.nowhere();
+    }
+  }
+
+  private @Nullable Object call(@Nullable Object[] arguments) {
+    if (routine.isForTriggers()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED, "trigger functions can only be called as triggers");
+    }
+    FunctionDescriptor function = routine.descriptor();
+    FunctionResult result =
+        new FunctionResult(routine.results(), false, declare(arguments), queries, memory);
+    boolean nothing = function.result() == Types.VOID.oid();
+    Step.Block block = body.block();
+    if (block == null) {
+      runStatements(nothing ? null : result);
+    } else {
+      boolean returned = new BlockRunner(queries, memory, notices::add, result).outermost(block);
+      if (routine.givesParameters() && !function.returnsSet()) {
+        result.addParameters();
+      } else if (!returned && Bodies.returns(function) == BlockReader.Returns.VALUE) {
+        throw noReturn("function");
+      }
+    }
+    // Void is an empty text in PL/pgSQL, and null in SQL.
+    return function.returnsSet() ? result.set() : nothing && block != null ? "" : result.value();
+  }
+
+  /// Declares the parameters, by name and by number; returns those that go out.
+  private List<Variables.Single> declare(@Nullable Object[] arguments) {
+    List<Variables.Single> outputs = new ArrayList<>();
+    int given = 0;
+    for (int i = 0; i < routine.parameters().size(); i++) {
+      FunctionDescriptor.Mode mode = routine.descriptor().parameters().get(i).mode();
+      OutputColumn column = routine.parameters().get(i);
+      Variables.Single variable = new Variables.Single(column);
+      // To SQL those that only go out are the names of columns.
+      if (mode.takes() || body.block() != null) {
+        variables.declare(column.name(), variable);
+        variables.declare("$" + ((body.block() == null ? given : i) + 1), variable);
+      }
+      if (mode.takes()) {
+        queries.assign(variable, new Typed(column.type().declaredAs(null), arguments[given++]));
+      }
+      if (mode.gives()) {
+        outputs.add(variable);
+      }
+    }
+    return outputs;
+  }
+
+  /// @param result takes the rows of the last; null if nothing does
+  private void runStatements(@Nullable FunctionResult result) {
+    List<Statement> statements = queries.statements(routine.descriptor().body());
+    for (int i = 0; i < statements.size(); i++) {
+      if (result != null && i == statements.size() - 1) {
+        var _ =
+            result.addAll(
+                queries.open(statements.get(i), List.of(), true),
+                routine.descriptor().returnsSet());
+      } else {
+        var _ = queries.run(statements.get(i), List.of(), true);
+      }
+    }
+  }
+
+  private @Nullable Object fire(Firing firing) {
+    TriggerDescriptor trigger = firing.trigger();
+    List<OutputColumn> columns =
+        firing.table().columns().stream()
+            .filter(column -> !column.hidden())
+            .map(column -> new OutputColumn(column.name(), column.sqlType(), column.modifier()))
+            .toList();
+    var _ = variables.declare("old", columns, firing.old());
+    var _ = variables.declare("new", columns, firing.now());
+    Map.of(
+            "tg_op", firing.event().name(),
+            "tg_when", trigger.before() ? "BEFORE" : "AFTER",
+            "tg_level", trigger.eachRow() ? "ROW" : "STATEMENT")
+        .forEach((name, value) -> variables.declare(name, Types.TEXT, value));
+    Map.of(
+            "tg_name", trigger.name(),
+            "tg_table_name", firing.table().name(),
+            "tg_relname", firing.table().name(),
+            "tg_table_schema", firing.schema())
+        .forEach((name, value) -> variables.declare(name, Types.NAME, value));
+    var _ = variables.declare("tg_relid", Types.OID, (long) firing.table().id());
+    Object[] words = trigger.arguments().toArray();
+    var _ = variables.declare("tg_nargs", Types.INT4, words.length);
+    var _ =
+        variables.declare(
+            "tg_argv",
+            Objects.requireNonNull(Types.arrayOf(Types.TEXT)),
+            words.length == 0
+                ? null
+                : new SqlArray(Types.TEXT, new int[] {words.length}, new int[] {0}, words));
+    FunctionResult result = new FunctionResult(columns, true, List.of(), queries, memory);
+    if (!new BlockRunner(queries, memory, notices::add, result)
+        .outermost(Objects.requireNonNull(body.block()))) {
+      throw noReturn("trigger procedure");
+    }
+    return result.first();
+  }
+
+  private static SqlError noReturn(String what) {
+    return new SqlError(
+        SqlState.NO_RETURN_STATEMENT, "control reached end of %s without RETURN".formatted(what));
+  }
+}

@@ -1,0 +1,118 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
+import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A user's function as SQL that means the same along a reader's search path. Immutable.
+public record FunctionText(FunctionDescriptor function, CatalogView reader) {
+  /// Returns the text of the one of an OID; null if no user has made one.
+  public static @Nullable FunctionText of(long oid, SessionContext session) {
+    CatalogView reader = session.services().seen();
+    return reader != null
+            && reader.snapshot().find((int) oid) instanceof FunctionDescriptor function
+        ? new FunctionText(function, reader)
+        : null;
+  }
+
+  public boolean isVisible() {
+    return reader.madeFunctions(List.of(function.name())).contains(function);
+  }
+
+  /// Returns its name, with the schema if that is needed.
+  public String name() {
+    return isVisible() ? QuotedName.of(function.name()) : wholeName();
+  }
+
+  private String wholeName() {
+    return QuotedName.joined(
+        List.of(reader.snapshot().schemaName(function.schema()), function.name()));
+  }
+
+  /// Returns it as a `regprocedure`.
+  public String signature() {
+    return function.argumentTypes().stream()
+        .map(this::type)
+        .collect(Collectors.joining(",", name() + "(", ")"));
+  }
+
+  /// Returns what stands between its parentheses.
+  public String arguments(boolean withDefaults) {
+    List<String> all = new ArrayList<>();
+    for (Parameter each : function.parameters()) {
+      String text = each.defaultText();
+      if (each.mode() != Mode.TABLE) {
+        all.add(
+            (each.mode() == Mode.IN ? "" : each.mode() + " ")
+                + declared(each)
+                + (text != null && withDefaults
+                    ? " DEFAULT "
+                        + ExpressionTexts.shown(text, reader.searchPath(), reader.snapshot())
+                    : ""));
+      }
+    }
+    return String.join(", ", all);
+  }
+
+  private String declared(Parameter parameter) {
+    return (parameter.name().isEmpty() ? "" : QuotedName.of(parameter.name()) + " ")
+        + type(parameter.type());
+  }
+
+  /// Returns what follows its `RETURNS`.
+  public String result() {
+    List<String> columns =
+        function.parameters().stream()
+            .filter(each -> each.mode() == Mode.TABLE)
+            .map(this::declared)
+            .toList();
+    if (!columns.isEmpty()) {
+      return "TABLE(" + String.join(", ", columns) + ")";
+    }
+    CatalogSnapshot catalog = reader.snapshot();
+    return (function.returnsSet() ? "SETOF " : "")
+        + (catalog.find(function.rowsOf()) instanceof Relation relation
+            ? QuotedName.along(
+                reader.searchPath(), catalog.schemaName(relation.schema()), relation.name())
+            : type(function.result()));
+  }
+
+  private String type(int oid) {
+    SqlType type = reader.snapshot().type(oid);
+    return oid < CatalogSnapshot.FIRST_USER_ID
+        ? type.displayName()
+        : SystemTexts.typeName(type, reader.searchPath(), reader.snapshot());
+  }
+
+  /// Returns the statement that would make it, as `pg_get_functiondef` does.
+  public String definition() {
+    String quote = "$function";
+    while (function.body().contains(quote)) {
+      quote += "x";
+    }
+    String attributes =
+        (function.volatility() == Function.Volatility.VOLATILE ? "" : " " + function.volatility())
+            + (function.strict() ? " STRICT" : "");
+    return "CREATE OR REPLACE FUNCTION %s(%s)\n RETURNS %s\n LANGUAGE %s\n%sAS %s$%s%6$s$\n"
+        .formatted(
+            wholeName(),
+            arguments(true),
+            result(),
+            function.language().name().toLowerCase(Locale.ROOT),
+            attributes.isEmpty() ? "" : attributes + "\n",
+            quote,
+            function.body());
+  }
+}

@@ -1,0 +1,40 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.sql.value.Bytes;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntConsumer;
+
+/// What is left to do about the changes of one statement, and what functions that it has called
+/// have done to its rows meanwhile. Owned by the session's thread.
+final class StatementChanges {
+  /// What foreign keys do about rows that went.
+  final Deque<Runnable> consequences = new ArrayDeque<>(0);
+
+  /// Calls of triggers.
+  final Deque<Runnable> afterRows = new ArrayDeque<>(0);
+
+  final Deque<Runnable> afterStatement = new ArrayDeque<>(0);
+
+  /// The tables and events whose statement triggers have fired.
+  final Set<List<Object>> begun = new HashSet<>();
+
+  /// The tables of which it holds writes back.
+  final Set<Integer> held = new HashSet<>();
+
+  /// The primary keys of rows that statements within it have changed or removed.
+  final Set<Bytes> overtaken = new HashSet<>();
+
+  /// While a function runs: is told each table before that writes to it.
+  IntConsumer beforeWrite = _ -> {};
+
+  /// Runs what is due, also if it comes to be meanwhile.
+  static void drain(Deque<Runnable> due) {
+    for (Runnable next = due.poll(); next != null; next = due.poll()) {
+      next.run();
+    }
+  }
+}

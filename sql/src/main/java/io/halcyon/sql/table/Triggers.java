@@ -1,0 +1,306 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.session.Firing;
+import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Changes rows as a statement says, and as the table's triggers then do (docs/adr/0072). Rows that
+/// are handed in lack their generated columns. Owned by the session's thread.
+public final class Triggers {
+  private final Changes changes;
+
+  Triggers(Changes changes) {
+    this.changes = changes;
+  }
+
+  /// The rows that were changed.
+  ///
+  /// @param places among those that were to be; null for all of these
+  /// @param rows as they are now, or were when they were removed
+  public record Done(int @Nullable [] places, Batch rows) {
+    /// Returns those of some rows, one for each that was to be changed, that belong to these.
+    public Batch of(Batch all) {
+      return places == null ? all : all.select(places, places.length);
+    }
+  }
+
+  /// Fires those that come before a statement, and has those after it fired; once for each kind of
+  /// change of a table, however many rows it is about.
+  ///
+  /// @param assigned the ordinals of the columns that an update names
+  public void statement(TableDescriptor table, Event event, Set<Integer> assigned) {
+    if (table.triggers().isEmpty() || !changes.now().begun.add(List.of(table.id(), event))) {
+      return;
+    }
+    List<Runnable> later = new ArrayList<>();
+    for (TriggerDescriptor trigger : of(table, event, assigned, false)) {
+      Runnable call =
+          () -> fire(new Firing(trigger, event, table, changes.schemaOf(table), null, null));
+      if (trigger.before()) {
+        call.run();
+      } else {
+        later.add(call);
+      }
+    }
+    // What has begun last ends first.
+    later.reversed().forEach(changes.now().afterStatement::addFirst);
+  }
+
+  /// Inserts rows, and returns those that were.
+  public Batch insert(TableDescriptor table, Batch rows) {
+    List<Batch> done = new ArrayList<>();
+    for (Batch portion : portions(table, rows)) {
+      Batch proposed = proposed(table, portion);
+      add(table, proposed);
+      done.add(proposed);
+    }
+    return together(table, done);
+  }
+
+  /// Returns rows in the portions in which they are to be written. A trigger that looks at tables
+  /// sees the rows before its own, so each is written before it is called for the next.
+  public List<Batch> portions(TableDescriptor table, Batch rows) {
+    boolean looks =
+        rows.size() > 1
+            && Lists.any(
+                table.triggers(),
+                each ->
+                    each.before()
+                        && each.eachRow()
+                        && changes.catalog().routines().of(each.function()).reach() != Reach.NONE);
+    return looks
+        ? IntStream.range(0, rows.size()).mapToObj(row -> rows.select(new int[] {row}, 1)).toList()
+        : List.of(rows);
+  }
+
+  /// Returns what the triggers make of a portion of rows that are to be inserted, whole.
+  public Batch proposed(TableDescriptor table, Batch rows) {
+    return whole(table, before(table, Event.INSERT, Set.of(), null, rows).rows());
+  }
+
+  /// Inserts rows that were {@link #proposed}.
+  public void add(TableDescriptor table, Batch rows) {
+    changes.insert(table, rows);
+    after(table, Event.INSERT, Set.of(), null, rows);
+  }
+
+  /// Replaces rows.
+  ///
+  /// @param before with their stored values
+  /// @param assigned the ordinals of the columns that the statement names
+  public Done update(TableDescriptor table, Batch before, Batch after, Set<Integer> assigned) {
+    List<Batch> olds = portions(table, before);
+    List<Batch> news = portions(table, after);
+    List<Done> done = new ArrayList<>();
+    for (int i = 0; i < olds.size(); i++) {
+      Done wanted = before(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
+      Batch old = wanted.of(olds.get(i));
+      Batch now = whole(table, wanted.rows());
+      changes.update(table, old, now);
+      after(table, Event.UPDATE, assigned, old, now);
+      done.add(new Done(wanted.places(), now));
+    }
+    return joined(table, done);
+  }
+
+  /// Removes rows.
+  ///
+  /// @param rows with their stored values
+  public Done delete(TableDescriptor table, Batch rows) {
+    List<Done> done = new ArrayList<>();
+    for (Batch portion : portions(table, rows)) {
+      Done wanted = before(table, Event.DELETE, Set.of(), portion, narrowed(table, portion));
+      Batch old = wanted.of(portion);
+      changes.delete(table, old);
+      after(table, Event.DELETE, Set.of(), old, null);
+      done.add(new Done(wanted.places(), narrowed(table, old)));
+    }
+    return joined(table, done);
+  }
+
+  /// @param done of the only portion, or of one for each row
+  private Done joined(TableDescriptor table, List<Done> done) {
+    if (done.size() == 1) {
+      return done.getFirst();
+    }
+    int[] places =
+        IntStream.range(0, done.size()).filter(i -> done.get(i).rows().size() > 0).toArray();
+    return new Done(places, together(table, Lists.map(done, Done::rows)));
+  }
+
+  private static Batch together(TableDescriptor table, List<Batch> parts) {
+    return parts.size() == 1 ? parts.getFirst() : Batches.concat(parts, columns(table));
+  }
+
+  private Batch whole(TableDescriptor table, Batch rows) {
+    return Generated.fill(changes.layout(table.id()), rows, changes.context());
+  }
+
+  private List<TriggerDescriptor> of(
+      TableDescriptor table, Event event, Set<Integer> assigned, boolean eachRow) {
+    if (table.triggers().isEmpty() || changes.asReplica()) {
+      return List.of();
+    }
+    return Lists.filter(
+        table.triggers(),
+        each ->
+            each.enabled()
+                && each.eachRow() == eachRow
+                && each.events().contains(event)
+                && (event != Event.UPDATE
+                    || each.columns().isEmpty()
+                    || Lists.any(
+                        each.columns(), column -> assigned.contains(table.ordinal(column)))));
+  }
+
+  /// Returns the rows that the triggers leave, as they leave them.
+  ///
+  /// @param rows as they are to be; for a removal as they are
+  private Done before(
+      TableDescriptor table, Event event, Set<Integer> assigned, @Nullable Batch old, Batch rows) {
+    List<TriggerDescriptor> triggers =
+        Lists.filter(of(table, event, assigned, true), TriggerDescriptor::before);
+    if (triggers.isEmpty()) {
+      return new Done(null, rows);
+    }
+    List<@Nullable Object[]> left = new ArrayList<>();
+    IntStream.Builder places = IntStream.builder();
+    for (int row = 0; row < rows.size(); row++) {
+      @Nullable Object[] was = old == null ? null : old.row(row);
+      @Nullable Object[] now = rows.row(row);
+      for (int i = 0; now != null && i < triggers.size(); i++) {
+        @Nullable Object[] returned =
+            forRow(triggers.get(i), event, table, was, event == Event.DELETE ? null : now);
+        now = returned == null || event != Event.DELETE ? returned : now;
+      }
+      if (now != null) {
+        left.add(now);
+        places.add(row);
+      }
+    }
+    return new Done(places.build().toArray(), Batches.of(left, columns(table)));
+  }
+
+  private void after(
+      TableDescriptor table,
+      Event event,
+      Set<Integer> assigned,
+      @Nullable Batch old,
+      @Nullable Batch now) {
+    List<TriggerDescriptor> triggers =
+        Lists.filter(of(table, event, assigned, true), each -> !each.before());
+    if (triggers.isEmpty()) {
+      return;
+    }
+    int size = Objects.requireNonNull(old == null ? now : old).size();
+    changes
+        .now()
+        .afterRows
+        .add(() -> {
+          for (int row = 0; row < size; row++) {
+            for (TriggerDescriptor trigger : triggers) {
+              var _ =
+                  forRow(
+                      trigger,
+                      event,
+                      table,
+                      old == null ? null : old.row(row),
+                      now == null ? null : now.row(row));
+            }
+          }
+        });
+  }
+
+  /// Fires a trigger for a row, if its condition holds; returns the row to go on with, or null.
+  private @Nullable Object @Nullable [] forRow(
+      TriggerDescriptor trigger,
+      Event event,
+      TableDescriptor table,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] now) {
+    @Nullable Object[] given = Objects.requireNonNull(now == null ? old : now);
+    if (!holds(trigger, table, old, now)) {
+      return given;
+    }
+    int[] shown =
+        IntStream.range(0, table.columns().size())
+            .filter(i -> !table.columns().get(i).hidden())
+            .toArray();
+    Firing firing =
+        new Firing(
+            trigger, event, table, changes.schemaOf(table), pick(old, shown), pick(now, shown));
+    if (!(call(firing) instanceof Object[] returned)) {
+      return null;
+    }
+    @Nullable Object[] row = Arrays.copyOf(given, table.columns().size());
+    for (int i = 0; i < shown.length; i++) {
+      row[shown[i]] = returned[i];
+    }
+    return row;
+  }
+
+  private void fire(Firing ofStatement) {
+    if (holds(ofStatement.trigger(), ofStatement.table(), null, null)) {
+      var _ = call(ofStatement);
+    }
+  }
+
+  private @Nullable Object call(Firing firing) {
+    return changes
+        .context()
+        .session()
+        .services()
+        .call(firing.trigger().function(), new @Nullable Object[0], firing);
+  }
+
+  private boolean holds(
+      TriggerDescriptor trigger,
+      TableDescriptor table,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] now) {
+    BoundExpression condition = changes.layout(table.id()).conditionOf(trigger);
+    if (condition == null) {
+      return true;
+    }
+    Batch both = Batches.beside(one(table, old), one(table, now));
+    return CompiledExpression.of(condition, both.columns().size())
+            .filter(both, changes.context())
+            .size()
+        > 0;
+  }
+
+  private static Batch one(TableDescriptor table, @Nullable Object @Nullable [] row) {
+    List<OutputColumn> columns = columns(table);
+    return row == null
+        ? Batches.nulls(columns, 1)
+        : Batches.of(List.<@Nullable Object[]>of(Arrays.copyOf(row, columns.size())), columns);
+  }
+
+  private static @Nullable Object @Nullable [] pick(
+      @Nullable Object @Nullable [] row, int[] columns) {
+    return row == null ? null : Arrays.stream(columns).mapToObj(i -> row[i]).toArray();
+  }
+
+  private static Batch narrowed(TableDescriptor table, Batch rows) {
+    return new Batch(rows.size(), rows.columns().subList(0, table.columns().size()));
+  }
+
+  private static List<OutputColumn> columns(TableDescriptor table) {
+    return table.relation("").outputs();
+  }
+}

@@ -1,0 +1,134 @@
+package io.halcyon.testkit.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlSession;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// What triggers write is part of their statement's transaction, on whichever shards it is.
+@Timeout(120)
+class TriggersIT {
+  private static final List<String> ISOLATIONS =
+      List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");
+
+  /// Of the one: its snapshot, its change, its commit. In small letters the other's.
+  private static final List<String> ORDERS = List.of("SucUC", "UuCc", "UucC", "SsUCuc");
+
+  private static final List<String> CHANGES =
+      List.of(
+          "UPDATE account SET balance = balance + 1 WHERE id = 1",
+          "UPDATE account SET balance = balance + 1 WHERE balance >= 0",
+          "INSERT INTO account VALUES (2, 0) ON CONFLICT (id) DO UPDATE SET balance = account.balance + 1",
+          "SELECT pay(3)");
+
+  private static EmbeddedCluster cluster;
+  private static SqlClient sql;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Halcyon.cluster(1).shards(3).start();
+    sql = cluster.client().sql();
+    sql.update(
+        """
+        CREATE TABLE account (id int PRIMARY KEY, balance int, version int DEFAULT 0);
+        CREATE TABLE total (id int PRIMARY KEY, sum int);
+        CREATE TABLE history (account int);
+        INSERT INTO account VALUES (1, 0), (2, 0), (3, 0);
+        INSERT INTO total VALUES (1, 0);
+        CREATE FUNCTION pay(int) RETURNS void LANGUAGE sql
+          AS 'UPDATE account SET balance = balance + 1 WHERE id = $1';
+        CREATE FUNCTION number() RETURNS trigger LANGUAGE plpgsql
+          AS 'BEGIN NEW.version := OLD.version + 1; RETURN NEW; END';
+        CREATE FUNCTION book() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          INSERT INTO history VALUES (NEW.id);
+          UPDATE total SET sum = sum + NEW.balance - OLD.balance WHERE id = 1;
+          RETURN NULL;
+        END $$;
+        CREATE TRIGGER number BEFORE UPDATE ON account FOR EACH ROW EXECUTE FUNCTION number();
+        CREATE TRIGGER book AFTER UPDATE ON account FOR EACH ROW EXECUTE FUNCTION book()
+        """);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  static Stream<Arguments> isolations() {
+    return ISOLATIONS.stream()
+        .flatMap(one -> ISOLATIONS.stream().map(other -> Arguments.of(one, other)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("isolations")
+  void noChangeIsLostOrBookedTwice(String ofOne, String ofOther) {
+    for (String order : ORDERS) {
+      for (String change : CHANGES) {
+        try (SqlSession one = begin(ofOne);
+            SqlSession other = begin(ofOther)) {
+          for (int i = 0; i < order.length(); i++) {
+            SqlSession who = Character.isUpperCase(order.charAt(i)) ? one : other;
+            switch (Character.toUpperCase(order.charAt(i))) {
+              case 'S' ->
+                  attempt(who, "SELECT * FROM history WHERE false UNION SELECT id FROM total");
+              case 'U' -> attempt(who, change);
+              default -> attempt(who, "COMMIT");
+            }
+          }
+        }
+        assertThat(
+                sql.query(
+                    """
+                    SELECT FROM account HAVING bool_and(balance = version) AND sum(balance) > 0
+                      AND sum(balance) = (SELECT sum FROM total)
+                      AND sum(balance) = (SELECT count(*) FROM history)
+                    """))
+            .as("after %s of %s", order, change)
+            .hasSize(1);
+      }
+    }
+  }
+
+  @Test
+  void aKeptStatementMeetsATriggerThatIsMadeLaterAndItsNextBody() {
+    sql.update("CREATE TABLE late (n int)");
+    String function =
+        "CREATE OR REPLACE FUNCTION late() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.n := %d; RETURN NEW; END'";
+    try (SqlSession session = sql.open()) {
+      session.update("PREPARE add AS INSERT INTO late VALUES (0); EXECUTE add");
+      sql.update(function.formatted(1));
+      sql.update("CREATE TRIGGER late BEFORE INSERT ON late FOR EACH ROW EXECUTE FUNCTION late()");
+      session.update("EXECUTE add");
+      sql.update(function.formatted(2));
+      session.update("EXECUTE add");
+    }
+    assertThat(sql.query("SELECT DISTINCT n FROM late")).hasSize(3);
+  }
+
+  private static SqlSession begin(String isolation) {
+    SqlSession session = sql.open();
+    session.update("SET lock_timeout = 1");
+    session.update("BEGIN ISOLATION LEVEL " + isolation);
+    return session;
+  }
+
+  private static void attempt(SqlSession session, String statement) {
+    try {
+      session.update(statement);
+    } catch (SqlException e) {
+      assertThat(e.sqlState()).isIn("40001", "55P03", "25P02");
+    }
+  }
+}
