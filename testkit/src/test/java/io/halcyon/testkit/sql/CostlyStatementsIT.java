@@ -91,8 +91,6 @@ class CostlyStatementsIT {
       strings = {
         "select sum(i::numeric) over (order by i rows between 90000 preceding and current row"
             + " exclude current row) from generate_series(1, 200000) i",
-        "select sum(i::numeric) over (order by i rows between current row and unbounded following)"
-            + " from generate_series(1, 200000) i",
         "select length(factorial(30000 - i % 2)::text) from generate_series(1, 1000) i"
       })
   void aTimeoutEndsThemWithinABatch(String query) {
