@@ -78,7 +78,7 @@ alter default privileges for role dump_owner grant select on tables to "dump rea
 alter default privileges in schema app grant usage on sequences to "dump reader";
 
 create function app.doubled(n int, by int default 2) returns int immutable strict return n * by;
-create function numbered(out id int, out label text) returns setof record stable language plpgsql
+create function numbered(out id int, out label text) returns setof record stable language plpgsql set search_path = app, public set timezone = 'UTC'
   as $$ begin return query select 1, 'it''s'::text; end $$;
 create function stamp() returns trigger language plpgsql as $$ begin new.b := app.doubled(new.a); return new; end $$;
 create table stamped (a int default app.doubled(1), b int);

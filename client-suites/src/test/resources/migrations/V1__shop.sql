@@ -12,3 +12,13 @@ CREATE TABLE purchase (
     status      status NOT NULL DEFAULT 'open',
     total       numeric(10, 2) CHECK (total >= 0)
 );
+
+CREATE FUNCTION folded(address text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower(address)';
+
+CREATE FUNCTION fold_email() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    NEW.email := folded(NEW.email);
+    RETURN NEW;
+END $$;
+
+CREATE TRIGGER fold_email BEFORE INSERT OR UPDATE ON customer FOR EACH ROW EXECUTE FUNCTION fold_email();

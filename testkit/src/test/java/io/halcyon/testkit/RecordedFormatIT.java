@@ -130,7 +130,7 @@ class RecordedFormatIT {
     sql.with(SHOP)
         .update(
             """
-            CREATE FUNCTION loud(word text, mark text DEFAULT '!') RETURNS text IMMUTABLE RETURN word || mark;
+            CREATE FUNCTION loud(word text, mark text DEFAULT '!') RETURNS text IMMUTABLE SET search_path = '' RETURN word || mark;
             CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql
               AS 'BEGIN NEW.a := loud(NEW.a); RETURN NEW; END';
             CREATE TRIGGER shout BEFORE UPDATE OF a ON t FOR EACH ROW WHEN (OLD.a = 'x') EXECUTE FUNCTION shout()

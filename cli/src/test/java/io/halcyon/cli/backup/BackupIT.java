@@ -248,6 +248,14 @@ class BackupIT {
         EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {
       sql(source, "CREATE DATABASE shop; CREATE TABLE t AS SELECT 'first' AS a");
       sql(source, "shop", "CREATE SCHEMA s; CREATE TABLE s.t AS SELECT 'shop' AS a");
+      String function =
+          "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.a := '%s'; RETURN NEW; END $$";
+      String update = "UPDATE s.t SET a = '' RETURNING a";
+      sql(source, "shop", function.formatted("fired"));
+      sql(
+          source,
+          "shop",
+          "CREATE TRIGGER f BEFORE UPDATE ON s.t FOR EACH ROW EXECUTE FUNCTION f()");
       Path backup = directory.resolve("databases");
       assertThat(halcyon("backup", "create", router(source), "--to=" + backup).code()).isZero();
       // The backup does not store what a new cluster has, and this one has not.
@@ -255,13 +263,18 @@ class BackupIT {
 
       assertThat(restore(target, backup).err()).isEmpty();
       assertThat(sql(target, "TABLE t") + sql(target, "shop", "TABLE s.t")).isEqualTo("firstshop");
+      assertThat(sql(target, "shop", update)).isEqualTo("fired");
 
       sql(target, "DROP DATABASE shop WITH (FORCE)");
       assertThat(restore(target, backup, "--table=shop.s.t").err())
           .contains("database \"shop\" does not exist");
       sql(target, "CREATE DATABASE shop");
+      assertThat(restore(target, backup, "--table=shop.s.t").err())
+          .contains("function", "make it first");
+      sql(target, "shop", function.formatted("anew"));
       assertThat(restore(target, backup, "--table=shop.s.t").err()).isEmpty();
       assertThat(sql(target, "shop", "TABLE s.t")).isEqualTo("shop");
+      assertThat(sql(target, "shop", update)).isEqualTo("anew");
     }
   }
 

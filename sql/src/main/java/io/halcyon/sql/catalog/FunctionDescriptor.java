@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.sql.function.Function.Volatility;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param result OID of the type that it returns; that of `record` for several columns
 /// @param rowsOf id of the relation whose columns these are; 0 if they are its parameters
+/// @param settings that hold while it runs
 /// @param reach of the body by itself
 /// @param calls all names that stand before a parenthesis in the body
 public record FunctionDescriptor(
@@ -24,6 +26,7 @@ public record FunctionDescriptor(
     String body,
     Volatility volatility,
     boolean strict,
+    Map<String, String> settings,
     Reach reach,
     Set<String> calls,
     @Nullable String comment)
@@ -77,6 +80,7 @@ public record FunctionDescriptor(
 
   public FunctionDescriptor {
     parameters = List.copyOf(parameters);
+    settings = Map.copyOf(settings);
     calls = Set.copyOf(calls);
   }
 
@@ -103,13 +107,17 @@ public record FunctionDescriptor(
         body,
         volatility,
         strict,
+        settings,
         reach,
         calls,
         comment);
   }
 
   public FunctionDescriptor with(
-      Volatility newVolatility, boolean isStrict, @Nullable String newComment) {
+      Volatility newVolatility,
+      boolean isStrict,
+      Map<String, String> newSettings,
+      @Nullable String newComment) {
     return new FunctionDescriptor(
         id,
         schema,
@@ -122,6 +130,7 @@ public record FunctionDescriptor(
         body,
         newVolatility,
         isStrict,
+        newSettings,
         reach,
         calls,
         newComment);

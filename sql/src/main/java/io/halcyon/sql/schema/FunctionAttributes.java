@@ -1,28 +1,37 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.SessionStatement;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function.Volatility;
+import io.halcyon.sql.session.StoredSettings;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What follows the signature in `CREATE FUNCTION` and `ALTER FUNCTION`. Owned by one thread.
 final class FunctionAttributes {
   Volatility volatility;
   boolean strict;
+  Map<String, String> settings;
   @Nullable String language;
   @Nullable String body;
 
   /// @param volatility like `strict`, unless they say otherwise
-  FunctionAttributes(
-      Schema schema, List<Option> attributes, Volatility volatility, boolean strict) {
-    this.volatility = volatility;
-    this.strict = strict;
+  FunctionAttributes(Schema schema, List<Option> attributes, @Nullable FunctionDescriptor before) {
+    volatility = before == null ? Volatility.VOLATILE : before.volatility();
+    strict = before != null && before.strict();
+    settings = before == null ? Map.of() : before.settings();
     attributes.forEach(each -> take(each, schema));
   }
 
   private void take(Option attribute, Schema schema) {
+    if (attribute.value() instanceof Option.Setting(SessionStatement change)) {
+      settings = StoredSettings.changed(settings, change, schema.session());
+      return;
+    }
     String words = attribute.name().toUpperCase(Locale.ROOT);
     switch (attribute.name()) {
       case "immutable", "stable", "volatile" -> volatility = Volatility.valueOf(words);
@@ -37,7 +46,7 @@ final class FunctionAttributes {
           schema.remark(words + " of a function has no effect here");
       default ->
           throw SqlError.unsupported("a function with " + words, attribute.at())
-              .withHint("A function runs with the rights and the settings of who calls it.");
+              .withHint("A function runs with the rights of who calls it.");
     }
   }
 

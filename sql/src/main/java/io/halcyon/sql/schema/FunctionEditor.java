@@ -137,13 +137,11 @@ record FunctionEditor(Schema schema) {
 
   String alter(RoutineStatement.AlterFunction alter) {
     FunctionDescriptor function = find(alter.routine());
-    FunctionAttributes said =
-        new FunctionAttributes(
-            schema, alter.attributes(), function.volatility(), function.strict());
+    FunctionAttributes said = new FunctionAttributes(schema, alter.attributes(), function);
     schema
         .transaction()
         .edit()
-        .put(function.with(said.volatility, said.strict, function.comment()));
+        .put(function.with(said.volatility, said.strict, said.settings, function.comment()));
     return "ALTER " + alter.routine().kind().words();
   }
 
@@ -152,7 +150,9 @@ record FunctionEditor(Schema schema) {
     schema
         .transaction()
         .edit()
-        .put(function.with(function.volatility(), function.strict(), comment.text()));
+        .put(
+            function.with(
+                function.volatility(), function.strict(), function.settings(), comment.text()));
     return "COMMENT";
   }
 

@@ -22,7 +22,6 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.function.Function.Volatility;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.procedural.Bodies;
@@ -78,8 +77,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
 
   private FunctionDescriptor described(
       @Nullable FunctionDescriptor old, SchemaDescriptor place, List<Parameter> parameters) {
-    FunctionAttributes attributes =
-        new FunctionAttributes(schema, create.attributes(), Volatility.VOLATILE, false);
+    FunctionAttributes attributes = new FunctionAttributes(schema, create.attributes(), null);
     String body = body(attributes);
     BodyWords words = BodyWords.of(body);
     Result result = result(parameters);
@@ -96,6 +94,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         body,
         attributes.volatility,
         attributes.strict,
+        attributes.settings,
         words.reach(),
         words.calls(),
         old == null ? null : old.comment());

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of one session, as `SET` and `SHOW` know them. Owned by the session's thread.
@@ -179,6 +180,30 @@ public final class Settings {
     String before = beforeLocal.getOrDefault(name, values.getOrDefault(name, ""));
     set(name, text);
     beforeLocal.put(name, before);
+  }
+
+  /// Has a function do its work with settings of its own. A `SET` without `LOCAL` in it lasts.
+  <R extends @Nullable Object> R with(Map<String, String> own, Supplier<R> work) {
+    if (own.isEmpty()) {
+      return work.get();
+    }
+    Map<String, String> outer = new HashMap<>();
+    Map<String, String> outerLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    outerLocal.putAll(beforeLocal);
+    try {
+      own.forEach((name, value) -> {
+        outer.put(name, values.getOrDefault(name, ""));
+        setLocal(name, value);
+      });
+      return work.get();
+    } finally {
+      outer.forEach((name, value) -> {
+        if (beforeLocal.containsKey(name)) {
+          changing().put(name, value);
+          beforeLocal.compute(name, (_, _) -> outerLocal.get(name));
+        }
+      });
+    }
   }
 
   /// Sets a setting back to what the session began with.

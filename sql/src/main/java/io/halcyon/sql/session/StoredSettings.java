@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Settings that are kept with a role or a database. They are checked when they are stored: one
-/// that is wrong would keep everybody out. Stateless.
+/// Settings that are kept with a role, a database or a function. They are checked when they are
+/// stored: one that is wrong would keep everybody out. Stateless.
 public final class StoredSettings {
   /// Every router holds the whole catalog, and any user may store settings of his own.
   private static final int CHARS_MAX = 16_384;
@@ -53,14 +53,16 @@ public final class StoredSettings {
       ReplicationRole.require(session.services().superuser());
     }
     Settings checked = new Settings(session.user(), Map.of(name, value));
-    all.put(checked.canonical(name), value);
+    // A dump would write an empty list, which is no statement.
+    boolean noPath = value.isEmpty() && name.equalsIgnoreCase("search_path");
+    all.put(checked.canonical(name), noPath ? "\"\"" : value);
     if (all.entrySet().stream()
             .mapToLong(each -> each.getKey().length() + (long) each.getValue().length())
             .sum()
         > CHARS_MAX) {
       throw new SqlError(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "the settings of a role or a database may have %d characters".formatted(CHARS_MAX));
+          "the stored settings of one object may have %d characters".formatted(CHARS_MAX));
     }
     if (SettingValues.isWish(name)) {
       session.services().notice(SettingValues.noEffect(name));

@@ -13,6 +13,7 @@ import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +97,21 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
         : SystemTexts.typeName(type, reader.searchPath(), reader.snapshot());
   }
 
+  private String settings() {
+    StringBuilder lines = new StringBuilder();
+    new TreeMap<>(function.settings())
+        .forEach((name, value) -> {
+          // A path is a list of names, each in quotes if it needs them.
+          String text =
+              name.equals("search_path")
+                  ? value.replaceAll("(^|, )\"\"(?=,|$)", "$1''")
+                  : "'" + value.replace("'", "''") + "'";
+          lines.append(
+              " SET %s TO %s\n".formatted(QuotedName.joined(List.of(name.split("\\.", -1))), text));
+        });
+    return lines.toString();
+  }
+
   /// Returns the statement that would make it, as `pg_get_functiondef` does.
   public String definition() {
     String quote = "$function";
@@ -111,7 +127,7 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
             arguments(true),
             result(),
             function.language().name().toLowerCase(Locale.ROOT),
-            attributes.isEmpty() ? "" : attributes + "\n",
+            (attributes.isEmpty() ? "" : attributes + "\n") + settings(),
             quote,
             function.body());
   }

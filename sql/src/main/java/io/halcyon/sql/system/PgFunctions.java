@@ -82,6 +82,7 @@ final class PgFunctions {
             .set(
                 "proargnames",
                 named ? SqlArray.of(Types.TEXT, all.stream().map(Parameter::name).toList()) : null)
+            .set("proconfig", DatabaseRows.config(function.settings()))
             .set("prosrc", function.body());
   }
 

@@ -53,7 +53,6 @@ class UserFunctionsTest {
         "create procedure p() language sql as 'select 1'",
         "create function f() returns int language c as 'f'",
         "create function f() returns int security definer return 1",
-        "create function f() returns int set search_path = public return 1",
         "create function f(anyelement) returns int language sql as 'select 1'",
         "create function f(t) returns int language sql as 'select 1'",
         "create index on t (twice(n))",
@@ -167,6 +166,9 @@ class UserFunctionsTest {
 
     assertThat(bob.run("select twice(2)")).containsExactly("4");
     fails(bob, "select bump(1)", "42501");
+    session.run(
+        "create function loose() returns int set session_replication_role = replica return 1");
+    fails(bob, "select loose()", "42501");
     fails(bob, "insert into own values (1)", "42501");
     assertUnchanged();
   }
