@@ -19,7 +19,7 @@ final class FunctionAttributes {
   @Nullable String language;
   @Nullable String body;
 
-  /// @param volatility like `strict`, unless they say otherwise
+  /// @param before what holds where nothing is said; null for a new function
   FunctionAttributes(Schema schema, List<Option> attributes, @Nullable FunctionDescriptor before) {
     volatility = before == null ? Volatility.VOLATILE : before.volatility();
     strict = before != null && before.strict();
