@@ -71,7 +71,6 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = {"-d", "--database"},
       paramLabel = "NAME",
-      defaultValue = "halcyon",
       description = "Name of the database; left out, the first one.")
   private String database = "";
 

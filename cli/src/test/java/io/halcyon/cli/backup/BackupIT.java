@@ -275,6 +275,10 @@ class BackupIT {
       assertThat(restore(target, backup, "--table=shop.s.t").err()).isEmpty();
       assertThat(sql(target, "shop", "TABLE s.t")).isEqualTo("shop");
       assertThat(sql(target, "shop", update)).isEqualTo("anew");
+
+      // Without -d it is the first database, whatever that is called.
+      sql(target, "ALTER DATABASE halcyon RENAME TO app");
+      assertThat(halcyon("sql", router(target), "-e", "TABLE t").out()).contains("first");
     }
   }
 
