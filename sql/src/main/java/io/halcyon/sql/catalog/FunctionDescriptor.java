@@ -89,6 +89,11 @@ public record FunctionDescriptor(
     return parameters.stream().filter(each -> each.mode().takes()).map(Parameter::type).toList();
   }
 
+  /// Returns whether it returns what its parameters have in the end.
+  public boolean givesParameters() {
+    return parameters.stream().anyMatch(each -> each.mode().gives());
+  }
+
   /// Returns whether it takes or returns a type.
   public boolean has(OwnType type) {
     return type.is(result) || parameters.stream().anyMatch(each -> type.is(each.type()));

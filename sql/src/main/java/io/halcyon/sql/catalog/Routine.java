@@ -22,9 +22,4 @@ public record Routine(
   public boolean isForTriggers() {
     return descriptor.result() == Types.TRIGGER.oid();
   }
-
-  /// Returns whether it returns what its parameters have in the end.
-  public boolean givesParameters() {
-    return descriptor.parameters().stream().anyMatch(each -> each.mode().gives());
-  }
 }

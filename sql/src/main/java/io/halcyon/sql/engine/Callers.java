@@ -43,6 +43,10 @@ final class Callers {
       this.scans = scans;
     }
 
+    Reach allowed() {
+      return allowed;
+    }
+
     SessionContext context() {
       return context;
     }

@@ -54,8 +54,8 @@ record StatementRun(
         statement.meaning() instanceof PreparedStatement.OfExplain explain
             ? new PlanRecorder(engine.clock()::monotonicNanos, explain.options().analyze())
             : null;
-    Tables tables =
-        now.snapshot().routines().isEmpty() ? now.tables() : caller.scans().watching(now.tables());
+    boolean overtakable = caller.allowed() == Reach.WRITES && !now.snapshot().routines().isEmpty();
+    Tables tables = overtakable ? caller.scans().watching(now.tables()) : now.tables();
     Executor executor = now.executor(tables, budget, recorder);
     List<@Nullable Object> values = new ArrayList<>();
     for (Object parameter : parameters) {
@@ -67,7 +67,7 @@ record StatementRun(
         WriteAccess.require(now, statement.statement());
         yield new ChangingStatement(now, executor, evaluation, changes).run(query);
       }
-      case PreparedStatement.OfQuery(var query, _) when !statement.onlyReads() ->
+      case PreparedStatement.OfQuery(var query, _) when caller.allowed() == Reach.WRITES ->
           Outcome.selected(statement.columns(), executor.all(query, evaluation));
       case PreparedStatement.OfQuery(var query, _) ->
           new GuardedRows(

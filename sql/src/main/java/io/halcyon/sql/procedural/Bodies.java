@@ -21,9 +21,7 @@ public final class Bodies {
     if (function.returnsSet()) {
       return BlockReader.Returns.SET;
     }
-    boolean nothing =
-        function.result() == Types.VOID.oid()
-            || function.parameters().stream().anyMatch(each -> each.mode().gives());
+    boolean nothing = function.result() == Types.VOID.oid() || function.givesParameters();
     return nothing ? BlockReader.Returns.NOTHING : BlockReader.Returns.VALUE;
   }
 }

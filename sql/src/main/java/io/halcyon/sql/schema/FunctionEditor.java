@@ -100,7 +100,8 @@ record FunctionEditor(Schema schema) {
     for (int i = 0; i < others.size(); i++) {
       FunctionDescriptor other = others.get(i);
       for (Descriptor caller : before.get(i)) {
-        if (bound(caller).contains(function.id()) || !bound(caller).contains(other.id())) {
+        Set<Integer> meant = bound(caller);
+        if (meant.contains(function.id()) || !meant.contains(other.id())) {
           throw SqlError.unsupported(
               "a function that \"%s\" would call in the place of %s"
                   .formatted(caller.name(), schema.snapshot().routines().described(other)));

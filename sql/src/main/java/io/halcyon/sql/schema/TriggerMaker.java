@@ -22,9 +22,7 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -68,19 +66,18 @@ record TriggerMaker(Schema schema) {
   }
 
   private static void requireSupported(RoutineStatement.CreateTrigger create) {
-    Map<String, Boolean> lacking =
-        Map.of(
-            "a constraint trigger", create.constraint(),
-            "a trigger INSTEAD OF a change", create.timing().equals("INSTEAD OF"),
-            "a trigger with transition tables", !create.transitions().isEmpty(),
-            "a trigger of TRUNCATE",
-                Lists.any(create.events(), each -> each.event().equals("TRUNCATE")));
-    new TreeMap<>(lacking)
-        .forEach((what, wanted) -> {
-          if (wanted) {
-            throw SqlError.unsupported(what, create.at());
-          }
-        });
+    if (create.constraint()) {
+      throw SqlError.unsupported("a constraint trigger", create.at());
+    }
+    if (create.timing().equals("INSTEAD OF")) {
+      throw SqlError.unsupported("a trigger INSTEAD OF a change", create.at());
+    }
+    if (Lists.any(create.events(), each -> each.event().equals("TRUNCATE"))) {
+      throw SqlError.unsupported("a trigger of TRUNCATE", create.at());
+    }
+    if (!create.transitions().isEmpty()) {
+      throw SqlError.unsupported("a trigger with transition tables", create.at());
+    }
   }
 
   private FunctionDescriptor function(QualifiedName name) {

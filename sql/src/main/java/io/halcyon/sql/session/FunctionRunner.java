@@ -87,7 +87,7 @@ final class FunctionRunner {
       runStatements(nothing ? null : result);
     } else {
       boolean returned = new BlockRunner(queries, memory, notices::add, result).outermost(block);
-      if (routine.givesParameters() && !function.returnsSet()) {
+      if (function.givesParameters() && !function.returnsSet()) {
         result.addParameters();
       } else if (!returned && Bodies.returns(function) == BlockReader.Returns.VALUE) {
         throw noReturn("function");

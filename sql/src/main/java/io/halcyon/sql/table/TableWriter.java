@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor.State;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
@@ -260,7 +261,12 @@ final class TableWriter {
 
   /// Returns the table's own columns.
   private Batch narrowed(Batch rows) {
-    int width = layout.table().columns().size();
+    return narrowed(layout.table(), rows);
+  }
+
+  /// Returns rows without what follows the columns of their table.
+  static Batch narrowed(TableDescriptor table, Batch rows) {
+    int width = table.columns().size();
     return rows.columns().size() == width
         ? rows
         : new Batch(rows.size(), rows.columns().subList(0, width));

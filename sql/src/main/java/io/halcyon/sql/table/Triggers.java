@@ -124,11 +124,12 @@ public final class Triggers {
   public Done delete(TableDescriptor table, Batch rows) {
     List<Done> done = new ArrayList<>();
     for (Batch portion : portions(table, rows)) {
-      Done wanted = before(table, Event.DELETE, Set.of(), portion, narrowed(table, portion));
+      Done wanted =
+          before(table, Event.DELETE, Set.of(), portion, TableWriter.narrowed(table, portion));
       Batch old = wanted.of(portion);
       changes.delete(table, old);
       after(table, Event.DELETE, Set.of(), old, null);
-      done.add(new Done(wanted.places(), narrowed(table, old)));
+      done.add(new Done(wanted.places(), TableWriter.narrowed(table, old)));
     }
     return joined(table, done);
   }
@@ -294,10 +295,6 @@ public final class Triggers {
   private static @Nullable Object @Nullable [] pick(
       @Nullable Object @Nullable [] row, int[] columns) {
     return row == null ? null : Arrays.stream(columns).mapToObj(i -> row[i]).toArray();
-  }
-
-  private static Batch narrowed(TableDescriptor table, Batch rows) {
-    return new Batch(rows.size(), rows.columns().subList(0, table.columns().size()));
   }
 
   private static List<OutputColumn> columns(TableDescriptor table) {
