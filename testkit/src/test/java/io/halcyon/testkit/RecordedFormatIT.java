@@ -37,6 +37,11 @@ class RecordedFormatIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final SqlOptions SHOP = SqlOptions.DEFAULT.in("shop");
   private static final int KEYS = 200;
+  private static final List<String> INVERTED =
+      List.of(
+          "CREATE INDEX terms ON kinds USING gin (j, j jsonb_path_ops, a, t gin_trgm_ops, n, u, ts, m)",
+          "CREATE PROCEDURE find(element int, OUT found int) LANGUAGE sql"
+              + " AS 'SELECT id FROM kinds WHERE element = ANY (a)'");
 
   @TempDir Path directory;
 
@@ -45,7 +50,7 @@ class RecordedFormatIT {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, Levels.DATABASES})
+  @ValueSource(ints = {1, Levels.DATABASES, Levels.INVERTED_INDEXES})
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
     try (EmbeddedCluster cluster = cluster()) {
@@ -81,8 +86,19 @@ class RecordedFormatIT {
           .singleElement()
           .satisfies(row -> assertThat(row.getLong(0)).isGreaterThan(100));
       if (level < Levels.DATABASES) {
-        databasesComeWithTheirLevel(cluster);
+        databasesWaitForTheirLevel(sql);
       }
+      if (level < Levels.INVERTED_INDEXES) {
+        refusedUntilFinalized(sql, INVERTED.getFirst(), INVERTED.getLast());
+        finalizeUpgrade(cluster);
+        sql = cluster.client().sql();
+        INVERTED.forEach(sql::update);
+      }
+      if (level < Levels.DATABASES) {
+        writeDatabase(sql);
+      }
+      sql.query("SELECT bt_index_check('terms')");
+      assertThat(sql.query("CALL find(3, NULL)").getFirst().getLong(0)).isOne();
       assertThat(
               cluster
                   .client()
@@ -94,33 +110,36 @@ class RecordedFormatIT {
     }
   }
 
-  private static void databasesComeWithTheirLevel(EmbeddedCluster cluster) throws IOException {
-    SqlClient sql = cluster.client().sql();
+  private static void databasesWaitForTheirLevel(SqlClient sql) {
     assertThat(sql.with(SqlOptions.DEFAULT.in("any name")).query("TABLE kinds")).hasSize(2);
     sql.update("CREATE USER old; ALTER ROLE halcyon PASSWORD 'p'");
-    for (String statement :
-        List.of(
-            "CREATE DATABASE shop",
-            "CREATE FUNCTION one() RETURNS int RETURN 1",
-            "ALTER ROLE old CREATEDB",
-            "ALTER ROLE old SET lock_timeout = 1",
-            "GRANT CONNECT ON DATABASE halcyon TO old",
-            "DROP SCHEMA public CASCADE")) {
+    refusedUntilFinalized(
+        sql,
+        "CREATE DATABASE shop",
+        "CREATE FUNCTION one() RETURNS int RETURN 1",
+        "ALTER ROLE old CREATEDB",
+        "ALTER ROLE old SET lock_timeout = 1",
+        "GRANT CONNECT ON DATABASE halcyon TO old",
+        "DROP SCHEMA public CASCADE");
+  }
+
+  private static void refusedUntilFinalized(SqlClient sql, String... statements) {
+    for (String statement : statements) {
       assertThatThrownBy(() -> sql.update(statement)).hasMessageContaining("upgrade finalize");
     }
+  }
 
+  private static void finalizeUpgrade(EmbeddedCluster cluster) throws IOException {
     assertThat(
             cluster
                 .admin()
                 .finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance(), PATIENCE)
                 .getLevel())
-        .isGreaterThanOrEqualTo(Levels.DATABASES);
+        .isEqualTo(Levels.BUILD.newest());
     // A router that starts knows the level at once.
     cluster.stopRouter();
     cluster.startRouter();
     cluster.awaitReady(PATIENCE);
-
-    writeDatabase(cluster.client().sql());
   }
 
   private static void writeDatabase(SqlClient sql) {
@@ -181,6 +200,7 @@ class RecordedFormatIT {
       sql.update(statement);
     }
     writeDatabase(sql);
+    INVERTED.forEach(sql::update);
   }
 
   private void pack(Path archive) throws IOException {

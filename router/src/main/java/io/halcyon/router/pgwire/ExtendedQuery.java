@@ -244,7 +244,8 @@ final class ExtendedQuery {
       return prepared.returnsRows() ? prepared.columns() : null;
     }
     Statement statement = parsed.statement();
-    List<OutputColumn> columns = statement == null ? List.of() : session.own().columns(statement);
+    List<OutputColumn> columns =
+        statement == null ? List.of() : session.own().columns(statement, parsed.parameters());
     return columns.isEmpty() ? null : columns;
   }
 
@@ -273,7 +274,10 @@ final class ExtendedQuery {
     Prepared prepared = portal.parsed.prepared();
     if (prepared == null) {
       runs.end();
-      session.own().run(statement, portal.parsed.parameters(), portal.parameters, client);
+      session
+          .own()
+          .run(
+              statement, portal.parsed.parameters(), portal.parameters, client, reader.isNext('S'));
     } else if (portal.cursor == null
         && !portal.over
         && (most <= 0 || !prepared.onlyReads())

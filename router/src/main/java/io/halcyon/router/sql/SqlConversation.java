@@ -21,6 +21,7 @@ import io.halcyon.sql.parser.Script;
 import io.halcyon.sql.session.Client.ClientGone;
 import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.type.SqlType;
 import java.io.EOFException;
 import java.util.List;
 import java.util.Objects;
@@ -334,10 +335,9 @@ public final class SqlConversation implements OpenSession.Control {
       session.query(execute.getSql(), client);
     } else {
       Parameters parameters = new Parameters(execute.getParametersList());
-      session.query(
-          statements.get(execute.getSql(), parameters.declared(session)),
-          types -> parameters.values(types, session),
-          client);
+      statements
+          .get(execute.getSql(), parameters.declared(session))
+          .run(session, types -> parameters.values(types, session), client);
     }
   }
 
@@ -348,15 +348,15 @@ public final class SqlConversation implements OpenSession.Control {
     }
     var statement = script.statements().getFirst();
     Prepared prepared = session.prepare(statement, List.of());
+    List<SqlType> types =
+        prepared == null ? session.own().parameters(statement, List.of()) : prepared.parameters();
     List<OutputColumn> columns =
-        prepared == null ? session.own().columns(statement) : prepared.columns();
+        prepared == null ? session.own().columns(statement, types) : prepared.columns();
     SqlDescription.Builder description =
         SqlDescription.newBuilder()
             .addAllColumns(RowMessages.describe(columns).getColumnsList())
             .setReturnsRows(prepared == null ? !columns.isEmpty() : prepared.returnsRows());
-    if (prepared != null) {
-      prepared.parameters().forEach(type -> description.addParameters(RowMessages.describe(type)));
-    }
+    types.forEach(type -> description.addParameters(RowMessages.describe(type)));
     return description.build();
   }
 

@@ -51,6 +51,11 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
+  public boolean hasInvertedIndexes() {
+    return bulk.level() >= Levels.INVERTED_INDEXES;
+  }
+
+  @Override
   public boolean mayHave(byte[] prefix) {
     return bulk.mayHave(prefix);
   }

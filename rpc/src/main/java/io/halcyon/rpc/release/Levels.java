@@ -30,8 +30,11 @@ public record Levels(int oldest, int newest) {
   /// From this level on the catalog may have databases, functions, triggers, and settings of roles.
   public static final int DATABASES = 3;
 
+  /// From this level on the catalog may have inverted indexes and procedures.
+  public static final int INVERTED_INDEXES = 4;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, DATABASES);
+  public static final Levels BUILD = new Levels(1, INVERTED_INDEXES);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {

@@ -60,6 +60,39 @@ final class CallBinder {
 
   /// Binds a call as written.
   BoundExpression bind(Expression.Call call) {
+    Given given = given(call);
+    @Nullable BoundExpression cast = asCast(call, given);
+    if (cast != null) {
+      return cast;
+    }
+    Choice choice = choose("function", call.function(), given, call.at(), call);
+    if (choice.function().kind() == Function.Kind.PROCEDURE) {
+      throw CallErrors.wrongKind(call, given, "is a procedure")
+          .withHint("To call a procedure, use CALL.");
+    }
+    if (call.over() != null) {
+      return expressions.windows(call.at()).bind(expressions, call, call.over(), choice, given);
+    }
+    if (choice.function().isAggregate()) {
+      return expressions.aggregates().bind(call, choice, given, call.arguments().values().size());
+    }
+    CallErrors.refuseDecorations(call, choice.function());
+    return make(choice, given, call.at());
+  }
+
+  /// Binds what follows `CALL`.
+  BoundExpression.Call procedure(Expression.Call call) {
+    Given given = given(call);
+    Choice choice = choose("procedure", call.function(), given, call.at(), null);
+    if (choice.function().kind() != Function.Kind.PROCEDURE) {
+      throw CallErrors.wrongKind(call, given, "is not a procedure")
+          .withHint("To call a function, use SELECT.");
+    }
+    CallErrors.refuseDecorations(call, choice.function());
+    return make(choice, given, call.at());
+  }
+
+  private Given given(Expression.Call call) {
     Expression.Arguments arguments = call.arguments();
     List<BoundExpression> values = new ArrayList<>();
     List<@Nullable String> names = new ArrayList<>();
@@ -85,73 +118,26 @@ final class CallBinder {
       }
     }
     expressions.leaveCall();
-    int direct = values.size();
     if (arguments.withinGroup()) {
       for (var item : arguments.orderBy()) {
         values.add(expressions.bind(item.expression()));
         names.add(null);
       }
     }
-    Given given = new Given(values, names, arguments.variadic());
     if (values.size() > ARGUMENTS_MAX) {
       throw new SqlError(
           SqlState.TOO_MANY_ARGUMENTS,
           "cannot pass more than " + ARGUMENTS_MAX + " arguments to a function",
           call.at());
     }
-    @Nullable BoundExpression cast = asCast(call, given);
-    if (cast != null) {
-      return cast;
-    }
-    Choice choice = choose(call.function(), given, call.at(), call);
-    if (call.over() != null) {
-      return expressions.windows(call.at()).bind(expressions, call, call.over(), choice, given);
-    }
-    if (choice.function().isAggregate()) {
-      return expressions.aggregates().bind(call, choice, given, direct);
-    }
-    refuseDecorations(call, choice.function());
-    return make(choice, given, call.at());
+    return new Given(values, names, arguments.variadic());
   }
 
   /// Binds a call of a built-in function by its name.
   BoundExpression builtIn(String name, List<BoundExpression> values, Position at) {
     Given given = Given.of(values);
     QualifiedName function = new QualifiedName(at, List.of("pg_catalog", name));
-    return make(choose(function, given, at, null), given, at);
-  }
-
-  private static void refuseDecorations(Expression.Call call, Function function) {
-    Expression.Arguments arguments = call.arguments();
-    String name = String.join(".", call.function().parts());
-    if (function.kind() == Function.Kind.WINDOW) {
-      throw new SqlError(
-          SqlState.WRONG_OBJECT_TYPE,
-          "window function " + name + " requires an OVER clause",
-          call.at());
-    }
-    if (arguments.quantifier() == CallQuantifier.STAR) {
-      throw notAggregate(name + "(*)", name, call.at());
-    }
-    if (arguments.quantifier() == CallQuantifier.DISTINCT) {
-      throw notAggregate("DISTINCT", name, call.at());
-    }
-    if (arguments.withinGroup()) {
-      throw notAggregate("WITHIN GROUP", name, call.at());
-    }
-    if (!arguments.orderBy().isEmpty()) {
-      throw notAggregate("ORDER BY", name, call.at());
-    }
-    if (call.filter() != null) {
-      throw notAggregate("FILTER", name, call.at());
-    }
-  }
-
-  private static SqlError notAggregate(String what, String name, Position at) {
-    return new SqlError(
-        SqlState.WRONG_OBJECT_TYPE,
-        "%s specified, but %s is not an aggregate function".formatted(what, name),
-        at);
+    return make(choose("function", function, given, at, null), given, at);
   }
 
   /// A call with one argument whose name is a type's may be a cast: `float8(x)`.
@@ -195,7 +181,7 @@ final class CallBinder {
   }
 
   private Choice choose(
-      QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
+      String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
     List<SqlType> actual = given.types();
     List<Candidate<Choice>> candidates = candidates(catalog.functions(name.parts()), given);
     for (Candidate<Choice> candidate : candidates) {
@@ -210,52 +196,9 @@ final class CallBinder {
     @Nullable Candidate<Choice> best =
         matching.isEmpty() ? null : CandidateChoice.best(actual, matching);
     if (best == null) {
-      throw notFound(name, given, !matching.isEmpty(), at, call);
+      throw CallErrors.notFound(catalog, kind, name, given, !matching.isEmpty(), at, call);
     }
     return best.target();
-  }
-
-  private SqlError notFound(
-      QualifiedName name,
-      Given given,
-      boolean ambiguous,
-      Position at,
-      Expression.@Nullable Call call) {
-    if (name.parts().size() > 1 && !catalog.hasSchema(name.parts().getFirst())) {
-      return new SqlError(
-          SqlState.INVALID_SCHEMA_NAME,
-          "schema \"" + name.parts().getFirst() + "\" does not exist",
-          at);
-    }
-    String signature = String.join(".", name.parts()) + described(given);
-    if (ambiguous) {
-      return new SqlError(
-              SqlState.AMBIGUOUS_FUNCTION, "function " + signature + " is not unique", at)
-          .withHint(
-              "Could not choose a best candidate function. "
-                  + "You might need to add explicit type casts.");
-    }
-    SqlError error =
-        new SqlError(SqlState.UNDEFINED_FUNCTION, "function " + signature + " does not exist", at);
-    boolean ordered =
-        call != null && !call.arguments().orderBy().isEmpty() && !call.arguments().withinGroup();
-    return error.withHint(
-        ordered
-            ? "No aggregate function matches the given name and argument types. "
-                + "Perhaps you misplaced ORDER BY; ORDER BY must appear after all regular "
-                + "arguments of the aggregate."
-            : "No function matches the given name and argument types. "
-                + "You might need to add explicit type casts.");
-  }
-
-  private static String described(Given given) {
-    List<String> parts = new ArrayList<>();
-    for (int i = 0; i < given.values().size(); i++) {
-      @Nullable String name = given.names().get(i);
-      String type = given.values().get(i).type().displayName();
-      parts.add(name == null ? type : name + " => " + type);
-    }
-    return "(" + String.join(", ", parts) + ")";
   }
 
   private static List<Candidate<Choice>> candidates(List<Function> functions, Given given) {
@@ -409,7 +352,7 @@ final class CallBinder {
     return result;
   }
 
-  private BoundExpression make(Choice choice, Given given, Position at) {
+  private BoundExpression.Call make(Choice choice, Given given, Position at) {
     Arguments arguments = arguments(choice, given, at);
     Function function = choice.function();
     if (function.returnsSet()) {

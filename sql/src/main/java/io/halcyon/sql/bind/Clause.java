@@ -21,6 +21,7 @@ enum Clause {
   MERGE_WHEN("MERGE WHEN conditions"),
   RETURNING("RETURNING"),
   TRANSFORM("transform expressions"),
+  CALL("CALL arguments"),
   FROM("FROM clause of their own query level"),
   FROM_FUNCTION("functions in FROM");
 
@@ -57,6 +58,7 @@ enum Clause {
           MERGE_WHEN,
           RETURNING,
           TRANSFORM,
+          CALL,
           FROM,
           FROM_FUNCTION ->
           false;

@@ -114,7 +114,7 @@ final class WindowBinder {
                   SqlState.WRONG_OBJECT_TYPE,
                   "WITHIN GROUP is required for ordered-set aggregate " + name,
                   call.at());
-      case FUNCTION ->
+      case FUNCTION, PROCEDURE ->
           throw new SqlError(
               SqlState.WRONG_OBJECT_TYPE,
               "OVER specified, but %s is not a window function nor an aggregate function"

@@ -1,8 +1,10 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
+import java.util.Collection;
 import java.util.List;
 
 /// What routers of an earlier level of compatibility could not read of a catalog, or would lose
@@ -21,11 +23,28 @@ public final class CatalogLevel {
   /// @throws SqlError 55000
   public static void require(Storage storage, CatalogSnapshot before, CatalogSnapshot after) {
     if (needsDatabases(after) && !hasDatabases(storage, before)) {
-      throw new SqlError(
-          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          "this needs a higher level of compatibility than the cluster works at: upgrade all"
-              + " nodes and routers, then run halcyon admin upgrade finalize");
+      throw tooLow();
     }
+    require(storage, before, after.whole().all());
+  }
+
+  /// Requires that they can work with some objects of a database.
+  ///
+  /// @throws SqlError 55000
+  public static void require(
+      Storage storage, CatalogSnapshot before, Collection<Descriptor> objects) {
+    if (!storage.hasInvertedIndexes()
+        && Lists.any(objects, CatalogLevel::needsInvertedIndexes)
+        && !Lists.any(before.whole().all(), CatalogLevel::needsInvertedIndexes)) {
+      throw tooLow();
+    }
+  }
+
+  private static SqlError tooLow() {
+    return new SqlError(
+        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "this needs a higher level of compatibility than the cluster works at: upgrade all"
+            + " nodes and routers, then run halcyon admin upgrade finalize");
   }
 
   private static boolean needsDatabases(CatalogSnapshot catalog) {
@@ -36,5 +55,11 @@ public final class CatalogLevel {
                 role.is(RoleDescriptor.Attribute.CREATE_DATABASE)
                     || !role.settings().isEmpty()
                     || role.privileges().containsKey(DatabaseDescriptor.FIRST_ID));
+  }
+
+  private static boolean needsInvertedIndexes(Descriptor object) {
+    return (object instanceof TableDescriptor table
+            && Lists.any(table.indexes(), IndexDescriptor::inverted))
+        || (object instanceof FunctionDescriptor function && function.procedure());
   }
 }

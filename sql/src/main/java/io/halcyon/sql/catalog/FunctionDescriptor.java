@@ -1,19 +1,21 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.sql.function.Function.Volatility;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A function that a user has made (docs/adr/0072). Its body is text, whose names are looked up
-/// whenever it runs.
+/// A function or procedure that a user has made (docs/adr/0072, 0075). Its body is text, whose
+/// names are looked up whenever it runs.
 ///
 /// @param result OID of the type that it returns; that of `record` for several columns
 /// @param rowsOf id of the relation whose columns these are; 0 if they are its parameters
 /// @param settings that hold while it runs
 /// @param reach of the body by itself
 /// @param calls all names that stand before a parenthesis in the body
+/// @param procedure whether it is run by `CALL`, and by nothing else
 public record FunctionDescriptor(
     int id,
     int schema,
@@ -29,7 +31,8 @@ public record FunctionDescriptor(
     Map<String, String> settings,
     Reach reach,
     Set<String> calls,
-    @Nullable String comment)
+    @Nullable String comment,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean procedure)
     implements Descriptor {
   /// What a body is written in.
   public enum Language {
@@ -84,6 +87,11 @@ public record FunctionDescriptor(
     calls = Set.copyOf(calls);
   }
 
+  /// Returns what messages call it.
+  public String kind() {
+    return procedure ? "procedure" : "function";
+  }
+
   /// Returns the types by which it differs from others of its name.
   public List<Integer> argumentTypes() {
     return parameters.stream().filter(each -> each.mode().takes()).map(Parameter::type).toList();
@@ -115,7 +123,8 @@ public record FunctionDescriptor(
         settings,
         reach,
         calls,
-        comment);
+        comment,
+        procedure);
   }
 
   public FunctionDescriptor with(
@@ -138,6 +147,7 @@ public record FunctionDescriptor(
         newSettings,
         reach,
         calls,
-        newComment);
+        newComment,
+        procedure);
   }
 }

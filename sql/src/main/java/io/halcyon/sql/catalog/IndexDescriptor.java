@@ -1,6 +1,9 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
@@ -88,10 +91,32 @@ public record IndexDescriptor(
   /// @param column its id; 0 for an expression
   /// @param expression as SQL; null for a column
   /// @param type OID of an expression's type; 0 for a column
+  /// @param terms what an inverted index takes of its values; null in an ordered index
   public record Part(
-      int column, @Nullable String expression, int type, boolean descending, boolean nullsFirst) {
+      int column,
+      @Nullable String expression,
+      int type,
+      boolean descending,
+      boolean nullsFirst,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OperatorClass terms) {
+    /// A part of an ordered index.
+    public Part(
+        int column, @Nullable String expression, int type, boolean descending, boolean nullsFirst) {
+      this(column, expression, type, descending, nullsFirst, null);
+    }
+
     private Part withExpression(String text, int newType) {
-      return new Part(0, text, newType, descending, nullsFirst);
+      return new Part(0, text, newType, descending, nullsFirst, terms);
+    }
+
+    /// Returns it as a part of an inverted index.
+    public Part inverted(OperatorClass by) {
+      return new Part(column, expression, type, descending, nullsFirst, by);
+    }
+
+    /// Returns the type of its values.
+    public SqlType typeIn(TableDescriptor table) {
+      return column == 0 ? Types.byOid(type) : table.columnById(column).sqlType();
     }
 
     public KeyOrder order() {
@@ -104,6 +129,12 @@ public record IndexDescriptor(
 
   public boolean primary() {
     return number == PRIMARY;
+  }
+
+  /// Returns whether it has an entry for each term of a row, where an ordered index has one for the
+  /// row. Their keys are `term | primary key`, in which `partFrom` and `partCount` count.
+  public boolean inverted() {
+    return parts.getFirst().terms() != null;
   }
 
   public boolean isPublic() {

@@ -99,7 +99,8 @@ public final class Routines {
     for (FunctionDescriptor.Parameter each : function.parameters()) {
       OutputColumn column = column(each.name(), each.type());
       parameters.add(column);
-      if (each.mode().takes()) {
+      // A CALL has something in the place of each.
+      if (each.mode().takes() || function.procedure()) {
         inputs.add(column);
       }
       if (each.mode().gives()) {
@@ -126,7 +127,7 @@ public final class Routines {
         new Function(
             function.id(),
             function.name(),
-            Function.Kind.FUNCTION,
+            function.procedure() ? Function.Kind.PROCEDURE : Function.Kind.FUNCTION,
             Function.OF_USERS,
             variadic,
             function.strict(),

@@ -3,8 +3,11 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
+import io.halcyon.sql.bind.BoundCall;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -73,5 +76,11 @@ final class CachedStatement implements Prepared {
   @Override
   public boolean runsInSeries() {
     return InsertSeries.insertOf(latest) != null;
+  }
+
+  @Override
+  public Routine procedure() {
+    BoundQuery arguments = ((PreparedStatement.OfQuery) latest.meaning()).query();
+    return latest.catalog().routines().of(BoundCall.procedure(arguments));
   }
 }

@@ -10,16 +10,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The statements of a transaction that are running, each within a function that the one before has
 /// called; and what the innermost may do without upsetting the others (docs/adr/0072). Owned by the
 /// session's thread.
 final class Callers {
-  /// The stack must never overflow within the transaction, which shares queues with other threads.
-  private static final int FRAMES_MAX = 3_000;
-
   private static final int CALLS_UNCOUNTED = 2;
 
   private final Deque<Caller> running = new ArrayDeque<>();
@@ -131,9 +127,8 @@ final class Callers {
               .formatted(
                   routine.descriptor().name(), routine.reach() == Reach.READS ? "read" : "change"));
     }
-    if (running.size() > CALLS_UNCOUNTED
-        && StackWalker.getInstance().walk(Stream::count) > FRAMES_MAX) {
-      throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+    if (running.size() > CALLS_UNCOUNTED) {
+      StackDepth.requireRoom();
     }
     Routine before = caller.called;
     caller.called = routine;

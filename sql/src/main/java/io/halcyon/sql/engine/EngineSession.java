@@ -9,6 +9,7 @@ import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the statements of one connection: what they mean is decided here, when they are said by the
@@ -52,6 +53,9 @@ public interface EngineSession extends AutoCloseable {
   /// @param columns their names; empty for all that are not generated
   RowSink insertInto(List<String> table, List<String> columns, SessionContext context);
 
+  /// Does work of several statements during which the client says nothing: a `DO`, say.
+  <T> T asOne(Supplier<T> work);
+
   /// Begins a transaction, or gives the one under way another mode.
   ///
   /// @param implicit around a single statement or the statements of one message
@@ -65,6 +69,10 @@ public interface EngineSession extends AutoCloseable {
 
   /// The next transaction does again what has lost to another.
   void runsAgain();
+
+  /// Reads what is left of the rows of {@link #execute}, so that they outlast the transaction
+  /// however it ends.
+  void detach(Rows rows);
 
   /// Commits. Whatever it throws, the transaction is over.
   void commit();

@@ -358,6 +358,13 @@ public final class EngineTransaction {
     return mode.isolation() == TransactionMode.Isolation.READ_COMMITTED && mode.readAt() == null;
   }
 
+  /// Returns what it knows of others; null if any read may tell it more.
+  SequenceReserves.@Nullable Knowledge knowledge() {
+    return readsAnew()
+        ? null
+        : new SequenceReserves.Knowledge(storage, storage.readTimestamp(), storage.locks());
+  }
+
   long bytesMax() {
     return engine.config().statementBytesMax();
   }

@@ -74,6 +74,15 @@ final class OpenStatements {
     }
   }
 
+  /// Settles rows, which have nothing to do with the transaction from then on.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if they fail
+  void detach(OpenRows rows) {
+    rows.settle();
+    rows.requireWhole();
+    closed(rows);
+  }
+
   void committed() {
     open.removeIf(each -> each.rows().isHeld());
   }

@@ -10,10 +10,13 @@ import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bind.BoundCall;
 import io.halcyon.sql.bind.BoundChange.Target;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.ChangeBinder;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -68,6 +71,7 @@ final class Preparation {
             guard.uses(),
             guard.tables());
       }
+      case RoutineStatement.CallProcedure call -> call(call);
       case DataStatement.Lock lock -> lock(lock);
       case DataStatement.Truncate _ ->
           PreparedStatement.ofSchema(statement, declared, within.snapshot());
@@ -138,6 +142,25 @@ final class Preparation {
                   .replaceAll("(?<!^)([A-Z])", " $1")
                   .toUpperCase(java.util.Locale.ROOT));
     };
+  }
+
+  /// The engine works out the arguments; the session runs the body.
+  private PreparedStatement call(RoutineStatement.CallProcedure statement) {
+    BoundCall bound = BoundCall.of(statement, guard, targets, context, declared);
+    FunctionDescriptor procedure =
+        within.snapshot().routines().of(bound.call().function().id()).descriptor();
+    BoundQuery arguments = bound.arguments(i -> procedure.parameters().get(i).mode().takes());
+    return new PreparedStatement(
+        statement,
+        declared,
+        within.snapshot(),
+        context.searchPath(),
+        bound.parameters(),
+        arguments.columns(),
+        true,
+        new PreparedStatement.OfQuery(arguments, List.of()),
+        guard.uses(),
+        guard.tables());
   }
 
   /// The modes that reading and writing take exclude nothing but changes of the schema, which wait

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
@@ -48,4 +49,8 @@ public interface Prepared {
   private static List<SqlType> types(List<OutputColumn> columns) {
     return Lists.map(columns, OutputColumn::type);
   }
+
+  /// Returns the procedure that a `CALL` has meant last. Its one row is a number, and then the
+  /// values that the procedure takes.
+  Routine procedure();
 }

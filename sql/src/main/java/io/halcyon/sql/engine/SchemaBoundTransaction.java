@@ -44,7 +44,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   private long readUntil;
 
   private final Callers callers = new Callers();
-  private boolean hasLocked;
+  private long locks;
 
   /// Whether a call is under way that may wait for the locks of others.
   private volatile boolean locking;
@@ -148,7 +148,12 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   /// Returns whether others may be waiting for it.
   boolean hasLocked() {
-    return hasLocked;
+    return locks > 0;
+  }
+
+  /// Returns how often it has asked for locks.
+  long locks() {
+    return locks;
   }
 
   /// Nothing depends any more on the tables used so far.
@@ -247,7 +252,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   @Override
   public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
-    hasLocked = true;
+    locks++;
     locking = true;
     try {
       return promised(inner.lock(keys, strength, policy));

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.KeyEncoder;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -13,6 +14,7 @@ import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,26 +30,40 @@ final class Sequences {
   private static final int INDEX = 1;
   private static final int TRIES = 50;
   private static final long LOOK_MILLIS = 100;
+  private static final byte[] NO_MARK = {};
 
   private final Storage storage;
   private final Map<Integer, Counter> counters = new ConcurrentHashMap<>();
 
   /// Values that were taken and not given yet.
-  private static final class Block {
+  static final class Block {
     private final SequenceDescriptor sequence;
+    // What was stored when they were taken.
+    private final byte[] stored;
     private long next;
     private long left;
 
-    Block(SequenceDescriptor sequence, long next, long left) {
+    private Block(SequenceDescriptor sequence, byte[] stored, long next, long left) {
       this.sequence = sequence;
+      this.stored = stored;
       this.next = next;
       this.left = left;
     }
 
-    void fill(Order order) {
-      for (; left > 0 && order.missing() > 0; left--) {
-        order.values[order.filled++] = next;
-        next += sequence.increment();
+    boolean isEmpty() {
+      return left == 0;
+    }
+
+    long take() {
+      long value = next;
+      next += sequence.increment();
+      left--;
+      return value;
+    }
+
+    private void fill(Order order) {
+      while (left > 0 && order.missing() > 0) {
+        order.values[order.filled++] = take();
       }
     }
   }
@@ -147,34 +163,59 @@ final class Sequences {
     }
     Block taken = null;
     try {
-      taken = take(sequence, wanted);
-    } catch (HalcyonException e) {
-      // Values that may have been taken are a gap; the caller's own outcome is not in doubt.
-      throw e.failure() instanceof Failure.Ambiguous(String why)
-          ? new HalcyonException(new Failure.Unavailable(why), e)
-          : e;
+      taken = take(sequence, wanted, NO_MARK);
     } finally {
       counter.share(taken, due, settings);
     }
   }
 
+  /// Takes so many values, or those up to the sequence's end, for one caller alone.
+  Block reserve(SequenceDescriptor sequence, int count) {
+    return take(
+        sequence, count, ByteBuffer.allocate(Long.BYTES).putLong(Randomness.identity()).array());
+  }
+
+  /// Has the sequence go on with what is left of a reserve, of which some was used, if nobody has
+  /// taken values or set it since.
+  void giveBack(Block reserve) {
+    SequenceDescriptor sequence = reserve.sequence;
+    var _ =
+        repeated(transaction -> {
+          boolean untouched = Arrays.equals(locked(sequence, transaction), reserve.stored);
+          if (untouched) {
+            long last = reserve.next - sequence.increment();
+            transaction.put(key(sequence.positionKey()), value(last, true, NO_MARK));
+          }
+          return untouched;
+        });
+  }
+
   /// Takes so many values, or those up to the sequence's end.
-  private Block take(SequenceDescriptor sequence, long wanted) {
-    return repeated(transaction -> {
-      // Routers take turns, where one might lose again and again.
-      List<byte[]> key = List.of(key(sequence.positionKey()));
-      SequencePosition now =
-          position(
-              sequence,
-              transaction.lock(key, LockStrength.UPDATE, LockWait.WAIT).values().getFirst());
-      long first = now.called() ? after(sequence, now.last()) : now.last();
-      long distance = sequence.increment() > 0 ? sequence.max() - first : first - sequence.min();
-      long more = Long.divideUnsigned(distance, Math.abs(sequence.increment()));
-      long count = Long.compareUnsigned(more, wanted - 1) < 0 ? more + 1 : wanted;
-      transaction.put(
-          key(sequence.positionKey()), value(first + (count - 1) * sequence.increment(), true));
-      return new Block(sequence, first, count);
-    });
+  private Block take(SequenceDescriptor sequence, long wanted, byte[] mark) {
+    try {
+      return repeated(transaction -> {
+        SequencePosition now = position(sequence, locked(sequence, transaction));
+        long first = now.called() ? after(sequence, now.last()) : now.last();
+        long distance = sequence.increment() > 0 ? sequence.max() - first : first - sequence.min();
+        long more = Long.divideUnsigned(distance, Math.abs(sequence.increment()));
+        long count = Long.compareUnsigned(more, wanted - 1) < 0 ? more + 1 : wanted;
+        byte[] stored = value(first + (count - 1) * sequence.increment(), true, mark);
+        transaction.put(key(sequence.positionKey()), stored);
+        return new Block(sequence, stored, first, count);
+      });
+    } catch (HalcyonException e) {
+      // Values that may have been taken are a gap; the caller's own outcome is not in doubt.
+      throw e.failure() instanceof Failure.Ambiguous(String why)
+          ? new HalcyonException(new Failure.Unavailable(why), e)
+          : e;
+    }
+  }
+
+  /// Routers take turns, where one might lose again and again.
+  private static byte @Nullable [] locked(
+      SequenceDescriptor sequence, StorageTransaction transaction) {
+    List<byte[]> key = List.of(key(sequence.positionKey()));
+    return transaction.lock(key, LockStrength.UPDATE, LockWait.WAIT).values().getFirst();
   }
 
   /// Returns where a sequence stands: behind all values that routers have taken.
@@ -226,7 +267,7 @@ final class Sequences {
     }
     var _ =
         repeated(transaction -> {
-          transaction.put(key(sequence.positionKey()), value(value, called));
+          transaction.put(key(sequence.positionKey()), value(value, called, NO_MARK));
           return true;
         });
     Counter counter = counter(sequence);
@@ -254,7 +295,13 @@ final class Sequences {
     return new KeyEncoder().tablePrefix(sequence, INDEX).distributedBy(0, 0).toBytes();
   }
 
-  private static byte[] value(long last, boolean called) {
-    return ByteBuffer.allocate(Long.BYTES + 1).putLong(last).put((byte) (called ? 1 : 0)).array();
+  /// @param mark by which its writer knows it again, though another may set the same value; nobody
+  ///   else reads it
+  private static byte[] value(long last, boolean called, byte[] mark) {
+    return ByteBuffer.allocate(Long.BYTES + 1 + mark.length)
+        .putLong(last)
+        .put((byte) (called ? 1 : 0))
+        .put(mark)
+        .array();
   }
 }

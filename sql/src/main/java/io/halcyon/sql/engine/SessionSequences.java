@@ -21,6 +21,7 @@ final class SessionSequences {
   private final BooleanSupplier readOnly;
   private final Runnable waiting;
   private final Map<Integer, Long> taken = new HashMap<>();
+  private final SequenceReserves reserves;
   private @Nullable Long last;
 
   /// @param readOnly whether the transaction under way is
@@ -29,6 +30,11 @@ final class SessionSequences {
     this.engine = engine;
     this.readOnly = readOnly;
     this.waiting = waiting;
+    this.reserves = new SequenceReserves(engine.sequences());
+  }
+
+  SequenceReserves reserves() {
+    return reserves;
   }
 
   private static SequenceDescriptor sequence(CatalogSnapshot catalog, long oid) {
@@ -43,13 +49,19 @@ final class SessionSequences {
         SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a sequence".formatted(found.name()));
   }
 
-  long[] next(CatalogSnapshot catalog, long oid, int count, @Nullable Authority rights) {
+  /// @param known as of {@link SequenceReserves#next}
+  long[] next(
+      CatalogSnapshot catalog,
+      long oid,
+      int count,
+      @Nullable Authority rights,
+      SequenceReserves.@Nullable Knowledge known) {
     SequenceDescriptor sequence = sequence(catalog, oid);
     requireWritable("nextval()");
     if (rights != null) {
       requireUse(sequence, rights);
     }
-    long[] values = engine.sequences().next(sequence, count, waiting);
+    long[] values = reserves.next(sequence, count, known, waiting);
     took(sequence, values[count - 1]);
     return values;
   }
@@ -87,6 +99,7 @@ final class SessionSequences {
   }
 
   SequencePosition position(CatalogSnapshot catalog, long oid) {
+    reserves.giveBack();
     return engine.sequences().position(sequence(catalog, oid));
   }
 
@@ -110,6 +123,7 @@ final class SessionSequences {
     if (rights != null) {
       rights.require(Privilege.UPDATE, sequence.id());
     }
+    reserves.giveBack();
     engine.sequences().set(sequence, to.last(), to.called());
     if (to.called()) {
       took(sequence, to.last());

@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.engine.Callers.Caller;
 import io.halcyon.sql.error.SqlError;
@@ -39,8 +40,13 @@ record StatementRun(
     now.tables()
         .onlyReads(
             now.mode().readOnly() || (implicit && statement.isQuery() && allowed != Reach.WRITES));
-    if (implicit && statement.writesInSteps()) {
+    boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
+    if (implicit && (call || statement.writesInSteps())) {
       now.writesInSteps();
+    }
+    if (call) {
+      // The body may ask no shard, and must be the newest all the same.
+      now.confirmation().unlessRead();
     }
     return now.callers().run(caller, () -> run(statement, parameters, budget, caller));
   }

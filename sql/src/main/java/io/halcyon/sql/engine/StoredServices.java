@@ -84,12 +84,17 @@ final class StoredServices extends CatalogServices {
     return locks;
   }
 
+  SequenceReserves reserves() {
+    return sequences.reserves();
+  }
+
   SessionNotifications notifications() {
     return notifications;
   }
 
   @Override
   public boolean lock(AdvisoryLock lock, boolean wait) {
+    reserves().giveBack();
     String setting = above.setting("lock_timeout");
     long timeout = setting == null ? 0 : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(setting));
     long begun = engine.clock().monotonicNanos();
@@ -336,7 +341,9 @@ final class StoredServices extends CatalogServices {
 
   @Override
   public long[] nextValues(long oid, int count) {
-    return sequences.next(view().snapshot(), oid, count, authority);
+    CatalogSnapshot now = view().snapshot();
+    return sequences.next(
+        now, oid, count, authority, transaction == null ? null : transaction.knowledge());
   }
 
   @Override

@@ -41,6 +41,7 @@ final class StoredSession implements EngineSession {
   private @Nullable SessionContext last;
   // Whether the transaction has seen or done nothing that a later snapshot would not have.
   private boolean blank;
+  private int depth;
 
   StoredSession(StoredEngine engine, int database) {
     this.engine = engine;
@@ -144,6 +145,7 @@ final class StoredSession implements EngineSession {
       }
       now.statementBegins();
       if (given.meaning() instanceof PreparedStatement.OfSchema(var change)) {
+        services.reserves().giveBack();
         new SchemaRunner(engine, now, change).makeRoom(above);
       } else if (!nested) {
         losses.takePrecedence(now, above);
@@ -280,6 +282,11 @@ final class StoredSession implements EngineSession {
       }
     }
     return now;
+  }
+
+  @Override
+  public void detach(Rows rows) {
+    open.detach((OpenRows) rows);
   }
 
   @Override
@@ -443,10 +450,24 @@ final class StoredSession implements EngineSession {
     }
   }
 
+  @Override
+  public <T> T asOne(Supplier<T> work) {
+    depth++;
+    try {
+      return work.get();
+    } finally {
+      if (--depth == 0 && cancelled) {
+        services.reserves().forget();
+      } else if (depth == 0) {
+        services.reserves().giveBack();
+      }
+    }
+  }
+
   /// Does something, with failures as errors of SQL.
   <T> T guarded(Supplier<T> work) {
     try {
-      return work.get();
+      return asOne(work);
     } catch (HalcyonException e) {
       // A client that is told 57014 takes it that nothing was committed.
       if (cancelled && !(e.failure() instanceof Failure.Ambiguous)) {

@@ -106,6 +106,7 @@ public final class SqlState {
   public static final String INSUFFICIENT_PRIVILEGE = "42501";
   public static final String PROTOCOL_VIOLATION = "08P01";
   public static final String CANT_CHANGE_RUNTIME_PARAM = "55P02";
+  public static final String INVALID_TRANSACTION_TERMINATION = "2D000";
   public static final String NO_ACTIVE_SQL_TRANSACTION = "25P01";
   public static final String INVALID_SAVEPOINT = "3B001";
   public static final String INVALID_SQL_STATEMENT_NAME = "26000";

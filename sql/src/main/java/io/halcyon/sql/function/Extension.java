@@ -8,12 +8,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The extensions of PostgreSQL that are built in: always there, in whichever schema they are
-/// looked for (ADR 58). Their functions are in `extension-functions.tsv`.
+/// looked for (ADR 58). Their functions and operators are in `extension-functions.tsv` and
+/// `extension-operators.tsv`.
 public enum Extension {
   AMCHECK("amcheck", "1.3", "functions for verifying relation integrity"),
   PGCRYPTO("pgcrypto", "1.3", "cryptographic functions"),
   PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language"),
-  UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)");
+  UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)"),
+  PG_TRGM("pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"),
+  BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN");
 
   /// Below the first OID of what users make, so that `pg_dump` takes them for the system's.
   private static final int OIDS_FROM = 15_000;

@@ -64,6 +64,7 @@ public record Function(
   /// What can be called how.
   public enum Kind {
     FUNCTION,
+    PROCEDURE,
     AGGREGATE,
     ORDERED_SET_AGGREGATE,
     HYPOTHETICAL_SET_AGGREGATE,
@@ -94,7 +95,7 @@ public record Function(
   public boolean isAggregate() {
     return switch (kind) {
       case AGGREGATE, ORDERED_SET_AGGREGATE, HYPOTHETICAL_SET_AGGREGATE -> true;
-      case FUNCTION, WINDOW -> false;
+      case FUNCTION, PROCEDURE, WINDOW -> false;
     };
   }
 

@@ -18,7 +18,9 @@ public final class Operators {
   private static final Map<Integer, Operator> BY_FUNCTION = new HashMap<>();
 
   static {
-    for (String[] row : CatalogResource.rows("operators")) {
+    List<String[]> rows = new ArrayList<>(CatalogResource.rows("operators"));
+    rows.addAll(CatalogResource.rows("extension-operators"));
+    for (String[] row : rows) {
       @Nullable SqlType left = Types.find(Integer.parseInt(row[2]));
       @Nullable SqlType right = Types.find(Integer.parseInt(row[3]));
       @Nullable SqlType result = Types.find(Integer.parseInt(row[4]));

@@ -47,6 +47,7 @@ public final class Kernels {
     BitFunctions.define(TABLE);
     FormatFunctions.define(TABLE);
     RegexFunctions.define(TABLE);
+    TrigramFunctions.define(TABLE);
   }
 
   private Kernels() {}

@@ -19,6 +19,7 @@ public record BodyWords(Reach reach, Set<String> calls) {
           "delete",
           "merge",
           "execute",
+          "call",
           "share",
           "lock",
           "truncate",

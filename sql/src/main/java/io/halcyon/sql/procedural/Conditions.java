@@ -39,6 +39,8 @@ public final class Conditions {
           Map.entry("numeric_value_out_of_range", SqlState.NUMERIC_VALUE_OUT_OF_RANGE),
           Map.entry("object_not_in_prerequisite_state", SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE),
           Map.entry("string_data_right_truncation", SqlState.STRING_DATA_RIGHT_TRUNCATION),
+          Map.entry("statement_too_complex", SqlState.STATEMENT_TOO_COMPLEX),
+          Map.entry("invalid_transaction_termination", SqlState.INVALID_TRANSACTION_TERMINATION),
           Map.entry("syntax_error", SqlState.SYNTAX_ERROR),
           Map.entry("wrong_object_type", SqlState.WRONG_OBJECT_TYPE),
           Map.entry("cardinality_violation", SqlState.CARDINALITY_VIOLATION),

@@ -127,6 +127,14 @@ public sealed interface Step {
   /// `RAISE` alone, of the error that is being handled.
   record RaiseAgain() implements Step {}
 
+  /// `CALL`; what goes out is put into the variables among its arguments.
+  record Call(String statement) implements Step {}
+
+  /// `COMMIT` or `ROLLBACK`.
+  ///
+  /// @param chain whether the next transaction is of the same kind
+  record End(boolean commit, boolean chain) implements Step {}
+
   /// `ASSERT`.
   record Assert(String condition, @Nullable String message) implements Step {}
 

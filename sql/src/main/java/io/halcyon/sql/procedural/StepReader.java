@@ -53,8 +53,14 @@ record StepReader(Words words) {
     if (words.isAhead(1, ":=", "=", ".", "[")) {
       return assignment();
     }
-    if (words.is("open", "fetch", "move", "close", "call", "commit", "rollback")) {
+    if (words.is("open", "fetch", "move", "close")) {
       throw SqlError.unsupported(words.name().toUpperCase(Locale.ROOT) + " in PL/pgSQL");
+    }
+    if (words.is("call")) {
+      return new Step.Call(words.upTo(";"));
+    }
+    if (words.is("commit", "rollback")) {
+      return end(words.name().equals("commit"));
     }
     if (words.accept("raise")) {
       return words.is(";") ? new Step.RaiseAgain() : raise();
@@ -69,6 +75,15 @@ record StepReader(Words words) {
       return new Step.Assert(words.upTo(",", ";"), words.accept(",") ? words.upTo(";") : null);
     }
     return words.accept("get") ? diagnostics() : sql();
+  }
+
+  private Step end(boolean commit) {
+    if (!words.accept("and")) {
+      return new Step.End(commit, false);
+    }
+    boolean chain = !words.accept("no");
+    words.expect("chain");
+    return new Step.End(commit, chain);
   }
 
   private Step assignment() {

@@ -160,7 +160,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
                     part.expression(),
                     id(part.type()),
                     part.descending(),
-                    part.nullsFirst()))
+                    part.nullsFirst(),
+                    part.terms()))
             .toList(),
         old.include(),
         old.predicate(),

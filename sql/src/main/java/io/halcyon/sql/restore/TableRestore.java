@@ -55,7 +55,9 @@ public final class TableRestore {
     if (names.isEmpty()) {
       CatalogLevel.require(storage, target, saved.snapshot());
     }
-    NavigableSet<Integer> needed = numbers(wanted(target).objects());
+    List<Descriptor> objects = wanted(target).objects();
+    CatalogLevel.require(storage, target, objects);
+    NavigableSet<Integer> needed = numbers(objects);
     Map<Integer, Integer> numbers = new TreeMap<>();
     if (!needed.isEmpty()) {
       Iterator<Integer> drafts = StorageNumbers.drafts(storage, needed.size()).iterator();

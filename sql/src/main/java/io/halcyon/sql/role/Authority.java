@@ -153,7 +153,7 @@ public final class Authority {
       case DatabaseDescriptor database -> "database " + database.name();
       case SchemaDescriptor schema -> "schema " + schema.name();
       case OwnType type -> "type " + type.name();
-      case FunctionDescriptor function -> "function " + function.name();
+      case FunctionDescriptor function -> function.kind() + " " + function.name();
       case RoleDescriptor other -> "role " + other.name();
     };
   }

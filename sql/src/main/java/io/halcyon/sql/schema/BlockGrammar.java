@@ -43,7 +43,8 @@ final class BlockGrammar {
       case Step.ReturnNext(String value) -> expression(value);
       case Step.ReturnQuery(Step.Source source) -> check(source);
       case Step.Jump jump -> expression(jump.condition());
-      case Step.RaiseAgain _, Step.Diagnostics _ -> {}
+      case Step.Call(String call) -> statement(call);
+      case Step.End _, Step.RaiseAgain _, Step.Diagnostics _ -> {}
     }
   }
 

@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function.Volatility;
 import io.halcyon.sql.session.StoredSettings;
 import java.util.List;
@@ -20,7 +21,21 @@ final class FunctionAttributes {
   @Nullable String body;
 
   /// @param before what holds where nothing is said; null for a new function
-  FunctionAttributes(Schema schema, List<Option> attributes, @Nullable FunctionDescriptor before) {
+  FunctionAttributes(
+      Schema schema,
+      List<Option> attributes,
+      @Nullable FunctionDescriptor before,
+      boolean procedure) {
+    for (Option each : attributes) {
+      if (procedure
+          && !(each.value() instanceof Option.Setting)
+          && !each.name().matches("language|as|security .*")) {
+        throw new SqlError(
+            SqlState.INVALID_FUNCTION_DEFINITION,
+            "invalid attribute in procedure definition",
+            each.at());
+      }
+    }
     volatility = before == null ? Volatility.VOLATILE : before.volatility();
     strict = before != null && before.strict();
     settings = before == null ? Map.of() : before.settings();

@@ -26,15 +26,18 @@ import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER`, `DROP` and `COMMENT` of functions.
+/// `ALTER`, `DROP` and `COMMENT` of functions and procedures.
 record FunctionEditor(Schema schema) {
   static boolean edits(ObjectKind kind) {
-    return kind == ObjectKind.FUNCTION || kind == ObjectKind.ROUTINE;
+    return kind == ObjectKind.FUNCTION
+        || kind == ObjectKind.PROCEDURE
+        || kind == ObjectKind.ROUTINE;
   }
 
   /// Returns the function that a statement speaks of.
@@ -52,19 +55,41 @@ record FunctionEditor(Schema schema) {
         || !edits(kind)) {
       throw SqlError.unsupported("this kind of routine", object.at());
     }
-    List<FunctionDescriptor> named = schema.view().madeFunctions(name.parts());
-    if (parameters == null && named.size() > 1) {
+    List<FunctionDescriptor> named =
+        Lists.filter(
+            schema.view().madeFunctions(name.parts()),
+            each -> parameters == null ? isOf(kind, each) : has(each, parameters));
+    if (named.size() > 1) {
       throw new SqlError(
               SqlState.AMBIGUOUS_FUNCTION,
-              "function name \"%s\" is not unique".formatted(name.last()))
-          .withHint("Specify the argument list to select the function unambiguously.");
+              "%s name \"%s\" is not unique".formatted(word(kind), name.last()))
+          .withHint(
+              "Specify the argument list to select the %s unambiguously.".formatted(word(kind)));
     }
-    return named.stream()
-        .filter(each ->
-            parameters == null
-                || each.argumentTypes().equals(Lists.map(types(parameters), SqlType::declaredOid)))
-        .findAny()
-        .orElse(null);
+    if (!named.isEmpty() && !isOf(kind, named.getFirst())) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE,
+          "%s is not a %s"
+              .formatted(written(name, Objects.requireNonNull(parameters)), word(kind)));
+    }
+    return named.isEmpty() ? null : named.getFirst();
+  }
+
+  private static boolean isOf(ObjectKind kind, FunctionDescriptor function) {
+    return kind == ObjectKind.ROUTINE || function.procedure() == (kind == ObjectKind.PROCEDURE);
+  }
+
+  private static String word(ObjectKind kind) {
+    return kind == ObjectKind.PROCEDURE ? "procedure" : "function";
+  }
+
+  /// A procedure may also be named by the types of all its parameters, without their modes.
+  private boolean has(FunctionDescriptor function, List<FunctionParameter> parameters) {
+    List<Integer> types = Lists.map(types(parameters), SqlType::declaredOid);
+    return types.equals(function.argumentTypes())
+        || (function.procedure()
+            && parameters.stream().allMatch(each -> each.mode() == FunctionParameter.Mode.DEFAULT)
+            && types.equals(Lists.map(function.parameters(), FunctionDescriptor.Parameter::type)));
   }
 
   private List<SqlType> types(List<FunctionParameter> parameters) {
@@ -74,6 +99,12 @@ record FunctionEditor(Schema schema) {
         .toList();
   }
 
+  private String written(QualifiedName name, List<FunctionParameter> parameters) {
+    return types(parameters).stream()
+        .map(SqlType::toString)
+        .collect(Collectors.joining(", ", String.join(".", name.parts()) + "(", ")"));
+  }
+
   private SqlError missing(ObjectRef object) {
     ObjectRef.Routine routine = (ObjectRef.Routine) object;
     String name = String.join(".", routine.name().parts());
@@ -81,10 +112,9 @@ record FunctionEditor(Schema schema) {
     return new SqlError(
         SqlState.UNDEFINED_FUNCTION,
         parameters == null
-            ? "could not find a function named \"%s\"".formatted(name)
-            : types(parameters).stream()
-                .map(SqlType::toString)
-                .collect(Collectors.joining(", ", "function " + name + "(", ") does not exist")));
+            ? "could not find a %s named \"%s\"".formatted(word(object.kind()), name)
+            : "%s %s does not exist"
+                .formatted(word(object.kind()), written(routine.name(), parameters)));
   }
 
   /// Puts a function in, new or changed. It must not take the calls that views and defaults make of
@@ -138,7 +168,8 @@ record FunctionEditor(Schema schema) {
 
   String alter(RoutineStatement.AlterFunction alter) {
     FunctionDescriptor function = find(alter.routine());
-    FunctionAttributes said = new FunctionAttributes(schema, alter.attributes(), function);
+    FunctionAttributes said =
+        new FunctionAttributes(schema, alter.attributes(), function, function.procedure());
     schema
         .transaction()
         .edit()

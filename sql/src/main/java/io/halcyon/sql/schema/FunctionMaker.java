@@ -34,12 +34,13 @@ import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE FUNCTION` (docs/adr/0072).
+/// `CREATE FUNCTION` and `CREATE PROCEDURE` (docs/adr/0072).
 record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
   private static final int PARAMETERS_MAX = 100;
 
@@ -47,10 +48,6 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
   private record Result(int type, int rowsOf) {}
 
   String run() {
-    if (create.procedure()) {
-      throw SqlError.unsupported("CREATE PROCEDURE", create.at())
-          .withHint("Make a function that returns void.");
-    }
     SchemaDescriptor place = schema.view().schemaForNew(create.name().parts());
     String name = create.name().last();
     List<Parameter> parameters = parameters();
@@ -72,12 +69,13 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
               .formatted(name, QuotedName.joined(List.of(place.name(), name))));
     }
     new FunctionEditor(schema).put(made);
-    return "CREATE FUNCTION";
+    return create.procedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";
   }
 
   private FunctionDescriptor described(
       @Nullable FunctionDescriptor old, SchemaDescriptor place, List<Parameter> parameters) {
-    FunctionAttributes attributes = new FunctionAttributes(schema, create.attributes(), null);
+    FunctionAttributes attributes =
+        new FunctionAttributes(schema, create.attributes(), null, create.procedure());
     String body = body(attributes);
     BodyWords words = BodyWords.of(body);
     Result result = result(parameters);
@@ -97,7 +95,8 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         attributes.settings,
         words.reach(),
         words.calls(),
-        old == null ? null : old.comment());
+        old == null ? null : old.comment(),
+        create.procedure());
   }
 
   private Language language(FunctionAttributes attributes) {
@@ -149,6 +148,18 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
           all.stream().filter(each -> each.mode().takes()).reduce((_, last) -> last).orElse(null);
       if (mode == Mode.VARIADIC && !type.isArray()) {
         throw invalid("VARIADIC parameter must be an array");
+      }
+      if (create.procedure()
+          && mode == Mode.OUT
+          && before != null
+          && before.mode() == Mode.VARIADIC) {
+        throw invalid("VARIADIC parameter must be the last parameter");
+      }
+      if (create.procedure()
+          && mode == Mode.OUT
+          && before != null
+          && before.defaultText() != null) {
+        throw invalid("procedure OUT parameters cannot appear after one with a default value");
       }
       if (mode.takes() && before != null && before.mode() == Mode.VARIADIC) {
         throw invalid("VARIADIC parameter must be the last input parameter");
@@ -238,6 +249,9 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
       }
       return new Result(type, 0);
     }
+    if (create.procedure()) {
+      return new Result(Types.VOID.oid(), 0);
+    }
     if (returns == null) {
       throw invalid("function result type must be specified");
     }
@@ -300,21 +314,25 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
 
   /// Those who call it have gone by its signature.
   private static void requireAlike(FunctionDescriptor old, FunctionDescriptor made) {
+    if (old.procedure() != made.procedure()) {
+      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
+          .withDetail("\"%s\" is a %s.".formatted(old.name(), old.kind()));
+    }
     if (old.result() != made.result()
         || old.rowsOf() != made.rowsOf()
         || old.returnsSet() != made.returnsSet()
         || (old.result() == Types.RECORD.oid() && !outputs(old).equals(outputs(made)))) {
-      throw mustDrop("cannot change return type of existing function");
+      throw mustDrop(old, "cannot change return type of existing function");
     }
     List<Parameter> before = Lists.filter(old.parameters(), each -> each.mode().takes());
     List<Parameter> now = Lists.filter(made.parameters(), each -> each.mode().takes());
     for (int i = 0; i < before.size(); i++) {
       String name = before.get(i).name();
       if (!name.isEmpty() && !name.equals(now.get(i).name())) {
-        throw mustDrop("cannot change name of input parameter \"%s\"".formatted(name));
+        throw mustDrop(old, "cannot change name of input parameter \"%s\"".formatted(name));
       }
       if (before.get(i).defaultText() != null && now.get(i).defaultText() == null) {
-        throw mustDrop("cannot remove parameter defaults from existing function");
+        throw mustDrop(old, "cannot remove parameter defaults from existing function");
       }
     }
   }
@@ -326,8 +344,9 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         .toList();
   }
 
-  private static SqlError mustDrop(String message) {
-    return invalid(message).withHint("Use DROP FUNCTION first.");
+  private static SqlError mustDrop(FunctionDescriptor old, String message) {
+    return invalid(message)
+        .withHint("Use DROP %s first.".formatted(old.kind().toUpperCase(Locale.ROOT)));
   }
 
   private static SqlError invalid(String message) {

@@ -11,6 +11,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -20,14 +21,10 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /// `CREATE INDEX`: the index as the catalog has it. Its entries are a {@link
 /// io.halcyon.sql.table.RowWork}.
 final class IndexMaker {
-  /// Methods that find nothing that an ordered index does not.
-  private static final Set<String> ORDERED_WILL_DO = Set.of("hash", "brin");
-
   private final Schema schema;
 
   IndexMaker(Schema schema) {
@@ -47,26 +44,11 @@ final class IndexMaker {
 
   /// Puts an index into the catalog, without entries.
   String add(TableStatement.CreateIndex create) {
-    String method = create.method();
-    if (method != null && ORDERED_WILL_DO.contains(method)) {
-      String words = "an index by method \"%s\" is made as a btree".formatted(method);
-      schema.session().services().notice(new SqlError(SqlState.SUCCESSFUL_COMPLETION, words));
-    } else if (method != null && !method.equals("btree")) {
-      throw SqlError.unsupported("index method \"" + method + "\"", create.at())
-          .withHint("For a field of JSON, index an expression: ((data->>'name')).");
-    }
-    if (create.parameters().tablespace() != null) {
-      throw SqlError.unsupported("TABLESPACE", create.at());
-    }
-    for (var option : create.parameters().options()) {
-      if (!option.name().equals("fillfactor")) {
-        throw SqlError.unsupported("index parameter \"" + option.name() + "\"", create.at());
-      }
-    }
+    IndexMethod method = IndexMethod.of(create, schema);
     TableDescriptor table = schema.stored(create.table().name());
     SchemaDescriptor place =
         (SchemaDescriptor) java.util.Objects.requireNonNull(schema.snapshot().find(table.schema()));
-    IndexDescriptor index = described(create, table, place);
+    IndexDescriptor index = described(create, method, table, place);
     if (schema.snapshot().taken(place.id(), index.name())) {
       schema.skipIf(create.ifNotExists(), Schema.taken(index.name()));
       return "CREATE INDEX";
@@ -79,13 +61,16 @@ final class IndexMaker {
   }
 
   private IndexDescriptor described(
-      TableStatement.CreateIndex create, TableDescriptor table, SchemaDescriptor place) {
+      TableStatement.CreateIndex create,
+      IndexMethod method,
+      TableDescriptor table,
+      SchemaDescriptor place) {
     RelationDescriptor relation = table.relation(place.name());
     RowExpressions expressions = RowExpressions.over(schema.view(), schema.session(), relation);
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     List<String> names = new ArrayList<>();
     for (IndexElement element : create.elements()) {
-      parts.add(part(element, table, expressions));
+      parts.add(method.classed(part(element, table, expressions), element, table));
       String name = ColumnNames.of(element.expression());
       names.add(name.equals("?column?") ? "expr" : name);
     }
@@ -128,9 +113,6 @@ final class IndexMaker {
 
   private IndexDescriptor.Part part(
       IndexElement element, TableDescriptor table, RowExpressions expressions) {
-    if (element.operatorClass() != null && !element.operatorClass().last().endsWith("_ops")) {
-      throw SqlError.unsupported("operator class " + element.operatorClass().last(), element.at());
-    }
     boolean descending = element.direction() == SortItem.Direction.DESC;
     boolean nullsFirst =
         switch (element.nulls()) {
@@ -167,22 +149,30 @@ final class IndexMaker {
 
   static void requireKeyTypes(TableDescriptor table, IndexDescriptor index) {
     for (IndexDescriptor.Part part : index.parts()) {
-      SqlType type =
-          part.column() == 0 ? Types.byOid(part.type()) : table.columnById(part.column()).sqlType();
-      KeyTypes.require(type);
+      SqlType type = part.typeIn(table);
+      OperatorClass terms = part.terms();
+      if (terms != null && !terms.accepts(type)) {
+        throw new SqlError(
+            SqlState.DATATYPE_MISMATCH,
+            "operator class \"%s\" does not accept data type %s".formatted(terms.sqlName(), type));
+      }
+      if (terms == null || !type.equals(Types.JSONB)) {
+        KeyTypes.require(type);
+      }
     }
   }
 
   /// Returns an index with its place on shards: with its rows, if its keys contain, one after the
-  /// other, the columns by which these are distributed; else by the first part of its keys.
+  /// other, the columns by which these are distributed, as those of an inverted index do; else by
+  /// the first part of its keys.
   static IndexDescriptor placed(TableDescriptor table, IndexDescriptor index) {
     IndexDescriptor primary = table.primary();
     int count = primary.partCount();
     List<IndexDescriptor.Part> wanted =
         primary.parts().subList(primary.partFrom(), primary.partFrom() + count);
-    int from = 0;
-    int length = 1;
-    for (int at = 0; at + count <= index.parts().size(); at++) {
+    int from = index.inverted() ? 1 + primary.partFrom() : 0;
+    int length = index.inverted() ? count : 1;
+    for (int at = 0; !index.inverted() && at + count <= index.parts().size(); at++) {
       if (index.parts().subList(at, at + count).equals(wanted)) {
         from = at;
         length = count;

@@ -222,7 +222,7 @@ public final class Schema {
   private String drop(ObjectStatement.Drop drop) {
     return switch (drop.kind()) {
       case EXTENSION -> new Extensions(this).drop(drop);
-      case FUNCTION, ROUTINE -> new FunctionEditor(this).drop(drop);
+      case FUNCTION, PROCEDURE, ROUTINE -> new FunctionEditor(this).drop(drop);
       case TRIGGER -> new TriggerMaker(this).drop(drop);
       default -> new Dropper(this).drop(drop);
     };
@@ -231,7 +231,7 @@ public final class Schema {
   private String rename(ObjectStatement.Rename rename) {
     return switch (rename.object().kind()) {
       case DATABASE -> new DatabaseMaker(this).rename(rename);
-      case FUNCTION, ROUTINE ->
+      case FUNCTION, PROCEDURE, ROUTINE ->
           new FunctionEditor(this).move(rename.object(), null, rename.newName());
       case TRIGGER -> new TriggerMaker(this).rename(rename);
       default -> new Renamer(this).rename(rename);
@@ -242,7 +242,7 @@ public final class Schema {
     return switch (comment.target().kind()) {
       case DATABASE -> new DatabaseMaker(this).comment(comment);
       case EXTENSION -> new Extensions(this).comment(comment);
-      case FUNCTION, ROUTINE -> new FunctionEditor(this).comment(comment);
+      case FUNCTION, PROCEDURE, ROUTINE -> new FunctionEditor(this).comment(comment);
       case TRIGGER -> new TriggerMaker(this).comment(comment);
       default -> new Renamer(this).comment(comment);
     };

@@ -84,7 +84,7 @@ record TriggerMaker(Schema schema) {
     String written = String.join(".", name.parts());
     FunctionDescriptor function =
         schema.view().madeFunctions(name.parts()).stream()
-            .filter(each -> each.argumentTypes().isEmpty())
+            .filter(each -> !each.procedure() && each.argumentTypes().isEmpty())
             .findAny()
             .orElseThrow(() ->
                 new SqlError(

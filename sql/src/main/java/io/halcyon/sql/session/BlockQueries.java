@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
@@ -23,24 +24,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Has the engine work out the expressions and run the SQL of a `DO` or a function, and puts what
-/// they give into its variables. Each is bound whenever it is run, with the variables as constants.
-/// Owned by the session's thread.
+/// Has the engine work out the expressions and run the SQL of a `DO`, a function or a procedure,
+/// and puts what they give into its variables. Each is bound whenever it is run, with the variables
+/// as constants. Owned by the session's thread.
 final class BlockQueries {
+  private final BlockHost host;
   private final SqlSession session;
-  private final @Nullable Client client;
   private final Variables variables;
   private final Map<String, List<Statement>> parsed;
 
-  /// @param client is told of notices after each statement; null to leave that to the one around
   /// @param parsed where the texts of the body are kept once they have been read
-  BlockQueries(
-      SqlSession session,
-      @Nullable Client client,
-      Variables variables,
-      Map<String, List<Statement>> parsed) {
-    this.session = session;
-    this.client = client;
+  BlockQueries(BlockHost host, Variables variables, Map<String, List<Statement>> parsed) {
+    this.host = host;
+    this.session = host.session();
     this.variables = variables;
     this.parsed = parsed;
   }
@@ -75,7 +71,7 @@ final class BlockQueries {
     return source.dynamic() ? Scripts.parse(sql(source)).statements() : statements(source.text());
   }
 
-  private Statement only(String sql) {
+  Statement only(String sql) {
     return only(statements(sql));
   }
 
@@ -149,8 +145,12 @@ final class BlockQueries {
         || statement instanceof SessionStatement.Reset
         || statement instanceof SessionStatement.SetConstraints
         || statement instanceof SessionStatement.Notify) {
-      new SessionStatements(session, client).runWithin((SessionStatement) statement);
+      new SessionStatements(session, host.client()).runWithin((SessionStatement) statement);
       return Result.NONE;
+    }
+    if (statement instanceof RoutineStatement.CallProcedure call) {
+      return host.atomically(
+          () -> ProcedureCall.of(call, host, using, withVariables ? variables : null).run());
     }
     try (Rows rows = open(statement, using, withVariables)) {
       Batch first = rows.next();
@@ -158,6 +158,7 @@ final class BlockQueries {
       for (Batch batch = first; batch != null; batch = rows.next()) {
         count += batch.size();
       }
+      Client client = host.client();
       if (client != null) {
         session.tellNotices(client);
       }
@@ -276,8 +277,8 @@ final class BlockQueries {
     return cell(result.columns(), result.first(), 0, 0).value();
   }
 
-  SqlSession session() {
-    return session;
+  BlockHost host() {
+    return host;
   }
 
   Variables variables() {

@@ -91,6 +91,7 @@ interface BlockRounds extends AutoCloseable {
     private final List<List<String>> targets;
     private final BlockQueries queries;
     private final Rows rows;
+    private final Runnable over;
     private @Nullable Batch batch;
     private int row;
 
@@ -98,6 +99,7 @@ interface BlockRounds extends AutoCloseable {
       this.targets = over.targets();
       this.queries = queries;
       this.rows = queries.open(over.source());
+      this.over = queries.host().loopsOver(rows);
     }
 
     @Override
@@ -116,6 +118,7 @@ interface BlockRounds extends AutoCloseable {
 
     @Override
     public void close() {
+      over.run();
       rows.close();
     }
   }

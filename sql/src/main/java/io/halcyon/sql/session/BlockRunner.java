@@ -14,7 +14,6 @@ import io.halcyon.sql.type.Types;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a block of PL/pgSQL in the transaction under way. What runs steps returns the {@link Jump}
@@ -27,30 +26,25 @@ final class BlockRunner {
   private final Variables variables;
   private final BlockQueries queries;
   private final BlockErrors errors;
-  private final BiConsumer<String, SqlError> notices;
+  private final BlockHost host;
   private final @Nullable FunctionResult result;
   private final Variables.Single found =
       new Variables.Single(new OutputColumn("found", Types.BOOL, -1));
   private long rowCount;
   private long savepoints;
 
-  /// @param notices takes what is raised and is no error, with its severity
   /// @param result null for a `DO`
-  BlockRunner(
-      BlockQueries queries,
-      MemoryBudget memory,
-      BiConsumer<String, SqlError> notices,
-      @Nullable FunctionResult result) {
-    this.session = queries.session();
+  BlockRunner(BlockQueries queries, MemoryBudget memory, @Nullable FunctionResult result) {
+    this.host = queries.host();
+    this.session = host.session();
     this.memory = memory;
     this.variables = queries.variables();
     this.queries = queries;
     this.errors = new BlockErrors(queries);
-    this.notices = notices;
     this.result = result;
   }
 
-  static void run(RoutineStatement.Do statement, SqlSession session, Client client) {
+  static void run(RoutineStatement.Do statement, BlockHost host) {
     String language = statement.language();
     if (language != null && !language.equals("plpgsql")) {
       throw SqlError.unsupported("language \"%s\"".formatted(language), statement.at());
@@ -60,13 +54,9 @@ final class BlockRunner {
       throw new SqlError(SqlState.SYNTAX_ERROR, "no inline code specified", statement.at());
     }
     Step.Block block = BlockReader.read(code, BlockReader.Returns.NOTHING);
-    session.beginImplicit();
-    try (MemoryBudget memory = session.engine().memory()) {
-      BlockQueries queries =
-          new BlockQueries(session, client, new Variables(memory, false), new HashMap<>());
-      BiConsumer<String, SqlError> notices =
-          (level, notice) -> session.settings().notice(client, level, notice);
-      var _ = new BlockRunner(queries, memory, notices, null).outermost(block);
+    try (MemoryBudget memory = host.session().engine().memory()) {
+      BlockQueries queries = new BlockQueries(host, new Variables(memory, false), new HashMap<>());
+      var _ = new BlockRunner(queries, memory, null).outermost(block);
     } catch (SqlError e) {
       // Its position would be one in a text that the client has not sent.
       throw e.nowhere();
@@ -149,7 +139,7 @@ final class BlockRunner {
     session.savepoint(name);
     Jump jump;
     try {
-      jump = run(block.steps());
+      jump = host.<@Nullable Jump>guarded(() -> run(block.steps()));
     } catch (SqlError error) {
       Step.Handler handler = BlockErrors.handler(block, error);
       session.rollbackTo(name);
@@ -212,6 +202,8 @@ final class BlockRunner {
       case Step.Sql sql -> sql(sql);
       case Step.Perform(String query) ->
           counted(queries.run(new Step.Source(query, false, List.of())), true);
+      case Step.Call(String call) -> call((RoutineStatement.CallProcedure) queries.only(call));
+      case Step.End end -> host.end(end);
       case Step.Raise raise -> raise(raise);
       case Step.RaiseAgain _ -> throw errors.current("RAISE without parameters");
       case Step.Assert assertion -> errors.require(assertion);
@@ -273,6 +265,13 @@ final class BlockRunner {
     queries.assign(sql.into(), done.columns(), done.first(), 0);
   }
 
+  private void call(RoutineStatement.CallProcedure statement) {
+    ProcedureCall call = ProcedureCall.of(statement, host, List.of(), variables);
+    List<List<String>> targets = call.targets();
+    BlockQueries.Result done = call.run();
+    queries.assign(targets, done.columns(), done.first(), 0);
+  }
+
   private void counted(BlockQueries.Result done, boolean tellsFound) {
     rowCount = Math.max(0, done.count());
     if (tellsFound && done.count() >= 0) {
@@ -285,7 +284,7 @@ final class BlockRunner {
     if (raise.level().equals("EXCEPTION")) {
       throw raised;
     }
-    notices.accept(raise.level(), raised);
+    host.notice(raise.level(), raised);
   }
 
   private @Nullable Jump loop(Step.Loop loop) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -11,6 +12,7 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.BlockReader;
 import io.halcyon.sql.procedural.Bodies;
 import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -23,8 +25,8 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the body of a user's function, once, in the transaction under way (docs/adr/0072). Owned by
-/// the session's thread.
+/// Runs the body of a user's function or procedure, once, in the transaction under way
+/// (docs/adr/0072). Owned by the session's thread.
 final class FunctionRunner {
   /// For as long as a catalog has the function; for all sessions.
   private static final Map<FunctionDescriptor, Body> BODIES =
@@ -32,7 +34,6 @@ final class FunctionRunner {
 
   private final Routine routine;
   private final Body body;
-  private final Notices notices;
   private final MemoryBudget memory;
   private final Variables variables;
   private final BlockQueries queries;
@@ -42,28 +43,39 @@ final class FunctionRunner {
   /// @param block null if it is in SQL
   private record Body(Step.@Nullable Block block, Map<String, List<Statement>> statements) {}
 
-  private FunctionRunner(
-      SqlSession session, Notices notices, Routine routine, MemoryBudget memory) {
+  private FunctionRunner(BlockHost host, Routine routine, MemoryBudget memory) {
     this.routine = routine;
-    this.notices = notices;
     this.memory = memory;
     this.body =
         BODIES.computeIfAbsent(
             routine.descriptor(),
             function -> new Body(Bodies.block(function), new ConcurrentHashMap<>()));
     this.variables = new Variables(memory, body.block() == null);
-    this.queries = new BlockQueries(session, null, variables, body.statements());
+    this.queries = new BlockQueries(host, variables, body.statements());
   }
 
   /// See {@link SessionServices#call}.
   static @Nullable Object run(
-      SqlSession session,
-      Notices notices,
-      Routine routine,
-      @Nullable Object[] arguments,
-      @Nullable Firing firing) {
-    try (MemoryBudget memory = session.engine().memory()) {
-      FunctionRunner runner = new FunctionRunner(session, notices, routine, memory);
+      BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+    Map<String, String> own = routine.descriptor().settings();
+    if (own.isEmpty()) {
+      return runBody(host, routine, arguments, firing);
+    }
+    SqlSession session = host.session();
+    if (Lists.any(
+        own.entrySet(), each -> ReplicationRole.isReplica(each.getKey(), each.getValue()))) {
+      ReplicationRole.require(session.context().services().superuser());
+    }
+    return host.<@Nullable Object>atomically(() ->
+        session
+            .settings()
+            .<@Nullable Object>with(own, () -> runBody(host, routine, arguments, firing)));
+  }
+
+  private static @Nullable Object runBody(
+      BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+    try (MemoryBudget memory = host.session().engine().memory()) {
+      FunctionRunner runner = new FunctionRunner(host, routine, memory);
       return runner.variables.<@Nullable Object>within(
           routine.descriptor().name(),
           () -> firing == null ? runner.call(arguments) : runner.fire(firing));
@@ -86,7 +98,7 @@ final class FunctionRunner {
     if (block == null) {
       runStatements(nothing ? null : result);
     } else {
-      boolean returned = new BlockRunner(queries, memory, notices::add, result).outermost(block);
+      boolean returned = new BlockRunner(queries, memory, result).outermost(block);
       if (function.givesParameters() && !function.returnsSet()) {
         result.addParameters();
       } else if (!returned && Bodies.returns(function) == BlockReader.Returns.VALUE) {
@@ -166,8 +178,7 @@ final class FunctionRunner {
                 ? null
                 : new SqlArray(Types.TEXT, new int[] {words.length}, new int[] {0}, words));
     FunctionResult result = new FunctionResult(columns, true, List.of(), queries, memory);
-    if (!new BlockRunner(queries, memory, notices::add, result)
-        .outermost(Objects.requireNonNull(body.block()))) {
+    if (!new BlockRunner(queries, memory, result).outermost(Objects.requireNonNull(body.block()))) {
       throw noReturn("trigger procedure");
     }
     return result.first();

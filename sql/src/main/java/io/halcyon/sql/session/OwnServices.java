@@ -6,7 +6,6 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.role.ReplicationRole;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -43,13 +42,7 @@ final class OwnServices implements SessionServices {
   @Override
   public @Nullable Object run(
       Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
-    Map<String, String> own = routine.descriptor().settings();
-    if (own.entrySet().stream()
-        .anyMatch(each -> ReplicationRole.isReplica(each.getKey(), each.getValue()))) {
-      ReplicationRole.require(superuser());
-    }
-    return settings.<@Nullable Object>with(
-        own, () -> FunctionRunner.run(session, notices, routine, arguments, firing));
+    return FunctionRunner.run(BlockHost.of(session, notices), routine, arguments, firing);
   }
 
   @Override

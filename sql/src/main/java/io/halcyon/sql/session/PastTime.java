@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
@@ -46,5 +47,16 @@ final class PastTime {
     }
     throw new SqlError(
         SqlState.INVALID_PARAMETER_VALUE, "AS OF SYSTEM TIME: \"%s\"".formatted(text), time.at());
+  }
+
+  /// Has the transaction read the past, if a statement wants to.
+  static void goBack(SqlSession session, Prepared prepared) {
+    Expression time = prepared.asOf();
+    if (time != null && session.state() == SqlSession.State.IMPLICIT) {
+      session.change(session.defaultMode().asOf(timestamp(session, time)));
+    } else if (time != null) {
+      throw SqlError.unsupported("AS OF SYSTEM TIME within a transaction", time.at())
+          .withHint("BEGIN AS OF SYSTEM TIME is for all that the transaction reads.");
+    }
   }
 }

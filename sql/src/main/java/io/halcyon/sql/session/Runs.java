@@ -1,10 +1,13 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.value.Batch;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,16 +50,59 @@ final class Runs {
         runOnce(statement.get(), client, rows, last);
         return;
       } catch (SqlError e) {
-        boolean again =
-            repeatable && !rows.isSending() && attempt < RETRIES && LOST.contains(e.sqlState());
-        if (!again) {
-          session.tellNotices(client);
-          throw e;
-        }
-        session.startsAgain();
-        timeouts.pause(attempt);
+        beginAgainOrThrow(e, repeatable && !rows.isSending(), attempt, client);
       }
     }
+  }
+
+  /// Runs a `DO` or a `CALL`; again only if it has committed nothing by itself.
+  ///
+  /// @param parameters of a `CALL`
+  void routine(
+      RoutineStatement statement,
+      List<Typed> parameters,
+      Client client,
+      boolean repeatable,
+      boolean last) {
+    for (int attempt = 0; ; attempt++) {
+      BlockHost host = BlockHost.of(session, client);
+      try {
+        session.beginImplicit();
+        BlockQueries.Result result = session.engine().asOne(() -> run(statement, parameters, host));
+        if (last) {
+          session.endImplicit();
+        }
+        session.tellNotices(client);
+        Batch row = result.first();
+        if (row != null) {
+          client.columns(result.columns());
+          client.rows(result.columns(), row);
+        }
+        client.done(statement instanceof RoutineStatement.Do ? "DO" : "CALL");
+        return;
+      } catch (SqlError e) {
+        beginAgainOrThrow(e, repeatable && !host.hasEnded(), attempt, client);
+      }
+    }
+  }
+
+  private static BlockQueries.Result run(
+      RoutineStatement statement, List<Typed> parameters, BlockHost host) {
+    if (statement instanceof RoutineStatement.Do block) {
+      BlockRunner.run(block, host);
+      return BlockQueries.Result.NONE;
+    }
+    return ProcedureCall.of((RoutineStatement.CallProcedure) statement, host, parameters, null)
+        .run();
+  }
+
+  private void beginAgainOrThrow(SqlError e, boolean repeatable, int attempt, Client client) {
+    if (!repeatable || attempt == RETRIES || !LOST.contains(e.sqlState())) {
+      session.tellNotices(client);
+      throw e;
+    }
+    session.startsAgain();
+    timeouts.pause(attempt);
   }
 
   private void runOnce(Filled statement, Client client, WithheldRows returned, boolean last) {

@@ -3,6 +3,8 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.ReplicationRole;
+import io.halcyon.sql.text.Trigrams;
+import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -72,57 +74,110 @@ public final class SettingValues {
 
   static {
     String[] defaults = {
-      "application_name", "",
-      "backslash_quote", "safe_encoding",
-      "block_size", "8192",
-      "bytea_output", "hex",
-      "check_function_bodies", "on",
-      "client_encoding", "UTF8",
-      "client_min_messages", "notice",
-      "DateStyle", "ISO, MDY",
-      "default_table_access_method", "heap",
-      "default_tablespace", "",
-      "default_transaction_deferrable", "off",
-      "default_transaction_isolation", "serializable",
-      "default_transaction_read_only", "off",
-      "default_with_oids", "off",
-      "escape_string_warning", "on",
-      "extra_float_digits", "1",
-      "idle_in_transaction_session_timeout", "0",
-      "in_hot_standby", "off",
-      "integer_datetimes", "on",
-      "IntervalStyle", "postgres",
-      "is_superuser", "on",
-      "job_rows_per_second", "0",
-      "lc_collate", "C",
-      "lc_ctype", "C.UTF-8",
-      "lc_messages", "C",
-      "lc_monetary", "C",
-      "lc_numeric", "C",
-      "lc_time", "C",
-      "lock_timeout", "0",
-      "max_identifier_length", "63",
-      "max_index_keys", "32",
-      "max_prepared_transactions", "0",
-      "password_encryption", "scram-sha-256",
-      "quote_all_identifiers", "off",
-      "role", "none",
-      "row_security", "on",
-      "search_path", "\"$user\", public",
-      "server_encoding", "UTF8",
-      "server_version", "15.0 (Halcyon)",
-      "server_version_num", "150000",
-      "session_authorization", "",
-      "session_replication_role", "origin",
-      "standard_conforming_strings", "on",
-      "statement_timeout", "0",
-      "synchronize_seqscans", "on",
-      "TimeZone", "UTC",
-      "transaction_deferrable", "off",
-      "transaction_isolation", "serializable",
-      "transaction_read_only", "off",
-      "transaction_timeout", "0",
-      "xmloption", "content",
+      "application_name",
+      "",
+      "backslash_quote",
+      "safe_encoding",
+      "block_size",
+      "8192",
+      "bytea_output",
+      "hex",
+      "check_function_bodies",
+      "on",
+      "client_encoding",
+      "UTF8",
+      "client_min_messages",
+      "notice",
+      "DateStyle",
+      "ISO, MDY",
+      "default_table_access_method",
+      "heap",
+      "default_tablespace",
+      "",
+      "default_transaction_deferrable",
+      "off",
+      "default_transaction_isolation",
+      "serializable",
+      "default_transaction_read_only",
+      "off",
+      "default_with_oids",
+      "off",
+      "escape_string_warning",
+      "on",
+      "extra_float_digits",
+      "1",
+      "idle_in_transaction_session_timeout",
+      "0",
+      "in_hot_standby",
+      "off",
+      "integer_datetimes",
+      "on",
+      "IntervalStyle",
+      "postgres",
+      "is_superuser",
+      "on",
+      "job_rows_per_second",
+      "0",
+      "lc_collate",
+      "C",
+      "lc_ctype",
+      "C.UTF-8",
+      "lc_messages",
+      "C",
+      "lc_monetary",
+      "C",
+      "lc_numeric",
+      "C",
+      "lc_time",
+      "C",
+      "lock_timeout",
+      "0",
+      "max_identifier_length",
+      "63",
+      "max_index_keys",
+      "32",
+      "max_prepared_transactions",
+      "0",
+      "password_encryption",
+      "scram-sha-256",
+      Trigrams.THRESHOLD,
+      "0.3",
+      "quote_all_identifiers",
+      "off",
+      "role",
+      "none",
+      "row_security",
+      "on",
+      "search_path",
+      "\"$user\", public",
+      "server_encoding",
+      "UTF8",
+      "server_version",
+      "15.0 (Halcyon)",
+      "server_version_num",
+      "150000",
+      "session_authorization",
+      "",
+      "session_replication_role",
+      "origin",
+      "standard_conforming_strings",
+      "on",
+      "statement_timeout",
+      "0",
+      "synchronize_seqscans",
+      "on",
+      "TimeZone",
+      "UTC",
+      "transaction_deferrable",
+      "off",
+      "transaction_isolation",
+      "serializable",
+      "transaction_read_only",
+      "off",
+      "transaction_timeout",
+      "0",
+      "xmloption",
+      "content",
     };
     for (int i = 0; i < defaults.length; i += 2) {
       DEFAULTS.put(defaults[i], defaults[i + 1]);
@@ -175,6 +230,7 @@ public final class SettingValues {
           truth(name, text);
       case "default_transaction_isolation", "transaction_isolation" -> isolation(name, text);
       case "extra_float_digits" -> digits(text);
+      case Trigrams.THRESHOLD -> share(name, text);
       case "job_rows_per_second" -> count(name, text);
       case "client_min_messages" -> messageLevel(text).setting();
       case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> text.isEmpty() ? "C" : text;
@@ -193,6 +249,15 @@ public final class SettingValues {
       throw invalid(name, text).withHint("Give a whole number below a billion, or 0 for no limit.");
     }
     return Integer.valueOf(text.strip()).toString();
+  }
+
+  private static String share(String name, String text) {
+    String number = text.strip();
+    if (!number.matches("([0-9]{1,20}(\\.[0-9]{0,20})?|\\.[0-9]{1,20})([eE]-?[0-9]{1,2})?")
+        || Double.parseDouble(number) > 1) {
+      throw invalid(name, text).withHint("Give a number from 0 to 1.");
+    }
+    return new BigDecimal(number).stripTrailingZeros().toPlainString();
   }
 
   static MessageLevel messageLevel(String text) {

@@ -184,9 +184,6 @@ public final class Settings {
 
   /// Has a function do its work with settings of its own. A `SET` without `LOCAL` in it lasts.
   <R extends @Nullable Object> R with(Map<String, String> own, Supplier<R> work) {
-    if (own.isEmpty()) {
-      return work.get();
-    }
     Map<String, String> outer = new HashMap<>();
     Map<String, String> outerLocal = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     outerLocal.putAll(beforeLocal);

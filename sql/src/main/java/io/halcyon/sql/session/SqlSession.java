@@ -2,7 +2,6 @@ package io.halcyon.sql.session;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.ast.DataStatement;
-import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
@@ -250,14 +249,8 @@ public final class SqlSession implements AutoCloseable {
         requireSound();
         new SessionStatements(this, client).run(ofSession);
       }
-      case RoutineStatement.Do block -> {
-        requireSound();
-        BlockRunner.run(block, this, client);
-        if (last) {
-          endImplicit();
-        }
-        client.done("DO");
-      }
+      case RoutineStatement routine when OwnStatements.isOne(routine) ->
+          run(routine, List.of(), client, alone, last);
       case DataStatement.Copy copy -> {
         requireSound();
         beginImplicit();
@@ -275,23 +268,19 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /// Runs one statement with parameters as a message by itself. When this returns or throws, no
-  /// implicit transaction is under way.
-  ///
-  /// @param parameters returns their values, in the carriers of the types it is given
-  public void query(
-      KeptStatement statement,
-      Function<List<SqlType>, @Nullable Object[]> parameters,
-      Client client) {
-    runWhole(
-        () -> {
-          Prepared prepared = statement.prepared(engine, context());
-          return new Runs.Filled(prepared, parameters.apply(prepared.parameters()), false);
-        },
-        client);
+  /// Runs a `DO` or a `CALL`.
+  void run(
+      RoutineStatement routine,
+      List<BlockQueries.Typed> parameters,
+      Client client,
+      boolean alone,
+      boolean last) {
+    requireSound();
+    runs.routine(routine, parameters, client, alone && state == State.IDLE, last);
   }
 
-  private void runWhole(Supplier<Runs.Filled> statement, Client client) {
+  /// Runs one statement as a message by itself: no implicit transaction is under way afterwards.
+  void runWhole(Supplier<Runs.Filled> statement, Client client) {
     statementBegins();
     try (var _ = watch()) {
       requireSound();
@@ -313,7 +302,7 @@ public final class SqlSession implements AutoCloseable {
   /// Opens the rows of a statement in the transaction under way.
   Rows open(Runs.Filled statement) {
     Prepared prepared = statement.prepared();
-    goBack(prepared);
+    PastTime.goBack(this, prepared);
     Rows rows = engine.execute(prepared, statement.parameters(), context());
     return statement.described() ? prepared.asDescribed(rows) : rows;
   }
@@ -323,17 +312,6 @@ public final class SqlSession implements AutoCloseable {
     failed();
     engine.runsAgain();
     transactionMicros = nowMicros.getAsLong();
-  }
-
-  /// Reads the past, if a statement wants to.
-  private void goBack(Prepared prepared) {
-    Expression time = prepared.asOf();
-    if (time != null && state == State.IMPLICIT) {
-      change(defaultMode().asOf(PastTime.timestamp(this, time)));
-    } else if (time != null) {
-      throw SqlError.unsupported("AS OF SYSTEM TIME within a transaction", time.at())
-          .withHint("BEGIN AS OF SYSTEM TIME is for all that the transaction reads.");
-    }
   }
 
   /// Prepares a statement of the extended protocol; null for those that the session itself runs.
@@ -388,6 +366,12 @@ public final class SqlSession implements AutoCloseable {
     if (state == State.IDLE) {
       begin(defaultMode(), true);
     }
+  }
+
+  /// Begins the transaction that follows one which a statement has ended in its midst.
+  void beginAnother(TransactionMode wanted) {
+    transactionMicros = nowMicros.getAsLong();
+    begin(wanted, true);
   }
 
   void begin(TransactionMode wanted, boolean implicit) {

@@ -60,6 +60,9 @@ public interface Storage {
   /// Returns whether all routers know of databases: not while the cluster works at an older level.
   boolean hasDatabases();
 
+  /// Returns whether all know of inverted indexes, and of what came with their level.
+  boolean hasInvertedIndexes();
+
   /// Removes all keys from `start`, with which they begin, to before `end`. Doing it twice is
   /// harmless.
   ///

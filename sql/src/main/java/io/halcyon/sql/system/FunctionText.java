@@ -56,7 +56,7 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
       String text = each.defaultText();
       if (each.mode() != Mode.TABLE) {
         all.add(
-            (each.mode() == Mode.IN ? "" : each.mode() + " ")
+            (each.mode() == Mode.IN && !function.procedure() ? "" : each.mode() + " ")
                 + declared(each)
                 + (text != null && withDefaults
                     ? " DEFAULT "
@@ -72,8 +72,11 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
         + type(parameter.type());
   }
 
-  /// Returns what follows its `RETURNS`.
-  public String result() {
+  /// Returns what follows its `RETURNS`; null for a procedure.
+  public @Nullable String result() {
+    if (function.procedure()) {
+      return null;
+    }
     List<String> columns =
         function.parameters().stream()
             .filter(each -> each.mode() == Mode.TABLE)
@@ -114,18 +117,19 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
 
   /// Returns the statement that would make it, as `pg_get_functiondef` does.
   public String definition() {
-    String quote = "$function";
+    String quote = "$" + function.kind();
     while (function.body().contains(quote)) {
       quote += "x";
     }
     String attributes =
         (function.volatility() == Function.Volatility.VOLATILE ? "" : " " + function.volatility())
             + (function.strict() ? " STRICT" : "");
-    return "CREATE OR REPLACE FUNCTION %s(%s)\n RETURNS %s\n LANGUAGE %s\n%sAS %s$%s%6$s$\n"
+    return "CREATE OR REPLACE %s %s(%s)\n%s LANGUAGE %s\n%sAS %s$%s%7$s$\n"
         .formatted(
+            function.kind().toUpperCase(Locale.ROOT),
             wholeName(),
             arguments(true),
-            result(),
+            function.procedure() ? "" : " RETURNS " + result() + "\n",
             function.language().name().toLowerCase(Locale.ROOT),
             (attributes.isEmpty() ? "" : attributes + "\n") + settings(),
             quote,

@@ -66,7 +66,11 @@ final class PgFunctions {
             .set("prolang", function.language() == FunctionDescriptor.Language.SQL ? SQL : PLPGSQL)
             .set("procost", 100.0)
             .set("proparallel", "u")
-            .set("prorettype", function.result())
+            .set(
+                "prorettype",
+                function.procedure() && function.givesParameters()
+                    ? Types.RECORD.oid()
+                    : function.result())
             .set("proargtypes", vector(function.argumentTypes()))
             .set(
                 "proallargtypes",
@@ -113,17 +117,19 @@ final class PgFunctions {
               .all(catalog.schemaName(function.schema()), "specific_schema", "routine_schema")
               .set("specific_name", function.name() + "_" + function.id())
               .set("routine_name", function.name())
-              .set("routine_type", "FUNCTION")
+              .set("routine_type", function.kind().toUpperCase(Locale.ROOT))
               .set(
                   "data_type",
-                  result.isArray() ? "ARRAY" : made ? "USER-DEFINED" : result.displayName())
+                  function.procedure()
+                      ? null
+                      : result.isArray() ? "ARRAY" : made ? "USER-DEFINED" : result.displayName())
               .set("routine_body", sql ? "SQL" : "EXTERNAL")
               .set("routine_definition", function.body())
               .set("external_language", function.language().name())
               .set(
                   "is_deterministic",
                   function.volatility() == Function.Volatility.IMMUTABLE ? "YES" : "NO")
-              .set("is_null_call", function.strict() ? "YES" : "NO")
+              .set("is_null_call", function.procedure() ? null : function.strict() ? "YES" : "NO")
               .set("security_type", "INVOKER");
     }
   }
@@ -132,6 +138,7 @@ final class PgFunctions {
     String kind =
         switch (function.kind()) {
           case FUNCTION -> "f";
+          case PROCEDURE -> "p";
           case WINDOW -> "w";
           case AGGREGATE, ORDERED_SET_AGGREGATE, HYPOTHETICAL_SET_AGGREGATE -> "a";
         };

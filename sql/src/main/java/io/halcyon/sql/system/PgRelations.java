@@ -21,6 +21,7 @@ import java.util.List;
 final class PgRelations {
   private static final long HEAP = 2;
   private static final long BTREE = 403;
+  private static final long GIN = 2742;
   private static final int ATTRDEFS_FROM = 1 << 29;
 
   private PgRelations() {}
@@ -35,6 +36,7 @@ final class PgRelations {
             (_, _, rows) -> {
               var _ = rows.next().set("oid", HEAP).set("amname", "heap").set("amtype", "t");
               var _ = rows.next().set("oid", BTREE).set("amname", "btree").set("amtype", "i");
+              var _ = rows.next().set("oid", GIN).set("amname", "gin").set("amtype", "i");
             }));
   }
 
@@ -91,7 +93,7 @@ final class PgRelations {
       int parts = index.parts().size() + index.include().size();
       relation(rows, index.id(), index.name(), table.schema(), "i", parts);
       var _ =
-          rows.set("relam", BTREE)
+          rows.set("relam", index.inverted() ? GIN : BTREE)
               .set("relreplident", "n")
               .set("relowner", catalog.owner(table.id()).id());
     }

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -252,6 +253,12 @@ public final class SystemTexts {
     }
     IndexDescriptor.Part part =
         number > index.parts().size() ? null : index.parts().get(number - 1);
+    Boolean has = property(part, property);
+    return has == null ? null : has && !index.inverted();
+  }
+
+  /// @param part null for an included column
+  private static @Nullable Boolean property(IndexDescriptor.@Nullable Part part, String property) {
     return switch (property.toLowerCase(Locale.ROOT)) {
       case "returnable" -> true;
       case "distance_orderable" -> false;
@@ -277,13 +284,15 @@ public final class SystemTexts {
       String order = one.descending() ? " DESC" : "";
       boolean usual = one.nullsFirst() == one.descending();
       String nulls = usual ? "" : one.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
-      parts.add(part(table, one, path, catalog) + order + nulls);
+      OperatorClass terms = one.terms();
+      String operators = terms == null || terms.isUsual() ? "" : " " + terms.sqlName();
+      parts.add(part(table, one, path, catalog) + operators + order + nulls);
     }
     String where =
         index.predicate() == null
             ? ""
             : " WHERE (" + ExpressionTexts.shown(index.predicate(), path, catalog) + ")";
-    return "USING btree ("
+    return (index.inverted() ? "USING gin (" : "USING btree (")
         + String.join(", ", parts)
         + ")"
         + include(table, index)

@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.StorageNumbers;
@@ -33,6 +34,9 @@ public final class Draft implements AutoCloseable {
   /// So many keys are taken care of in one transaction.
   private static final int KEYS_AT_ONCE = 500;
 
+  /// The same if their rows may have thousands of entries each.
+  private static final int KEYS_WITH_TERMS_AT_ONCE = 32;
+
   /// A transaction on keys of its own loses only with a shard's leader.
   private static final int TRIES = 5;
 
@@ -45,6 +49,7 @@ public final class Draft implements AutoCloseable {
   private final List<Integer> built;
   private final Set<Integer> distinct;
   private final boolean hasLedger;
+  private final int atOnce;
 
   /// Whether the removal of an entry may still be an intent, which a load would not heed.
   private boolean unsettled;
@@ -73,6 +78,9 @@ public final class Draft implements AutoCloseable {
             storage, worker.target(), work.schema(), worker.context(), bytesMax, notAfter);
     this.built = work.built();
     this.distinct = work.distinct();
+    boolean inverted =
+        Lists.any(built, number -> worker.target().indexNumbered(number).index().inverted());
+    this.atOnce = inverted ? KEYS_WITH_TERMS_AT_ONCE : KEYS_AT_ONCE;
     RowWork.Rewrite rewrite = work.rewrite();
     this.hasLedger = rewrite != null && !rewrite.repeatable();
   }
@@ -135,15 +143,14 @@ public final class Draft implements AutoCloseable {
         Stream.<List<Entry>>generate(ArrayList::new).limit(rows.size()).toList();
     for (int number : built) {
       EntryLayout index = worker.target().indexNumbered(number).entries();
-      List<byte @Nullable []> keys = load.writer().keys(number, made);
-      for (int row = 0; row < rows.size(); row++) {
-        byte[] key = keys.get(row);
-        if (key != null) {
-          byRow
-              .get(row)
-              .add(new Entry(new Bytes(key), new Bytes(index.value(made.row(row), null))));
-        }
-      }
+      load.writer()
+          .forEachKey(
+              number,
+              made,
+              (key, row) ->
+                  byRow
+                      .get(row)
+                      .add(new Entry(new Bytes(key), new Bytes(index.value(made.row(row), null)))));
     }
     Map<Bytes, List<Entry>> entries = new LinkedHashMap<>();
     for (int row = 0; row < rows.size(); row++) {
@@ -286,9 +293,9 @@ public final class Draft implements AutoCloseable {
   }
 
   private void inParts(List<byte[]> keys, Consumer<List<byte[]>> task) {
-    for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
+    for (int from = 0; from < keys.size(); from += atOnce) {
       working.run();
-      inHalves(keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE)), task);
+      inHalves(keys.subList(from, Math.min(keys.size(), from + atOnce)), task);
     }
   }
 

@@ -28,8 +28,17 @@ import org.jspecify.annotations.Nullable;
 /// same key just if they may not both be there. Value: the columns that an entry holds and its key
 /// does not give back exactly, as {@link RowCodec} has them.
 ///
+/// The one part of an inverted index is a {@linkplain Terms term}, and its entries hold nothing but
+/// the way to their rows.
+///
 /// Thread-safe.
 final class EntryLayout {
+  /// Of the entries of an inverted index.
+  static final byte[] NO_VALUE = {};
+
+  private static final KeyPart TERM =
+      new KeyPart(-1, 0, Types.INT8, KeyType.Scalar.INT8, KeyOrder.ASC_NULLS_LAST, true);
+
   /// A column or expression in a key.
   ///
   /// @param ordinal of the column; -1 for an expression
@@ -50,7 +59,7 @@ final class EntryLayout {
     this.table = table;
     this.index = index;
     this.codec = codec;
-    this.parts = parts(table, index);
+    this.parts = index.inverted() ? List.of(TERM) : parts(table, index);
     this.suffix = index.primary() ? List.of() : suffix(table, parts);
     this.order = Stream.concat(parts.stream(), suffix.stream()).toList();
     this.stored = new boolean[table.columns().size()];
@@ -172,8 +181,11 @@ final class EntryLayout {
     boolean anyNull = false;
     try {
       int start = key.length();
-      for (int i = 0; i < parts.size(); i++) {
-        KeyPart part = parts.get(i);
+      for (int i = 0; i < order.size(); i++) {
+        if (i == parts.size() && index.unique() && (!anyNull || index.nullsNotDistinct())) {
+          break;
+        }
+        KeyPart part = order.get(i);
         if (i == index.partFrom()) {
           partStart = key.length() - start;
         }
@@ -182,11 +194,6 @@ final class EntryLayout {
         append(key, part, value);
         if (i == index.partFrom() + index.partCount() - 1) {
           partEnd = key.length() - start;
-        }
-      }
-      if (!index.unique() || (anyNull && !index.nullsNotDistinct())) {
-        for (KeyPart part : suffix) {
-          append(key, part, row[part.ordinal()]);
         }
       }
       return key.distributedBy(partStart, partEnd - partStart).toBytes();
@@ -215,7 +222,7 @@ final class EntryLayout {
   ///
   /// @param before the value that it takes the place of; null if there is none
   byte[] value(@Nullable Object[] row, byte @Nullable [] before) {
-    return codec.encode(row, stored, before);
+    return index.inverted() ? NO_VALUE : codec.encode(row, stored, before);
   }
 
   /// Reads columns of an entry into one row of vectors.

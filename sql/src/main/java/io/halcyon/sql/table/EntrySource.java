@@ -51,6 +51,7 @@ final class EntrySource {
   private final Deque<KeyRange> left;
   private final Manner manner;
   private final @Nullable RowLock lock;
+  private @Nullable Postings postings;
   private int pageRows;
   private int pointsMax = Batch.ROWS;
   // Of the first of those that are left.
@@ -78,9 +79,26 @@ final class EntrySource {
     this.pageRows = (int) Math.min(manner.rowsMax(), first);
   }
 
+  /// Returns the source of the rows that an inverted index leads to, in the order of their keys.
+  static EntrySource of(StorageTransaction transaction, Postings postings, long rowsMax) {
+    EntrySource rows =
+        new EntrySource(
+            transaction, List.of(), new Manner(false, rowsMax, Integer.MAX_VALUE), null);
+    rows.postings = postings;
+    return rows;
+  }
+
+  private boolean hasMore() {
+    if (left.isEmpty() && postings != null) {
+      left.addAll(postings.next(pageRows));
+      pageRows = Math.min(Batch.ROWS, pageRows * 4);
+    }
+    return !left.isEmpty();
+  }
+
   /// Returns more entries, at least one; null when there are no more.
   @Nullable Page next() {
-    while (!left.isEmpty()) {
+    while (hasMore()) {
       Page page = left.getFirst().end() == null ? points() : ranges();
       if (!page.keys().isEmpty()) {
         return page;

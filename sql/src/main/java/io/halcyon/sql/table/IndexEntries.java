@@ -20,19 +20,6 @@ public record IndexEntries(
   /// The entry of a row.
   private record Entry(Bytes key, Bytes value) {}
 
-  private List<Entry> of(Batch rows, TableWriter writer) {
-    EntryLayout of = layout.indexNumbered(index).entries();
-    List<byte @Nullable []> keys = writer.keys(index, rows);
-    List<Entry> entries = new ArrayList<>();
-    for (int row = 0; row < rows.size(); row++) {
-      byte[] key = keys.get(row);
-      if (key != null) {
-        entries.add(new Entry(new Bytes(key), new Bytes(of.value(rows.row(row), null))));
-      }
-    }
-    return entries;
-  }
-
   /// Requires that the index has these entries and no others. Costs a scan of both, and only if
   /// they differ a lookup for each row, to say where.
   ///
@@ -67,6 +54,7 @@ public record IndexEntries(
       StorageTransaction snapshot, Runnable working, Consumer<List<Entry>> taker) {
     TableWriter writer =
         new TableWriter(new DirectWrites(snapshot, _ -> {}), layout, schema, context);
+    EntryLayout of = layout.indexNumbered(index).entries();
     RowSource.forEach(
         snapshot,
         layout,
@@ -74,7 +62,20 @@ public record IndexEntries(
         context,
         batch -> {
           working.run();
-          taker.accept(of(batch, writer));
+          List<Entry> entries = new ArrayList<>();
+          writer.forEachKey(
+              index,
+              batch,
+              (key, row) -> {
+                entries.add(new Entry(new Bytes(key), new Bytes(of.value(batch.row(row), null))));
+                if (entries.size() == Batch.ROWS) {
+                  taker.accept(entries);
+                  entries.clear();
+                }
+              });
+          if (!entries.isEmpty()) {
+            taker.accept(entries);
+          }
         });
   }
 

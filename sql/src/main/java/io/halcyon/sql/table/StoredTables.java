@@ -15,6 +15,7 @@ import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.statistics.KnownStatistics;
+import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +129,18 @@ public final class StoredTables implements Tables {
     double matching = selectivity.rows() * selectivity.ofConditions(access.conditions());
     List<AccessPath> paths = new ArrayList<>();
     for (IndexLayout index : layout.indexes()) {
-      if (!index.index().isPublic() || !covers(index, access.conditions())) {
+      TermScan scan = TermScan.of(index, access.conditions());
+      if (scan != null && index.index().isPublic() && covers(index, access.conditions())) {
+        IndexMatch keys = match(layout.indexes().getFirst(), comparisons);
+        double read = Math.max(1, entries(keys, selectivity) * TermScan.SHARE);
+        matching = Math.min(matching, read);
+        paths.add(path(scan, keys, new Amount(read, Math.max(1, matching), false, true), access));
+      }
+    }
+    for (IndexLayout index : layout.indexes()) {
+      if (index.index().inverted()
+          || !index.index().isPublic()
+          || !covers(index, access.conditions())) {
         continue;
       }
       IndexMatch match = match(index, comparisons);
@@ -195,6 +208,27 @@ public final class StoredTables implements Tables {
                 Long.MAX_VALUE));
       }
     }
+  }
+
+  /// @param keys what bounds the primary key
+  private static AccessPath path(
+      TermScan scan, IndexMatch keys, Amount amount, TableAccess access) {
+    // The lists are read first, and then the rows.
+    double cost =
+        2 * START_COST + (keys.oneShard() ? 0 : SHARD_COST) + amount.read() * entryCost(false);
+    return new AccessPath(
+        "Inverted Index Scan using " + scan.index().index().name(),
+        scan.index().index().number(),
+        false,
+        amount.rows(),
+        cost,
+        cost,
+        true,
+        ordering(keys.layout(), access.relation(), false),
+        false,
+        keys.oneShard(),
+        false,
+        Long.MAX_VALUE);
   }
 
   /// @param holds whether an entry has all that is needed of its row
@@ -284,8 +318,25 @@ public final class StoredTables implements Tables {
 
   @Override
   public List<BoundExpression> bounding(TableAccess access, AccessPath path) {
-    IndexLayout index = layouts.apply(access.relation().id()).indexNumbered(path.index());
-    return match(index, Comparison.among(access.conditions())).among(access.conditions());
+    TableLayout layout = layouts.apply(access.relation().id());
+    List<BoundExpression> bounding =
+        new ArrayList<>(
+            match(ordered(layout, path), Comparison.among(access.conditions()))
+                .among(access.conditions()));
+    TermScan scan = TermScan.of(layout.indexNumbered(path.index()), access.conditions());
+    if (scan != null) {
+      scan.conditions().stream()
+          .map(TermCondition::condition)
+          .filter(each -> !bounding.contains(each))
+          .forEach(bounding::add);
+    }
+    return bounding;
+  }
+
+  /// Returns the index whose entries a path comes to in the end.
+  private static IndexLayout ordered(TableLayout layout, AccessPath path) {
+    IndexLayout index = layout.indexNumbered(path.index());
+    return index.index().inverted() ? layout.indexes().getFirst() : index;
   }
 
   /// Returns how points are locked when they are read.
@@ -361,7 +412,7 @@ public final class StoredTables implements Tables {
       return BatchSource.of(new Batch(0, List.of()));
     }
     TableLayout layout = layouts.apply(access.relation().id());
-    IndexLayout index = layout.indexNumbered(path.index());
+    IndexLayout index = ordered(layout, path);
     IndexMatch match = match(index, Comparison.among(access.conditions()));
     KeyRanges keys = KeyRanges.of(match, context);
     List<KeyRange> ranges = keys.ranges();
@@ -378,6 +429,13 @@ public final class StoredTables implements Tables {
     List<KeyRange> inOrder = path.reverse() ? ranges.reversed() : ranges;
     boolean named = index.index().primary() && match.unique() && ranges.size() <= access.rowsMax();
     boolean inAnyOrder = path.ordering().isEmpty() && path.rowsEach() == Long.MAX_VALUE;
+    TermScan scan =
+        named ? null : TermScan.of(layout.indexNumbered(path.index()), access.conditions());
+    Function<StorageTransaction, EntrySource> byTerms =
+        scan == null
+            ? null
+            : scan.rows(
+                ranges, rowsMax, allCost(access, inAnyOrder && scan.isForShards()), context);
     if (asked != null && !asked.namedOnly() && (!named || sorter != null)) {
       Manner manner = new Manner(path.reverse(), Math.max(rowsMax, SPARE_ROWS), rowsEach);
       EntrySource none = new EntrySource(transaction, List.of(), manner, null);
@@ -385,7 +443,10 @@ public final class StoredTables implements Tables {
       StorageTransaction apart =
           asked.policy() == LockWait.SKIP ? aside.apply(layout.table().id()) : null;
       StorageTransaction searching = apart == null ? transaction : apart;
-      EntrySource entries = new EntrySource(searching, inOrder, manner, null);
+      EntrySource entries =
+          byTerms == null
+              ? new EntrySource(searching, inOrder, manner, null)
+              : byTerms.apply(searching);
       RowSource found =
           new RowSource(searching, layout, index.entries(), entries, access, context)
               .asCandidates();
@@ -396,15 +457,26 @@ public final class StoredTables implements Tables {
           sorter == null ? found : sorter.apply(found), locker, access.rowsMax(), apart);
     }
     EntrySource entries =
-        new EntrySource(
-            transaction,
-            inOrder,
-            new Manner(path.reverse(), rowsMax, rowsEach),
-            index.index().primary() ? ofPoints(access.lock(), ranges.size()) : null);
+        byTerms != null
+            ? byTerms.apply(transaction)
+            : new EntrySource(
+                transaction,
+                inOrder,
+                new Manner(path.reverse(), rowsMax, rowsEach),
+                index.index().primary() ? ofPoints(access.lock(), ranges.size()) : null);
     RowSource rows =
         new RowSource(
             transaction, layout, index.entries(), entries, lockedAsFound(access), context);
     boolean many = access.rowsMax() > SHARD_ROWS_MIN || !exact;
     return many && inAnyOrder ? rows.withShards(work) : rows;
+  }
+
+  /// Returns what it costs to go through all rows. Who writes would lose to any other writer for
+  /// it.
+  private double allCost(TableAccess access, boolean atShards) {
+    TableStatistics known = statistics.of(access.relation().id());
+    return known == null || !onlyReads
+        ? Double.MAX_VALUE
+        : known.rows() * (atShards ? SHARD_ROW_COST : 1);
   }
 }

@@ -1,6 +1,7 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -15,6 +16,7 @@ import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +44,28 @@ public final class TableLayout {
       EntryLayout entries, List<BoundExpression> expressions, @Nullable BoundExpression predicate) {
     IndexDescriptor index() {
       return entries.index();
+    }
+
+    /// Returns all its parts as expressions, columns too.
+    List<BoundExpression> subjects() {
+      Iterator<BoundExpression> computed = expressions.iterator();
+      TableDescriptor table = entries.table();
+      List<BoundExpression> all = new ArrayList<>();
+      for (IndexDescriptor.Part part : index().parts()) {
+        ColumnDescriptor column = part.column() == 0 ? null : table.columnById(part.column());
+        all.add(
+            column == null
+                ? computed.next()
+                : new BoundExpression.Column(
+                    new Position(0),
+                    column.sqlType(),
+                    column.modifier(),
+                    0,
+                    table.ordinal(column.id()),
+                    "",
+                    ""));
+      }
+      return all;
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table in one statement: checks them, and keeps every index in step. Foreign
@@ -32,8 +33,9 @@ final class TableWriter {
   private final EvaluationContext context;
   private final RowConditions conditions;
   private final List<Entries> indexes = new ArrayList<>();
+  private final List<TermEntries> inverted = new ArrayList<>();
 
-  /// An index, compiled.
+  /// An ordered index, compiled.
   private record Entries(
       EntryLayout layout,
       List<CompiledExpression> expressions,
@@ -54,6 +56,10 @@ final class TableWriter {
     int width = layout.table().columns().size();
     this.conditions = RowConditions.all(layout, schema, context);
     for (IndexLayout index : layout.indexes()) {
+      if (index.index().inverted()) {
+        inverted.add(new TermEntries(index, context));
+        continue;
+      }
       BoundExpression predicate = index.predicate();
       indexes.add(
           new Entries(
@@ -75,6 +81,7 @@ final class TableWriter {
     List<Keys> keys = keys(rows, false);
     requireAbsent(keys, rows, null);
     put(keys, rows);
+    inverted.forEach(index -> index.insert(rows, writes));
   }
 
   private void put(List<Keys> keys, Batch rows) {
@@ -100,8 +107,13 @@ final class TableWriter {
   /// @param distinct those of them in which no two rows can have the same key
   /// @throws SqlError if one is unique and two rows may not both be there
   void fill(List<Integer> filled, Set<Integer> distinct, Batch rows) {
-    List<Keys> keys = filled.stream().map(index -> keys(entries(index), rows)).toList();
-    for (Keys ofIndex : keys) {
+    for (int number : filled) {
+      TermEntries terms = inverted(number);
+      if (terms != null) {
+        terms.insert(rows, writes);
+        continue;
+      }
+      Keys ofIndex = keys(entries(number), rows);
       IndexDescriptor index = ofIndex.entries().layout().index();
       try {
         if (!distinct.contains(index.number())) {
@@ -148,6 +160,7 @@ final class TableWriter {
     for (Keys ofIndex : now) {
       put(ofIndex, find(old, ofIndex.entries()), before, after);
     }
+    inverted.forEach(index -> index.update(before, after, writes));
   }
 
   private static @Nullable Keys find(List<Keys> among, Entries entries) {
@@ -202,6 +215,7 @@ final class TableWriter {
         }
       }
     }
+    inverted.forEach(index -> index.delete(rows, writes));
   }
 
   private void remove(Entries index, byte[] key) {
@@ -212,7 +226,30 @@ final class TableWriter {
     }
   }
 
-  /// Returns the keys of one index for rows; null where a row has no entry.
+  /// Hands out the keys of all entries that rows have in one index, each with its row's place.
+  void forEachKey(int index, Batch rows, ObjIntConsumer<byte[]> taker) {
+    TermEntries terms = inverted(index);
+    if (terms != null) {
+      terms.forEachKey(rows, taker);
+      return;
+    }
+    List<byte @Nullable []> keys = keys(index, rows);
+    for (int row = 0; row < rows.size(); row++) {
+      byte[] key = keys.get(row);
+      if (key != null) {
+        taker.accept(key, row);
+      }
+    }
+  }
+
+  private @Nullable TermEntries inverted(int index) {
+    return inverted.stream()
+        .filter(each -> each.layout().index().number() == index)
+        .findAny()
+        .orElse(null);
+  }
+
+  /// Returns the keys of one ordered index for rows; null where a row has no entry.
   List<byte @Nullable []> keys(int index, Batch rows) {
     return keys(entries(index), rows).keys();
   }

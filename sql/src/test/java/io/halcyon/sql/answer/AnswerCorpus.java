@@ -59,6 +59,8 @@ final class AnswerCorpus {
           "blocks",
           "routines",
           "triggers",
+          "procedures",
+          "inverted",
           "cursors",
           "settings",
           "unchecked",

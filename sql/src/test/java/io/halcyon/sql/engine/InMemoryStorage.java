@@ -110,6 +110,11 @@ final class InMemoryStorage implements Storage {
     return true;
   }
 
+  @Override
+  public boolean hasInvertedIndexes() {
+    return true;
+  }
+
   /// Without versions nothing can be rolled back.
   @Override
   public boolean boundsLoads() {

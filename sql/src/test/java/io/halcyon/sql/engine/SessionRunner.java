@@ -39,6 +39,10 @@ public final class SessionRunner implements Client {
   private final List<List<@Nullable String>> texts = new ArrayList<>();
   final List<String> notices = new ArrayList<>();
   final InMemoryStorage storage;
+
+  /// Is run at each notice.
+  Runnable noticed = () -> {};
+
   private final SqlSession session;
 
   public SessionRunner() {
@@ -76,8 +80,8 @@ public final class SessionRunner implements Client {
   /// @param between happens when it has been prepared, before it runs
   List<String> run(KeptStatement statement, Runnable between) {
     texts.clear();
-    session.query(
-        statement,
+    statement.run(
+        session,
         _ -> {
           between.run();
           return new @Nullable Object[0];
@@ -146,6 +150,7 @@ public final class SessionRunner implements Client {
 
   @Override
   public void notice(String severity, SqlError notice) {
+    noticed.run();
     String detail = notice.detail();
     notices.add(severity + ": " + notice.getMessage() + (detail == null ? "" : "\n" + detail));
   }

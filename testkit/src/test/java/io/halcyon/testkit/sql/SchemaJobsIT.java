@@ -355,6 +355,7 @@ class SchemaJobsIT {
             .toList();
     try {
       run(changer, "create unique index t_v on t (v)");
+      run(changer, "create index t_terms on t using gin ((array[v, parent]))");
       run(changer, "alter table t alter id type bigint, alter v type bigint");
       run(changer, "alter table t add tag uuid default gen_random_uuid() unique");
       run(changer, "begin; create index t_parent on t (parent) include (v); commit");
@@ -375,7 +376,7 @@ class SchemaJobsIT {
                 .filter(row -> row.getValue() != 0)
                 .map(Object::toString)
                 .toArray(String[]::new));
-    for (String index : List.of("t_v", "t_tag_key", "t_parent", "t_id_key")) {
+    for (String index : List.of("t_v", "t_tag_key", "t_parent", "t_id_key", "t_terms")) {
       run(other, "select bt_index_check('%s')".formatted(index));
     }
   }

@@ -7,6 +7,11 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import java.sql.CallableStatement;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Types;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -115,6 +120,41 @@ class TriggersIT {
       session.update("EXECUTE add");
     }
     assertThat(sql.query("SELECT DISTINCT n FROM late")).hasSize(3);
+  }
+
+  @Test
+  void proceduresAreCalledWithParametersByBothProtocols() throws SQLException {
+    sql.update(
+        """
+        CREATE TABLE kept (n int);
+        CREATE PROCEDURE keep(n int, INOUT word text, OUT kept bigint) LANGUAGE plpgsql AS $$ BEGIN
+          INSERT INTO kept VALUES (n);
+          COMMIT;
+          word := upper(word);
+          kept := count(*) / keep.n FROM kept;
+        END $$
+        """);
+    assertThat(sql.query("CALL keep($1, $2, NULL)", 1, "a").getFirst().getString("word"))
+        .isEqualTo("A");
+    String url = "jdbc:postgresql://%s/halcyon?user=halcyon&escapeSyntaxCallMode=call";
+    try (Connection connection =
+            DriverManager.getConnection(url.formatted(cluster.routerPostgresAddress()));
+        CallableStatement call = connection.prepareCall("{call keep(?, ?, ?)}")) {
+      call.setString(2, "b");
+      call.registerOutParameter(2, Types.VARCHAR);
+      call.registerOutParameter(3, Types.BIGINT);
+      // From the fifth time on it is prepared by name, and answered in binary.
+      for (int i = 2; i < 9; i++) {
+        call.setInt(1, 1);
+        call.execute();
+        assertThat(call.getString(2) + call.getLong(3)).isEqualTo("B" + i);
+      }
+      call.setInt(1, 0);
+      Jdbc.failsWith("22012", call::execute);
+      connection.setAutoCommit(false);
+      Jdbc.failsWith("2D000", call::execute);
+    }
+    assertThat(sql.query("TABLE kept")).hasSize(9);
   }
 
   private static SqlSession begin(String isolation) {

@@ -65,6 +65,11 @@ public final class ClientDatabase implements Database {
     return rows(number, prefix + "scanned", Lookup.BY_SCAN);
   }
 
+  @Override
+  public Session shadowedSession(int number) {
+    return rows(number, prefix + "shadowed", Lookup.BY_KEY);
+  }
+
   private Session rows(int number, String name, Lookup lookup) {
     SqlSchema schema = SqlSchema.of(name);
     schemas.add(schema);

@@ -15,6 +15,9 @@ public interface Database extends AutoCloseable {
   /// Returns the same over tables of their own, in which a read of several keys scans all rows.
   Session scanningSession(int number);
 
+  /// Returns the same over tables of their own, which {@link Tables#shadow} may be done to.
+  Session shadowedSession(int number);
+
   /// Returns whether transactions over several keys are served.
   ///
   /// @throws io.halcyon.core.failure.HalcyonException if that cannot be found out

@@ -27,6 +27,28 @@ final class SqlTables implements Tables {
           "ALTER TABLE @member ALTER COLUMN score TYPE bigint",
           "ALTER TABLE @member ALTER COLUMN score TYPE integer");
 
+  private static final List<String> SHADOW =
+      List.of(
+          "CREATE TABLE IF NOT EXISTS @shadow (id bigint PRIMARY KEY, terms bigint[])",
+          "CREATE INDEX IF NOT EXISTS shadow_by_terms ON @shadow USING gin (terms)",
+          """
+          CREATE OR REPLACE FUNCTION @follow() RETURNS trigger LANGUAGE plpgsql AS $$
+          DECLARE
+            now bigint[] := ARRAY[NEW.score, -1 - NEW.badge];
+          BEGIN
+            CASE TG_OP
+              WHEN 'INSERT' THEN INSERT INTO @shadow VALUES (NEW.id, now);
+              WHEN 'UPDATE' THEN UPDATE @shadow SET terms = now WHERE id = NEW.id;
+              ELSE DELETE FROM @shadow WHERE id = OLD.id;
+            END CASE;
+            RETURN NULL;
+          END $$\
+          """,
+          """
+          CREATE OR REPLACE TRIGGER follow AFTER INSERT OR UPDATE OR DELETE ON @member
+          FOR EACH ROW EXECUTE FUNCTION @follow()\
+          """);
+
   private final SqlClient sql;
   private final SqlSchema schema;
   private final Reshaping reshaping;
@@ -123,11 +145,12 @@ final class SqlTables implements Tables {
   }
 
   @Override
-  public Seen read(long score) {
-    return translated(() -> sql.transact(session -> read(session, score)));
+  public Seen read(long score, boolean shadowed) {
+    String scored = shadowed ? "@shadow WHERE $1 = ANY (terms)" : "@member WHERE score = $1";
+    return translated(() -> sql.transact(session -> read(session, score, scored)));
   }
 
-  private Seen read(SqlSession session, long score) {
+  private Seen read(SqlSession session, long score, String scored) {
     List<Member> members =
         session.query(schema.in("SELECT id, badge, team, score FROM @member")).stream()
             .map(row -> new Member(row.getLong(0), row.getLong(1), row.getLong(2), row.getLong(3)))
@@ -135,7 +158,12 @@ final class SqlTables implements Tables {
     return new Seen(
         members,
         ids(session.query(schema.in("SELECT id FROM @team"))),
-        ids(session.query(schema.in("SELECT id FROM @member WHERE score = $1"), score)));
+        ids(session.query(schema.in("SELECT id FROM " + scored), score)));
+  }
+
+  @Override
+  public void shadow() {
+    SHADOW.forEach(this::update);
   }
 
   @Override

@@ -48,7 +48,13 @@ public interface Tables {
   void removeMember(long id);
 
   /// Reads everything in one transaction, once by the table and once by the index.
-  Seen read(long score);
+  ///
+  /// @param shadowed whether by that of the {@link #shadow}
+  Seen read(long score, boolean shadowed);
+
+  /// Has a trigger keep the members' scores in a second table, with an inverted index. To be called
+  /// before there are any; harmless when repeated.
+  void shadow();
 
   /// Changes the schema of the members, in a way that no other statement need notice.
   ///

@@ -24,14 +24,17 @@ final class ConstraintsWorkload implements Workload {
   private static final int SCORES = 5;
 
   private final TxnLog log;
+  private final boolean shadowed;
 
-  ConstraintsWorkload(Setting setting) {
+  /// @param shadowed whether the index is an inverted one, of a table that a trigger keeps
+  ConstraintsWorkload(Setting setting, boolean shadowed) {
+    this.shadowed = shadowed;
     log = new TxnLog(setting.operationsMax());
   }
 
   @Override
   public List<Step> opening() {
-    return List.of();
+    return shadowed ? List.of(client -> Ending.of(client.session().tables()::shadow)) : List.of();
   }
 
   @Override
@@ -69,7 +72,7 @@ final class ConstraintsWorkload implements Workload {
     return log.tell(
         client,
         actions -> {
-          Set<Long> wrong = wrong(client.session().tables().read(score), score);
+          Set<Long> wrong = wrong(client.session().tables().read(score, shadowed), score);
           long[] ids = wrong.stream().mapToLong(Long::longValue).toArray();
           actions.add(new Action.ReadList(WRONG, Elements.of(ids)));
         });

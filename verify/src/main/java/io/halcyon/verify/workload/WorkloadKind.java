@@ -33,7 +33,8 @@ public enum WorkloadKind {
   CONSTRAINTS(
       "constraints", "unique and foreign keys and an index hold while the schema changes", true),
   JOBS("jobs", "the same as sql-list-append, while its table is indexed and written anew", true),
-  SCANS("scans", "the same as sql-list-append, with scans that the shards have cached", true);
+  SCANS("scans", "the same as sql-list-append, with scans that the shards have cached", true),
+  TRIGGERS("triggers", "the same as constraints, by a trigger and an inverted index", true);
 
   private final String title;
   private final String promise;
@@ -88,7 +89,7 @@ public enum WorkloadKind {
           case FEED, SQL_FEED -> new FeedWorkload(setting);
           case QUEUE -> new QueueWorkload(setting);
           case SEQUENCE -> new SequenceWorkload(setting);
-          case CONSTRAINTS -> new ConstraintsWorkload(setting);
+          case CONSTRAINTS, TRIGGERS -> new ConstraintsWorkload(setting, this == TRIGGERS);
           case JOBS -> new JobsWorkload(new ListAppendWorkload(setting));
           case SCANS -> new ScansWorkload(new ListAppendWorkload(setting));
         };
@@ -126,7 +127,8 @@ public enum WorkloadKind {
           SEQUENCE,
           CONSTRAINTS,
           JOBS,
-          SCANS ->
+          SCANS,
+          TRIGGERS ->
           true;
     };
   }
@@ -137,6 +139,7 @@ public enum WorkloadKind {
         switch (this) {
           case JOBS -> database.reshapedSession(number);
           case SCANS -> database.scanningSession(number);
+          case TRIGGERS -> database.shadowedSession(number);
           default -> overSql() ? database.sqlSession(number) : database.session(number);
         };
     return padsValues() ? new PaddedSession(plain) : plain;

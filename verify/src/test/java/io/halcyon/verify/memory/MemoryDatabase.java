@@ -58,6 +58,11 @@ public final class MemoryDatabase implements Database {
     return schema("scanned").session(number);
   }
 
+  @Override
+  public Session shadowedSession(int number) {
+    return schema("shadowed").session(number);
+  }
+
   private synchronized MemoryDatabase schema(String name) {
     return schemas.computeIfAbsent(
         name, _ -> new MemoryDatabase(defect, random.nextLong(), turns, transactions));

@@ -126,7 +126,7 @@ final class MemoryTables implements Tables {
   }
 
   @Override
-  public Seen read(long score) {
+  public Seen read(long score, boolean shadowed) {
     String index = "scored/" + score + "/";
     return session.transact(txn ->
         new Seen(members(txn), ids(txn.scan("team/"), "team/"), ids(txn.scan(index), index)));
@@ -146,4 +146,9 @@ final class MemoryTables implements Tables {
 
   @Override
   public void inspect() {}
+
+  @Override
+  public void shadow() {
+    // Its index stands for both.
+  }
 }

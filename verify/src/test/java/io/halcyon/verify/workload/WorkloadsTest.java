@@ -142,6 +142,7 @@ class WorkloadsTest {
         Arguments.of(WorkloadKind.SEQUENCE, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.CONSTRAINTS, Defect.WRITE_SKEW),
         Arguments.of(WorkloadKind.CONSTRAINTS, Defect.LOST_UPDATE),
+        Arguments.of(WorkloadKind.TRIGGERS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.JOBS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.SCANS, Defect.STALE_READ));
   }
@@ -160,7 +161,16 @@ class WorkloadsTest {
       value = WorkloadKind.class,
       mode = EnumSource.Mode.EXCLUDE,
       // This defect leaves their scans and transactions alone.
-      names = {"SETS", "FEED", "SQL_SETS", "SQL_FEED", "QUEUE", "SEQUENCE", "CONSTRAINTS"})
+      names = {
+        "SETS",
+        "FEED",
+        "SQL_SETS",
+        "SQL_FEED",
+        "QUEUE",
+        "SEQUENCE",
+        "CONSTRAINTS",
+        "TRIGGERS"
+      })
   void damagedValuesAreFoundOut(WorkloadKind kind) {
     assertThat(run(kind, Defect.DAMAGE, 1, true).damaged()).isPositive();
   }

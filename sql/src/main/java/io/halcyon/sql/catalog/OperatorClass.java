@@ -1,0 +1,54 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// What an inverted index takes of the values of a column, and so which conditions it serves
+/// (docs/adr/0073). The names are stored.
+public enum OperatorClass {
+  /// Scalars of `jsonb` with their paths, and the keys at its top: `@>`, `?`, `?|`, `?&`.
+  JSONB_OPS,
+  /// Scalars of `jsonb` with their paths: `@>`.
+  JSONB_PATH_OPS,
+  /// Elements: `@>`, `<@`, `&&`, `= ANY`.
+  ARRAY_OPS,
+  /// Trigrams of a text: `LIKE`, `ILIKE`, `=`, `%`.
+  GIN_TRGM_OPS,
+  /// The value itself, as with PostgreSQL's `btree_gin`: `=`.
+  SCALAR;
+
+  /// Returns the one for a type where none is named.
+  public static OperatorClass usual(SqlType type) {
+    return type.isArray() ? ARRAY_OPS : type.equals(Types.JSONB) ? JSONB_OPS : SCALAR;
+  }
+
+  /// Returns the one of a name; null if there is none.
+  public static @Nullable OperatorClass named(String name, SqlType type) {
+    return switch (name) {
+      case "jsonb_ops" -> JSONB_OPS;
+      case "jsonb_path_ops" -> JSONB_PATH_OPS;
+      case "array_ops" -> ARRAY_OPS;
+      case "gin_trgm_ops" -> GIN_TRGM_OPS;
+      default -> name.equals(type.name() + "_ops") ? SCALAR : null;
+    };
+  }
+
+  public boolean accepts(SqlType type) {
+    return switch (this) {
+      case JSONB_OPS, JSONB_PATH_OPS -> type.equals(Types.JSONB);
+      case GIN_TRGM_OPS -> type.equals(Types.TEXT) || type.equals(Types.VARCHAR);
+      case ARRAY_OPS, SCALAR -> usual(type) == this;
+    };
+  }
+
+  /// Returns whether it is meant where none is named.
+  public boolean isUsual() {
+    return this != JSONB_PATH_OPS && this != GIN_TRGM_OPS;
+  }
+
+  public String sqlName() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,103 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.sql.ast.IndexElement;
+import io.halcyon.sql.ast.SortItem;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.SqlType;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+
+/// How an index is kept, whichever of PostgreSQL's access methods was asked for.
+enum IndexMethod {
+  BTREE,
+  GIN;
+
+  /// About pages and buffers, of which there are none.
+  private static final Set<String> IDLE_PARAMETERS =
+      Set.of("fillfactor", "fastupdate", "gin_pending_list_limit");
+
+  /// Returns the one that finds all that a statement's would.
+  ///
+  /// @throws SqlError 0A000 if there is none, or it cannot do what else is said
+  static IndexMethod of(TableStatement.CreateIndex create, Schema schema) {
+    String asked = Objects.requireNonNullElse(create.method(), "btree");
+    IndexMethod method =
+        switch (asked) {
+          case "btree", "hash", "brin" -> BTREE;
+          case "gin" -> GIN;
+          default -> {
+            if (!asked.equals("gist")
+                || !create.elements().stream().allMatch(IndexMethod::isOfTrigrams)) {
+              throw SqlError.unsupported("index method \"" + asked + "\"", create.at())
+                  .withHint("There are btree and gin.");
+            }
+            yield GIN;
+          }
+        };
+    String name = method.name().toLowerCase(Locale.ROOT);
+    if (!name.equals(asked)) {
+      schema.remark("an index by method \"%s\" is made as a %s".formatted(asked, name));
+    }
+    if (create.parameters().tablespace() != null) {
+      throw SqlError.unsupported("TABLESPACE", create.at());
+    }
+    for (var option : create.parameters().options()) {
+      if (!IDLE_PARAMETERS.contains(option.name())) {
+        throw SqlError.unsupported("index parameter \"" + option.name() + "\"", create.at());
+      }
+    }
+    method.refuseIf(create.unique(), "unique indexes");
+    method.refuseIf(!create.parameters().include().isEmpty(), "included columns");
+    return method;
+  }
+
+  private static boolean isOfTrigrams(IndexElement element) {
+    return element.operatorClass() != null
+        && element.operatorClass().last().equals("gist_trgm_ops");
+  }
+
+  private void refuseIf(boolean asked, String what) {
+    if (asked && this == GIN) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED, "access method \"gin\" does not support " + what);
+    }
+  }
+
+  /// Returns a part with its operator class.
+  IndexDescriptor.Part classed(
+      IndexDescriptor.Part part, IndexElement element, TableDescriptor table) {
+    String name = element.operatorClass() == null ? null : element.operatorClass().last();
+    if (this == BTREE) {
+      // All that order do so by code points here.
+      if (name != null && (!name.endsWith("_ops") || name.endsWith("_trgm_ops"))) {
+        throw noClass(name);
+      }
+      return part;
+    }
+    refuseIf(element.direction() != SortItem.Direction.DEFAULT, "ASC/DESC options");
+    refuseIf(element.nulls() != SortItem.NullsOrder.DEFAULT, "NULLS FIRST/LAST options");
+    SqlType type = part.typeIn(table);
+    if (name == null) {
+      return part.inverted(OperatorClass.usual(type));
+    }
+    OperatorClass named =
+        isOfTrigrams(element) ? OperatorClass.GIN_TRGM_OPS : OperatorClass.named(name, type);
+    if (named == null) {
+      throw noClass(name);
+    }
+    return part.inverted(named);
+  }
+
+  private SqlError noClass(String name) {
+    return new SqlError(
+        SqlState.UNDEFINED_OBJECT,
+        "operator class \"%s\" does not exist for access method \"%s\""
+            .formatted(name, name().toLowerCase(Locale.ROOT)));
+  }
+}

@@ -1,0 +1,57 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.storage.StorageTransaction;
+import io.halcyon.sql.table.TableLayout.IndexLayout;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A way to a table's rows by an inverted index (docs/adr/0073). They are read as by the primary
+/// index, in its order and within the bounds that conditions set to its keys; but those are passed
+/// over that lack terms.
+///
+/// @param conditions one at least
+record TermScan(IndexLayout index, List<TermCondition> conditions) {
+  /// No statistics tell of terms: PostgreSQL's usual share for equality.
+  static final double SHARE = 0.005;
+
+  /// So many rows are fetched in any case.
+  private static final int WORTHWHILE_MIN = 2_000;
+
+  /// Returns the way by an index; null if it serves none of some conditions.
+  static @Nullable TermScan of(IndexLayout index, List<BoundExpression> conditions) {
+    List<TermCondition> served =
+        index.index().inverted() ? TermCondition.among(conditions, index) : List.of();
+    return served.isEmpty() ? null : new TermScan(index, served);
+  }
+
+  /// Returns whether shards could check its conditions; `%` goes by a setting of the session.
+  boolean isForShards() {
+    return !Lists.any(conditions, each -> each.kind() == TermCondition.Kind.IS_SIMILAR);
+  }
+
+  /// Returns what reads the rows in a transaction.
+  ///
+  /// @param ranges of the primary index
+  /// @param allCost what it would cost to go through all rows of the table
+  Function<StorageTransaction, EntrySource> rows(
+      List<KeyRange> ranges, long rowsMax, double allCost, EvaluationContext context) {
+    TermSearch search = TermSearch.of(conditions, context);
+    if (search == null || ranges.isEmpty() || ranges.getFirst().end() == null) {
+      return in ->
+          new EntrySource(
+              in, ranges, new EntrySource.Manner(false, rowsMax, Integer.MAX_VALUE), null);
+    }
+    KeyRange within =
+        ranges.size() == 1
+            ? ranges.getFirst()
+            : new KeyRange(ranges.getFirst().start(), ranges.getLast().end(), null);
+    long worthwhile = (long) Math.max(WORTHWHILE_MIN, allCost / StoredTables.entryCost(false));
+    return in ->
+        EntrySource.of(in, new Postings(in, index.entries(), search, within, worthwhile), rowsMax);
+  }
+}
