@@ -9,6 +9,7 @@
 #   bench/compare-bulk.sh
 #   ROWS=100000 SYSTEMS=halcyon bench/compare-bulk.sh
 #   SUITE=shapes WARM_UP=3 bench/compare-bulk.sh    # the statements of sql/shapes instead, each warm only
+#   SUITE=terms WARM_UP=10 bench/compare-bulk.sh    # likewise sql/terms: inverted indexes, and a trigger
 #
 # Each query has three rows: the median of its first runs, while the JVMs still compile it; the median after a warm-up;
 # and, as warm, the median of runs before each of which one row in 200 has changed, which defeats the scan cache.
@@ -55,8 +56,8 @@ query() { # step, query
   cat "$work/answer" >>"$work/answers.$system"
 }
 
-measure_shapes() {
-  psql "$url" -Xq -v ON_ERROR_STOP=1 -f "$here/sql/shapes/schema.sql" 2>/dev/null
+measure_statements() {
+  psql "$url" -Xq -v ON_ERROR_STOP=1 -f "$here/sql/$suite/schema.sql" 2>/dev/null
   local line statements
   while IFS='|' read -ra line; do
     statements=("${line[@]:1}")
@@ -64,7 +65,7 @@ measure_shapes() {
     for _ in $(seq "${WARM_UP:-30}"); do timed "${statements[@]}" >/dev/null; done
     result "${line[0]% }" "$(median "${statements[@]}")"
     cat "$work/answer" >>"$work/answers.$system"
-  done < <(grep -v '^#' "$here/sql/shapes/statements.txt")
+  done < <(grep -v '^#' "$here/sql/$suite/statements.txt")
 }
 
 measure_bulk() {
@@ -79,6 +80,10 @@ measure_bulk() {
   query join 'SELECT d.cat, count(*), sum(f.x) FROM fact f JOIN dim d ON f.dim_id = d.id GROUP BY d.cat'
 }
 
+measure() {
+  if [ "$suite" = bulk ]; then measure_bulk; else measure_statements; fi
+}
+
 measure_halcyon() {
   rm -rf "$data"
   "$halcyon" cluster start --nodes 3 --routers 1 --shards "${SHARDS:-3}" --data "$data" ${CLUSTER_FLAGS:-} >&2
@@ -87,14 +92,14 @@ measure_halcyon() {
 import json, sys
 print(next(p["postgres"] for p in map(json.loads, filter(str.strip, sys.stdin)) if p.get("postgres")))')
   url="postgresql://halcyon@$port/halcyon"
-  "measure_$suite"
+  measure
   "$halcyon" cluster stop --data "$data" >&2
 }
 
 measure_postgres() {
   "$here/peers/postgres.sh" start
   url=postgresql://postgres@127.0.0.1:23931/postgres
-  "measure_$suite"
+  measure
   "$here/peers/postgres.sh" stop
 }
 

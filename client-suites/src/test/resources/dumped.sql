@@ -90,3 +90,10 @@ create view called as select app.doubled(id) from numbered();
 comment on function app.doubled(int, int) is 'by two';
 comment on trigger stamp on stamped is 'keeps b';
 alter function numbered() owner to dump_owner;
+
+create procedure app.count_up(step int, inout n int, out twice int) language plpgsql security definer set search_path = app
+  as $$ begin n := n + step; twice := 2 * n; end $$;
+revoke execute on procedure app.count_up from public;
+grant execute on procedure app.count_up to "dump reader";
+create table found (doc jsonb, tags text[], name text);
+create index on found using gin (doc jsonb_path_ops, tags, lower(name) gin_trgm_ops) where name <> '';

@@ -30,7 +30,8 @@ public record Levels(int oldest, int newest) {
   /// From this level on the catalog may have databases, functions, triggers, and settings of roles.
   public static final int DATABASES = 3;
 
-  /// From this level on the catalog may have inverted indexes and procedures.
+  /// From this level on the catalog may have inverted indexes, procedures, and functions that run
+  /// as their owners or that not everybody may call.
   public static final int INVERTED_INDEXES = 4;
 
   /// What this build can.

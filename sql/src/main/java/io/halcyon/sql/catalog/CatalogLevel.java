@@ -60,6 +60,7 @@ public final class CatalogLevel {
   private static boolean needsInvertedIndexes(Descriptor object) {
     return (object instanceof TableDescriptor table
             && Lists.any(table.indexes(), IndexDescriptor::inverted))
-        || (object instanceof FunctionDescriptor function && function.procedure());
+        || (object instanceof FunctionDescriptor function
+            && (function.procedure() || function.definer() || function.restricted()));
   }
 }

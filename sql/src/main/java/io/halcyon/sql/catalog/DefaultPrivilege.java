@@ -20,8 +20,10 @@ public record DefaultPrivilege(int owner, int schema, Kind kind, Privilege privi
     TABLES,
     SEQUENCES,
     SCHEMAS,
-    /// There are no default privileges on these.
-    DATABASES;
+    /// There are no default privileges on these, nor on the next.
+    DATABASES,
+    /// Procedures, too.
+    FUNCTIONS;
 
     /// Returns the kind of an object; null if there are no privileges on it.
     public static @Nullable Kind of(Descriptor object) {
@@ -30,7 +32,8 @@ public record DefaultPrivilege(int owner, int schema, Kind kind, Privilege privi
         case DatabaseDescriptor _ -> DATABASES;
         case SchemaDescriptor _ -> SCHEMAS;
         case Relation _ -> TABLES;
-        case OwnType _, FunctionDescriptor _, RoleDescriptor _ -> null;
+        case FunctionDescriptor _ -> FUNCTIONS;
+        case OwnType _, RoleDescriptor _ -> null;
       };
     }
   }

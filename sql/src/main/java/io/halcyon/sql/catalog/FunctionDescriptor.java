@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param reach of the body by itself
 /// @param calls all names that stand before a parenthesis in the body
 /// @param procedure whether it is run by `CALL`, and by nothing else
+/// @param definer whether it runs with the rights of its owner, and not of its caller
+/// @param restricted whether only its owner may call it, and who has been granted that
 public record FunctionDescriptor(
     int id,
     int schema,
@@ -32,7 +34,9 @@ public record FunctionDescriptor(
     Reach reach,
     Set<String> calls,
     @Nullable String comment,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean procedure)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean procedure,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean definer,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restricted)
     implements Descriptor {
   /// What a body is written in.
   public enum Language {
@@ -124,7 +128,9 @@ public record FunctionDescriptor(
         reach,
         calls,
         comment,
-        procedure);
+        procedure,
+        definer,
+        restricted);
   }
 
   public FunctionDescriptor with(
@@ -148,6 +154,30 @@ public record FunctionDescriptor(
         reach,
         calls,
         newComment,
-        procedure);
+        procedure,
+        definer,
+        restricted);
+  }
+
+  public FunctionDescriptor secured(boolean asDefiner, boolean isRestricted) {
+    return new FunctionDescriptor(
+        id,
+        schema,
+        name,
+        parameters,
+        result,
+        rowsOf,
+        returnsSet,
+        language,
+        body,
+        volatility,
+        strict,
+        settings,
+        reach,
+        calls,
+        comment,
+        procedure,
+        asDefiner,
+        isRestricted);
   }
 }

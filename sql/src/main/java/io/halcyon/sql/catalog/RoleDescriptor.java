@@ -110,7 +110,8 @@ public record RoleDescriptor(
     TRUNCATE('D'),
     REFERENCES('x'),
     TRIGGER('t'),
-    /// Everybody has it, on all functions: they run with his own rights.
+    /// Everybody has it on a function that is not {@linkplain FunctionDescriptor#restricted
+    /// restricted}.
     EXECUTE('X'),
     USAGE('U'),
     CREATE('C'),

@@ -140,7 +140,12 @@ public final class Routines {
             defaults,
             0);
     return new Routine(
-        function, signature, List.copyOf(parameters), List.copyOf(results), reach(function));
+        function,
+        signature,
+        List.copyOf(parameters),
+        List.copyOf(results),
+        reach(function),
+        function.definer() ? catalog.owner(function.id()).name() : null);
   }
 
   private OutputColumn column(String name, int oid) {

@@ -8,6 +8,7 @@ import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -26,8 +27,8 @@ final class CachedStatement implements Prepared {
   }
 
   /// Returns whether it is still what it was prepared as.
-  boolean isCurrent(CatalogSnapshot catalog, List<String> searchPath) {
-    return first.fits(catalog, searchPath);
+  boolean isCurrent(CatalogSnapshot catalog, SessionContext context) {
+    return first.fits(catalog, context);
   }
 
   /// Returns what it has meant last.
@@ -40,9 +41,9 @@ final class CachedStatement implements Prepared {
   /// @param binder prepares a statement with the given types of parameters
   PreparedStatement in(
       CatalogSnapshot catalog,
-      List<String> searchPath,
+      SessionContext context,
       BiFunction<Statement, List<SqlType>, PreparedStatement> binder) {
-    if (!latest.fits(catalog, searchPath)) {
+    if (!latest.fits(catalog, context)) {
       latest = binder.apply(first.statement(), first.parameters());
     }
     return latest;

@@ -76,6 +76,10 @@ final class Callers {
                 && (!isVolatile(each.called) || (each.usesTables && !each.settled)));
   }
 
+  Caller innermost() {
+    return running.element();
+  }
+
   int triggerDepth() {
     return (int)
         running.stream().filter(each -> each.called != null && each.called.isForTriggers()).count();

@@ -19,7 +19,10 @@ record GuardedRows(StoredSession session, Callers callers, Callers.Caller statem
   @Override
   public @Nullable Batch next() {
     return session
-        .guarded(() -> new Next(callers.<@Nullable Batch>run(statement, rows::next)))
+        .guarded(() -> {
+          session.resumes(statement.context());
+          return new Next(callers.<@Nullable Batch>run(statement, rows::next));
+        })
         .batch();
   }
 

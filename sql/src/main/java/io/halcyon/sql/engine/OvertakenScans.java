@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +36,13 @@ final class OvertakenScans {
   }
 
   /// A function is about to write to a table.
-  void beforeWrite(int table) {
+  ///
+  /// @param asItself has the statement do some work, which may call functions of its own
+  void beforeWrite(int table, Consumer<Runnable> asItself) {
     if (written.add((long) table)) {
       List.copyOf(open).stream()
           .filter(scan -> scan.access.relation().id() == table)
-          .forEach(Scan::settle);
+          .forEach(scan -> asItself.accept(scan::settle));
     }
   }
 

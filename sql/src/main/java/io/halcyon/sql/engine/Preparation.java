@@ -17,11 +17,13 @@ import io.halcyon.sql.bind.ChangeBinder;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.schema.Materializer;
 import io.halcyon.sql.session.SessionContext;
@@ -63,7 +65,7 @@ final class Preparation {
             statement,
             declared,
             within.snapshot(),
-            context.searchPath(),
+            PreparedStatement.Reader.of(context),
             bound.parameters(),
             Origins.of(bound.query(), within.snapshot()),
             true,
@@ -87,7 +89,7 @@ final class Preparation {
             statement,
             declared,
             within.snapshot(),
-            context.searchPath(),
+            PreparedStatement.Reader.of(context),
             bound.parameters(),
             bound.change().returning().columns(),
             bound.change().returning().given(),
@@ -116,7 +118,7 @@ final class Preparation {
             statement,
             declared,
             within.snapshot(),
-            context.searchPath(),
+            PreparedStatement.Reader.of(context),
             explained.parameters(),
             options.columns(),
             true,
@@ -149,12 +151,13 @@ final class Preparation {
     BoundCall bound = BoundCall.of(statement, guard, targets, context, declared);
     FunctionDescriptor procedure =
         within.snapshot().routines().of(bound.call().function().id()).descriptor();
+    Authority.of(within.snapshot(), context).require(Privilege.EXECUTE, procedure.id());
     BoundQuery arguments = bound.arguments(i -> procedure.parameters().get(i).mode().takes());
     return new PreparedStatement(
         statement,
         declared,
         within.snapshot(),
-        context.searchPath(),
+        PreparedStatement.Reader.of(context),
         bound.parameters(),
         arguments.columns(),
         true,
@@ -199,7 +202,7 @@ final class Preparation {
         statement,
         declared,
         within.snapshot(),
-        context.searchPath(),
+        PreparedStatement.Reader.of(context),
         parameters,
         List.of(),
         false,

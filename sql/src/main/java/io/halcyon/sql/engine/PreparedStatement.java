@@ -16,6 +16,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.role.TableUse;
 import io.halcyon.sql.schema.Uses;
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 
@@ -28,13 +29,22 @@ record PreparedStatement(
     Statement statement,
     List<SqlType> declared,
     CatalogSnapshot catalog,
-    List<String> searchPath,
+    Reader reader,
     List<SqlType> parameters,
     List<OutputColumn> columns,
     boolean returnsRows,
     Meaning meaning,
     List<TableUse> uses,
     List<Integer> tables) {
+  /// What of a session decides what names mean, and whether they may be used.
+  record Reader(String user, List<String> searchPath) {
+    private static final Reader ANY = new Reader("", List.of());
+
+    static Reader of(SessionContext context) {
+      return new Reader(context.user(), context.searchPath());
+    }
+  }
+
   /// What is to be done.
   sealed interface Meaning {}
 
@@ -72,7 +82,15 @@ record PreparedStatement(
   static PreparedStatement withoutRows(
       Statement statement, List<SqlType> declared, CatalogSnapshot catalog, Meaning meaning) {
     return new PreparedStatement(
-        statement, declared, catalog, List.of(), List.of(), List.of(), false, meaning, List.of(),
+        statement,
+        declared,
+        catalog,
+        Reader.ANY,
+        List.of(),
+        List.of(),
+        false,
+        meaning,
+        List.of(),
         List.of());
   }
 
@@ -81,7 +99,7 @@ record PreparedStatement(
         statement,
         declared,
         catalog,
-        searchPath,
+        reader,
         parameters,
         columns,
         returnsRows,
@@ -157,9 +175,9 @@ record PreparedStatement(
   }
 
   /// Returns whether the meaning is still the same.
-  boolean fits(CatalogSnapshot now, List<String> path) {
+  boolean fits(CatalogSnapshot now, SessionContext context) {
     return meaning instanceof OfSchema
         || meaning instanceof OfAnalyze
-        || (catalog.equals(now) && searchPath.equals(path));
+        || (catalog.equals(now) && reader.equals(Reader.of(context)));
   }
 }

@@ -13,6 +13,7 @@ import io.halcyon.sql.role.Audit;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.schema.ReadTables;
 import io.halcyon.sql.schema.Schema;
+import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -127,7 +128,7 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
         engine.worker(work, stored, session).requireLast(transaction.storage());
       }
     }
-    Audit.changed(session.user(), changed.tag(), before, transaction.snapshot());
+    Audit.changed(Acting.of(session).described(), changed.tag(), before, transaction.snapshot());
   }
 
   /// What a block goes on to do with a table that it has altered must not lose to its writers.

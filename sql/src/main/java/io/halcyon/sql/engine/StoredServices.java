@@ -22,6 +22,8 @@ import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.PrivilegeQuestion;
 import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.role.SessionRights;
+import io.halcyon.sql.role.SetRole;
+import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.AdvisoryLock;
 import io.halcyon.sql.session.Firing;
 import io.halcyon.sql.session.Oversight;
@@ -251,6 +253,11 @@ final class StoredServices extends CatalogServices {
     return session.with(this);
   }
 
+  /// Returns whether a statement is the last that was {@linkplain #serve served}.
+  boolean serves(SessionContext session) {
+    return session.services().equals(above) || session.services() == this;
+  }
+
   @Override
   public @Nullable Object call(
       int function, @Nullable Object[] arguments, @Nullable Firing firing) {
@@ -259,6 +266,9 @@ final class StoredServices extends CatalogServices {
       return super.call(function, arguments, firing);
     }
     Routine routine = now.snapshot().routines().of(function);
+    if (firing == null) {
+      Objects.requireNonNull(authority).require(Privilege.EXECUTE, function);
+    }
     // Its statements must not begin the transaction anew.
     onSnapshot.run();
     return now.callers()
@@ -272,7 +282,12 @@ final class StoredServices extends CatalogServices {
                 Object result =
                     routine.reach() == Reach.WRITES
                         ? now.changes()
-                            .<@Nullable Object>interrupt(caller.scans()::beforeWrite, body)
+                            .<@Nullable Object>interrupt(
+                                table ->
+                                    caller
+                                        .scans()
+                                        .beforeWrite(table, work -> asItself(caller, now, work)),
+                                body)
                         : body.get();
                 now.confirmation().unlessRead();
                 return result;
@@ -281,6 +296,25 @@ final class StoredServices extends CatalogServices {
                 var _ = serve(caller.context(), now, onSnapshot);
               }
             });
+  }
+
+  /// Has a statement work with its own rights in the midst of those of a function that it has
+  /// called.
+  private void asItself(Callers.Caller statement, EngineTransaction now, Runnable work) {
+    SessionContext inner = now.callers().innermost().context();
+    try {
+      var _ = serve(statement.context(), now, onSnapshot);
+      var _ =
+          now.callers()
+              .run(
+                  statement,
+                  () -> {
+                    work.run();
+                    return true;
+                  });
+    } finally {
+      var _ = serve(inner, now, onSnapshot);
+    }
   }
 
   @Override
@@ -381,6 +415,9 @@ final class StoredServices extends CatalogServices {
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(superuser());
     }
+    if (value != null && SetRole.names(name, value)) {
+      SetRole.require(view().snapshot(), SessionContext.FOR_TEXTS.with(this), value);
+    }
     return above.set(name, value, local);
   }
 
@@ -420,6 +457,11 @@ final class StoredServices extends CatalogServices {
     return new PrivilegeQuestion(
             catalog, java.util.Objects.requireNonNull(authority), this::relation)
         .may(role, kind, object, privileges);
+  }
+
+  @Override
+  public @Nullable Acting acting() {
+    return above.acting();
   }
 
   @Override

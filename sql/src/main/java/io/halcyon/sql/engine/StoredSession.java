@@ -107,6 +107,14 @@ final class StoredSession implements EngineSession {
     return services.serve(above, within, () -> blank = false);
   }
 
+  /// A statement goes on, with its own rights, whichever have run since it began.
+  void resumes(SessionContext above) {
+    EngineTransaction now = transaction;
+    if (now != null && !services.serves(above)) {
+      var _ = served(above, now);
+    }
+  }
+
   @Override
   public Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext above) {
     return execute((CachedStatement) prepared, parameters, 1, above);
@@ -178,10 +186,7 @@ final class StoredSession implements EngineSession {
       CachedStatement cached, EngineTransaction now, SessionContext above) {
     while (true) {
       PreparedStatement statement =
-          cached.in(
-              now.snapshot(),
-              above.searchPath(),
-              (tree, types) -> prepare(tree, types, above, now));
+          cached.in(now.snapshot(), above, (tree, types) -> prepare(tree, types, above, now));
       // What only reads, and that once, has nothing to lose.
       if ((implicit && statement.onlyReads()) || now.claim(statement.tables())) {
         return statement;
@@ -201,8 +206,7 @@ final class StoredSession implements EngineSession {
 
   @Override
   public boolean isCurrent(Prepared prepared, SessionContext context) {
-    return guarded(() ->
-        ((CachedStatement) prepared).isCurrent(transaction().snapshot(), context.searchPath()));
+    return guarded(() -> ((CachedStatement) prepared).isCurrent(transaction().snapshot(), context));
   }
 
   @Override

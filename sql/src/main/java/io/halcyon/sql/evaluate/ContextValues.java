@@ -1,6 +1,7 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bind.BoundExpression.ContextValue;
+import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.text.IntervalCut;
@@ -27,7 +28,8 @@ final class ContextValues {
       case TIMESTAMP -> now;
       case LOCAL_TIME -> Calendar.timeOfDay(local);
       case LOCAL_TIMESTAMP -> local;
-      case USER, SESSION_USER -> session.user();
+      case USER -> session.user();
+      case SESSION_USER -> Acting.of(session).sessionUser();
       case DATABASE -> session.database();
       case SCHEMA -> session.searchPath().isEmpty() ? "" : session.searchPath().getFirst();
     };

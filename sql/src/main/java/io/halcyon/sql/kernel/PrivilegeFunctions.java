@@ -1,15 +1,21 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices.Asked;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `has_table_privilege` and its kin: what a role may do.
 final class PrivilegeFunctions {
+  private static final int REGPROCEDURE = 2202;
+
   private PrivilegeFunctions() {}
 
   static void define(KernelTable table) {
-    for (Asked kind : List.of(Asked.TABLE, Asked.SEQUENCE, Asked.SCHEMA, Asked.DATABASE)) {
+    for (Asked kind :
+        List.of(Asked.TABLE, Asked.SEQUENCE, Asked.SCHEMA, Asked.DATABASE, Asked.FUNCTION)) {
       define(table, "has_" + kind.name().toLowerCase(java.util.Locale.ROOT) + "_privilege", kind);
     }
     // Nothing is granted on single columns.
@@ -22,13 +28,21 @@ final class PrivilegeFunctions {
     for (String object : List.of("_name", "_id")) {
       table.any(
           function + object,
-          (a, session) -> session.services().may(null, kind, of(a[0]), (String) of(a[1])));
+          (a, session) ->
+              session.services().may(null, kind, object(kind, a[0], session), (String) of(a[1])));
       for (String role : List.of("_name", "_id")) {
         table.any(
             function + role + object,
-            (a, session) -> session.services().may(a[0], kind, of(a[1]), (String) of(a[2])));
+            (a, session) ->
+                session.services().may(a[0], kind, object(kind, a[1], session), (String) of(a[2])));
       }
     }
+  }
+
+  private static Object object(Asked kind, @Nullable Object given, SessionContext session) {
+    return kind == Asked.FUNCTION && given instanceof String signature
+        ? TextFormats.read(Types.byOid(REGPROCEDURE), -1, signature, session)
+        : of(given);
   }
 
   /// The functions are strict: none of their arguments is NULL.

@@ -2,6 +2,7 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SettingValues;
 import io.halcyon.sql.session.SnapshotName;
@@ -27,7 +28,7 @@ final class SessionFunctions {
     table.rows("pg_partition_ancestors", (_, _) -> List.of());
     table.any("current_database", (_, session) -> session.database());
     table.any("current_user", (_, session) -> session.user());
-    table.any("session_user", (_, session) -> session.user());
+    table.any("session_user", (_, session) -> Acting.of(session).sessionUser());
     table.any(
         "current_schema",
         (_, session) -> {

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,8 +36,17 @@ public final class Authority {
 
   /// Returns the authority of a session. Where nobody was asked who he is, a name that is no role's
   /// may do everything, as all could before there were roles.
+  ///
+  /// @throws SqlError if it has set a role that it may not have
   public static Authority of(CatalogSnapshot catalog, SessionContext session) {
-    return of(catalog, session.user(), session.services().authenticated());
+    Acting.Reason reason = Acting.of(session).reason();
+    if (reason == Acting.Reason.ROLE) {
+      SetRole.require(catalog, session, session.user());
+    }
+    return of(
+        catalog,
+        session.user(),
+        reason != Acting.Reason.LOGIN || session.services().authenticated());
   }
 
   static Authority of(CatalogSnapshot catalog, String user, boolean authenticated) {
@@ -119,7 +129,10 @@ public final class Authority {
             .anyMatch(each ->
                 each.privileges().getOrDefault(object, java.util.Set.of()).contains(privilege))
         || (catalog.find(object) instanceof DatabaseDescriptor database
-            && database.ofEverybody().contains(privilege));
+            && database.ofEverybody().contains(privilege))
+        || (privilege == Privilege.EXECUTE
+            && catalog.find(object) instanceof FunctionDescriptor function
+            && !function.restricted());
   }
 
   /// @throws SqlError 42501 if the user may not

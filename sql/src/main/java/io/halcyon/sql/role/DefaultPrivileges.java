@@ -65,7 +65,7 @@ final class DefaultPrivileges {
 
   private static Kind kind(GrantTarget target) {
     return Arrays.stream(Kind.values())
-        .filter(kind -> kind.name().equals(target.kind()))
+        .filter(kind -> kind != Kind.FUNCTIONS && kind.name().equals(target.kind()))
         .findAny()
         .orElseThrow(() -> PrivilegeChanges.unsupported(target));
   }

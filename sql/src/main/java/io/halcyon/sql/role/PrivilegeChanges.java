@@ -1,5 +1,6 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleSpec;
@@ -9,9 +10,11 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.DefaultPrivilege.Kind;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.RoutineLookup;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.engine.EngineTransaction;
@@ -25,8 +28,10 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
-/// Runs `GRANT` and `REVOKE` of privileges on tables, views, sequences, schemas and databases.
+/// Runs `GRANT` and `REVOKE` of privileges on tables, views, sequences, schemas, functions and
+/// databases.
 final class PrivilegeChanges {
   private static final Set<Privilege> OF_TABLES =
       EnumSet.range(Privilege.INSERT, Privilege.TRIGGER);
@@ -57,6 +62,9 @@ final class PrivilegeChanges {
         if (role.id() == RoleDescriptor.PUBLIC.id()
             && transaction.snapshot().find(object.id()) instanceof DatabaseDescriptor database) {
           change(database.ofEverybody(), privileges, grant, database::grantingEverybody);
+        } else if (role.id() == RoleDescriptor.PUBLIC.id()
+            && transaction.snapshot().find(object.id()) instanceof FunctionDescriptor function) {
+          transaction.edit().put(function.secured(function.definer(), !grant.grant()));
         } else {
           Set<Privilege> had = role.privileges().getOrDefault(object.id(), Set.of());
           change(had, privileges, grant, allowed -> role.with(object.id(), allowed));
@@ -82,6 +90,10 @@ final class PrivilegeChanges {
   private List<Descriptor> objects(GrantTarget target) {
     List<Descriptor> found = new ArrayList<>();
     for (ObjectRef object : target.objects()) {
+      if (object instanceof ObjectRef.Routine) {
+        found.add(new RoutineLookup(transaction.view(session)).find(object));
+        continue;
+      }
       if (!(object instanceof ObjectRef.Named(_, _, QualifiedName name))) {
         throw unsupported(target);
       }
@@ -93,6 +105,10 @@ final class PrivilegeChanges {
             found.addAll(relations(schema(transaction.snapshot(), name.last()), false));
         case "ALL SEQUENCES IN SCHEMA" ->
             found.addAll(relations(schema(transaction.snapshot(), name.last()), true));
+        case "ALL FUNCTIONS IN SCHEMA" -> found.addAll(routines(name, each -> !each.procedure()));
+        case "ALL PROCEDURES IN SCHEMA" ->
+            found.addAll(routines(name, FunctionDescriptor::procedure));
+        case "ALL ROUTINES IN SCHEMA" -> found.addAll(routines(name, _ -> true));
         default -> throw unsupported(target);
       }
     }
@@ -137,6 +153,13 @@ final class PrivilegeChanges {
         .toList();
   }
 
+  private List<FunctionDescriptor> routines(
+      QualifiedName schema, Predicate<FunctionDescriptor> wanted) {
+    int id = schema(transaction.snapshot(), schema.last()).id();
+    return Lists.filter(
+        transaction.snapshot().routines().all(), each -> each.schema() == id && wanted.test(each));
+  }
+
   static void requireNoGrantor(GrantPrivileges grant) {
     if (grant.grantOption() || grant.grantedBy() != null) {
       throw SqlError.unsupported("GRANT OPTION and GRANTED BY", grant.at());
@@ -150,6 +173,7 @@ final class PrivilegeChanges {
           case SEQUENCES -> OF_SEQUENCES;
           case SCHEMAS -> OF_SCHEMAS;
           case DATABASES -> OF_DATABASES;
+          case FUNCTIONS -> Set.of(Privilege.EXECUTE);
           case TABLES -> OF_TABLES;
         };
     if (grant.privileges().isEmpty()) {
@@ -180,6 +204,7 @@ final class PrivilegeChanges {
       case SEQUENCES -> "sequence";
       case SCHEMAS -> "schema";
       case DATABASES -> "database";
+      case FUNCTIONS -> "function";
       case TABLES -> "relation";
     };
   }

@@ -47,7 +47,8 @@ public record PrivilegeQuestion(
       if (each.isCalled(privilege)) {
         boolean ofSystem =
             object < CatalogSnapshot.FIRST_USER_ID && object != SchemaDescriptor.PUBLIC.id();
-        boolean looks = each == Privilege.SELECT || each == Privilege.USAGE;
+        boolean looks =
+            each == Privilege.SELECT || each == Privilege.USAGE || each == Privilege.EXECUTE;
         return (ofSystem && looks && object != PG_AUTHID) || authority.may(each, object);
       }
     }
@@ -95,6 +96,7 @@ public record PrivilegeQuestion(
         yield found.intValue();
       }
       case DATABASE -> catalog.requireDatabase(name).id();
+      case FUNCTION -> throw new IllegalArgumentException("a function is given by its OID");
       case ROLE -> 0;
     };
   }

@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.Skips;
 import java.util.EnumSet;
@@ -88,7 +89,8 @@ public final class RoleChanges {
     String name =
         switch (spec.kind()) {
           case NAMED -> spec.name();
-          case CURRENT_ROLE, CURRENT_USER, SESSION_USER -> session.user();
+          case CURRENT_ROLE, CURRENT_USER -> session.user();
+          case SESSION_USER -> Acting.of(session).sessionUser();
           case PUBLIC -> RoleDescriptor.PUBLIC.name();
         };
     RoleDescriptor found = catalog.role(name);
@@ -301,6 +303,9 @@ public final class RoleChanges {
   private void drop(RoleDescriptor role) {
     if (role.name().equals(session.user())) {
       throw new SqlError(SqlState.OBJECT_IN_USE, "current user cannot be dropped");
+    }
+    if (role.name().equals(Acting.of(session).sessionUser())) {
+      throw new SqlError(SqlState.OBJECT_IN_USE, "session user cannot be dropped");
     }
     if (role.is(Attribute.SUPERUSER) && !authority().isSuperuser()) {
       throw denied("must be superuser to drop superusers");

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class FunctionAttributes {
   Volatility volatility;
   boolean strict;
+  boolean definer;
   Map<String, String> settings;
   @Nullable String language;
   @Nullable String body;
@@ -38,8 +39,13 @@ final class FunctionAttributes {
     }
     volatility = before == null ? Volatility.VOLATILE : before.volatility();
     strict = before != null && before.strict();
+    definer = before != null && before.definer();
     settings = before == null ? Map.of() : before.settings();
     attributes.forEach(each -> take(each, schema));
+    if (definer && !settings.containsKey("search_path")) {
+      schema.remark(
+          "callers choose what the names in this SECURITY DEFINER routine mean: give it SET search_path");
+    }
   }
 
   private void take(Option attribute, Schema schema) {
@@ -54,14 +60,14 @@ final class FunctionAttributes {
       case "called on null input" -> strict = false;
       case "language" -> language = text(attribute).toLowerCase(Locale.ROOT);
       case "as" -> body = text(attribute);
-      case "security invoker", "not leakproof" -> {
+      case "security definer" -> definer = true;
+      case "security invoker" -> definer = false;
+      case "not leakproof" -> {
         // So are all.
       }
       case "cost", "rows", "parallel", "leakproof" ->
           schema.remark(words + " of a function has no effect here");
-      default ->
-          throw SqlError.unsupported("a function with " + words, attribute.at())
-              .withHint("A function runs with the rights of who calls it.");
+      default -> throw SqlError.unsupported("a function with " + words, attribute.at());
     }
   }
 

@@ -1,14 +1,11 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.ast.FunctionParameter;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
-import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.bind.BoundExpression;
-import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -17,19 +14,17 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoutineLookup;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.table.TableLayout;
-import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// `ALTER`, `DROP` and `COMMENT` of functions and procedures.
@@ -42,79 +37,7 @@ record FunctionEditor(Schema schema) {
 
   /// Returns the function that a statement speaks of.
   FunctionDescriptor find(ObjectRef object) {
-    FunctionDescriptor found = lookUp(object);
-    if (found == null) {
-      throw missing(object);
-    }
-    return found;
-  }
-
-  private @Nullable FunctionDescriptor lookUp(ObjectRef object) {
-    if (!(object
-            instanceof ObjectRef.Routine(_, ObjectKind kind, QualifiedName name, var parameters))
-        || !edits(kind)) {
-      throw SqlError.unsupported("this kind of routine", object.at());
-    }
-    List<FunctionDescriptor> named =
-        Lists.filter(
-            schema.view().madeFunctions(name.parts()),
-            each -> parameters == null ? isOf(kind, each) : has(each, parameters));
-    if (named.size() > 1) {
-      throw new SqlError(
-              SqlState.AMBIGUOUS_FUNCTION,
-              "%s name \"%s\" is not unique".formatted(word(kind), name.last()))
-          .withHint(
-              "Specify the argument list to select the %s unambiguously.".formatted(word(kind)));
-    }
-    if (!named.isEmpty() && !isOf(kind, named.getFirst())) {
-      throw new SqlError(
-          SqlState.WRONG_OBJECT_TYPE,
-          "%s is not a %s"
-              .formatted(written(name, Objects.requireNonNull(parameters)), word(kind)));
-    }
-    return named.isEmpty() ? null : named.getFirst();
-  }
-
-  private static boolean isOf(ObjectKind kind, FunctionDescriptor function) {
-    return kind == ObjectKind.ROUTINE || function.procedure() == (kind == ObjectKind.PROCEDURE);
-  }
-
-  private static String word(ObjectKind kind) {
-    return kind == ObjectKind.PROCEDURE ? "procedure" : "function";
-  }
-
-  /// A procedure may also be named by the types of all its parameters, without their modes.
-  private boolean has(FunctionDescriptor function, List<FunctionParameter> parameters) {
-    List<Integer> types = Lists.map(types(parameters), SqlType::declaredOid);
-    return types.equals(function.argumentTypes())
-        || (function.procedure()
-            && parameters.stream().allMatch(each -> each.mode() == FunctionParameter.Mode.DEFAULT)
-            && types.equals(Lists.map(function.parameters(), FunctionDescriptor.Parameter::type)));
-  }
-
-  private List<SqlType> types(List<FunctionParameter> parameters) {
-    return parameters.stream()
-        .filter(each -> each.mode() != FunctionParameter.Mode.OUT)
-        .map(each -> new TypeBinder(schema.view()).bind(each.type()).type())
-        .toList();
-  }
-
-  private String written(QualifiedName name, List<FunctionParameter> parameters) {
-    return types(parameters).stream()
-        .map(SqlType::toString)
-        .collect(Collectors.joining(", ", String.join(".", name.parts()) + "(", ")"));
-  }
-
-  private SqlError missing(ObjectRef object) {
-    ObjectRef.Routine routine = (ObjectRef.Routine) object;
-    String name = String.join(".", routine.name().parts());
-    List<FunctionParameter> parameters = routine.parameters();
-    return new SqlError(
-        SqlState.UNDEFINED_FUNCTION,
-        parameters == null
-            ? "could not find a %s named \"%s\"".formatted(word(object.kind()), name)
-            : "%s %s does not exist"
-                .formatted(word(object.kind()), written(routine.name(), parameters)));
+    return new RoutineLookup(schema.view()).find(object);
   }
 
   /// Puts a function in, new or changed. It must not take the calls that views and defaults make of
@@ -173,7 +96,10 @@ record FunctionEditor(Schema schema) {
     schema
         .transaction()
         .edit()
-        .put(function.with(said.volatility, said.strict, said.settings, function.comment()));
+        .put(
+            function
+                .with(said.volatility, said.strict, said.settings, function.comment())
+                .secured(said.definer, function.restricted()));
     return "ALTER " + alter.routine().kind().words();
   }
 
@@ -215,9 +141,10 @@ record FunctionEditor(Schema schema) {
 
   String drop(ObjectStatement.Drop drop) {
     for (ObjectRef object : drop.objects()) {
-      FunctionDescriptor found = lookUp(object);
+      RoutineLookup routines = new RoutineLookup(schema.view());
+      FunctionDescriptor found = routines.lookUp(object);
       if (found == null) {
-        schema.skipIf(drop.ifExists(), missing(object));
+        schema.skipIf(drop.ifExists(), routines.missing(object));
       } else {
         remove(found, drop.cascade());
       }

@@ -96,7 +96,9 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         words.reach(),
         words.calls(),
         old == null ? null : old.comment(),
-        create.procedure());
+        create.procedure(),
+        attributes.definer,
+        old != null && old.restricted());
   }
 
   private Language language(FunctionAttributes attributes) {

@@ -91,6 +91,7 @@ record TriggerMaker(Schema schema) {
                     SqlState.UNDEFINED_FUNCTION,
                     "function %s() does not exist".formatted(written)));
     schema.authority().require(Privilege.USAGE, function.schema());
+    schema.authority().require(Privilege.EXECUTE, function.id());
     if (function.result() != Types.TRIGGER.oid()) {
       throw new SqlError(
           SqlState.INVALID_OBJECT_DEFINITION,

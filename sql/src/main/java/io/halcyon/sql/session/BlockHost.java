@@ -96,7 +96,7 @@ final class BlockHost {
       throw new SqlError(
               SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination")
           .withHint(
-              "Only a DO or a procedure can, outside of BEGIN, of functions, and of procedures with SET.");
+              "Only a DO or a procedure can, outside of BEGIN, of functions, and of procedures with SET or SECURITY DEFINER.");
     }
     if (guarded > 0) {
       throw new SqlError(

@@ -1,6 +1,5 @@
 package io.halcyon.sql.session;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -12,7 +11,6 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.BlockReader;
 import io.halcyon.sql.procedural.Bodies;
 import io.halcyon.sql.procedural.Step;
-import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -23,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the body of a user's function or procedure, once, in the transaction under way
@@ -58,18 +57,18 @@ final class FunctionRunner {
   static @Nullable Object run(
       BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
     Map<String, String> own = routine.descriptor().settings();
-    if (own.isEmpty()) {
+    String definer = routine.definer();
+    if (own.isEmpty() && definer == null) {
       return runBody(host, routine, arguments, firing);
     }
-    SqlSession session = host.session();
-    if (Lists.any(
-        own.entrySet(), each -> ReplicationRole.isReplica(each.getKey(), each.getValue()))) {
-      ReplicationRole.require(session.context().services().superuser());
+    Settings settings = host.session().settings();
+    Supplier<@Nullable Object> body =
+        () -> settings.<@Nullable Object>with(own, () -> runBody(host, routine, arguments, firing));
+    if (definer == null) {
+      return host.<@Nullable Object>atomically(body);
     }
-    return host.<@Nullable Object>atomically(() ->
-        session
-            .settings()
-            .<@Nullable Object>with(own, () -> runBody(host, routine, arguments, firing)));
+    Acting owner = new Acting(definer, host.session().identity().user(), Acting.Reason.DEFINER);
+    return host.<@Nullable Object>atomically(() -> settings.<@Nullable Object>as(owner, body));
   }
 
   private static @Nullable Object runBody(

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the session itself tells the functions of one statement. Owned by its thread.
@@ -18,6 +19,7 @@ final class OwnServices implements SessionServices {
   private final EngineSession engine;
   private final Settings settings;
   private final Identity identity;
+  private final Acting acting;
   private final Sessions sessions;
   private final Notices notices;
   private final @Nullable Variables variables;
@@ -32,6 +34,7 @@ final class OwnServices implements SessionServices {
     this.engine = session.engine();
     this.settings = session.settings();
     this.identity = session.identity();
+    this.acting = settings.parsed().acting();
   }
 
   @Override
@@ -42,7 +45,12 @@ final class OwnServices implements SessionServices {
   @Override
   public @Nullable Object run(
       Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
-    return FunctionRunner.run(BlockHost.of(session, notices), routine, arguments, firing);
+    Supplier<@Nullable Object> body =
+        () -> FunctionRunner.run(BlockHost.of(session, notices), routine, arguments, firing);
+    // A statement may be read on in the midst of a later one, which has other rights.
+    return acting.equals(settings.parsed().acting())
+        ? body.get()
+        : settings.<@Nullable Object>as(acting, body);
   }
 
   @Override
@@ -100,6 +108,11 @@ final class OwnServices implements SessionServices {
   @Override
   public List<Setting> settings() {
     return settings.list();
+  }
+
+  @Override
+  public Acting acting() {
+    return acting;
   }
 
   @Override

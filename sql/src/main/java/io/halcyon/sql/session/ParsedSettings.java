@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.engine.TransactionMode;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -9,32 +10,40 @@ import java.util.List;
 ///
 /// @param mode of a transaction that says nothing of its own
 record ParsedSettings(
+    Acting acting,
     ZoneId zone,
     SessionContext.DateOrder dateOrder,
     int extraFloatDigits,
     List<String> searchPath,
     TransactionMode mode,
     long statementTimeoutMillis) {
-  static ParsedSettings of(Settings settings, String user) {
+  static ParsedSettings of(Settings settings, Acting acting) {
     return new ParsedSettings(
+        acting,
         ZoneSetting.zone(settings.get("TimeZone")),
         SessionContext.DateOrder.valueOf(settings.get("DateStyle").split(", ")[1]),
         Integer.parseInt(settings.get("extra_float_digits")),
-        path(settings.get("search_path"), user),
+        path(settings.get("search_path"), acting),
         Modes.ofSettings(settings),
         Long.parseLong(settings.get("statement_timeout")));
   }
 
-  private static List<String> path(String text, String user) {
+  private static List<String> path(String text, Acting acting) {
     List<String> path = new ArrayList<>();
     for (String part : text.split(",")) {
       String name = part.strip();
       boolean quoted = name.length() > 1 && name.startsWith("\"") && name.endsWith("\"");
       String plain = quoted ? name.substring(1, name.length() - 1) : name;
-      String meant = plain.equals("$user") ? user : plain;
+      String meant = plain.equals("$user") ? acting.user() : plain;
       if (!meant.isEmpty()) {
         path.add(meant);
       }
+    }
+    // Else they would come first, and any caller could put a table with a trigger in the place of
+    // one.
+    String temporary = SchemaDescriptor.TEMPORARY.name();
+    if (acting.reason() == Acting.Reason.DEFINER && !path.contains(temporary)) {
+      path.add(temporary);
     }
     return List.copyOf(path);
   }

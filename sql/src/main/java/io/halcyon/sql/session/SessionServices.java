@@ -24,6 +24,11 @@ public interface SessionServices {
     return false;
   }
 
+  /// Returns on whose behalf the statement runs; null without a session.
+  default @Nullable Acting acting() {
+    return null;
+  }
+
   /// Returns whether the session's user may do everything.
   default boolean superuser() {
     return false;
@@ -43,6 +48,7 @@ public interface SessionServices {
     SEQUENCE,
     SCHEMA,
     DATABASE,
+    FUNCTION,
     ROLE
   }
 

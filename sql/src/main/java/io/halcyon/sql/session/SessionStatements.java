@@ -10,6 +10,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.ReplicationRole;
+import io.halcyon.sql.role.SetRole;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
@@ -150,6 +151,13 @@ final class SessionStatements {
     if (ReplicationRole.isReplica(name, value)) {
       ReplicationRole.require(session.consult(context -> context.services().superuser()));
     }
+    if (value != null && SetRole.names(name, value)) {
+      session.consult(context -> {
+        SetRole.require(
+            Objects.requireNonNull(context.services().seen()).snapshot(), context, value);
+        return true;
+      });
+    }
     if (set.scope() == SessionStatement.Scope.LOCAL) {
       local(name, value == null ? settings.initial(name) : value);
     } else if (value == null) {
@@ -264,6 +272,7 @@ final class SessionStatements {
         session.engine().names().unlockAll();
         session.engine().names().forgetSequenceValues();
         session.settings().resetAll();
+        session.settings().reset(SetRole.SETTING);
         session.engine().dropTemporary();
         session.engine().notifications().unlistenAll();
       }

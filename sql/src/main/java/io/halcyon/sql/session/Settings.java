@@ -3,6 +3,7 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.role.SetRole;
 import io.halcyon.sql.storage.Savepoints;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,9 @@ public final class Settings {
           "integer_datetimes",
           "standard_conforming_strings");
 
+  private final String user;
+  // While a function runs for another than the session would.
+  private @Nullable Acting pinned;
   private final Map<String, String> initial = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private SortedMap<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   // Null between transactions.
@@ -56,6 +60,7 @@ public final class Settings {
       Map<String, String> values, Map<String, String> beforeLocal, TransactionMode mode) {}
 
   public Settings(String user, Map<String, String> asked) {
+    this.user = user;
     initial.putAll(SettingValues.defaults());
     initial.put("session_authorization", user);
     values.putAll(initial);
@@ -99,11 +104,34 @@ public final class Settings {
   }
 
   /// Returns those that every statement needs.
-  ParsedSettings parsed(String user) {
+  ParsedSettings parsed() {
     if (parsed == null) {
-      parsed = ParsedSettings.of(this, user);
+      parsed = ParsedSettings.of(this, acting());
     }
     return parsed;
+  }
+
+  private Acting acting() {
+    if (pinned != null) {
+      return pinned;
+    }
+    String role = get(SetRole.SETTING);
+    return role.equals(SetRole.NONE) || role.equals(user)
+        ? new Acting(user, user, Acting.Reason.LOGIN)
+        : new Acting(role, user, Acting.Reason.ROLE);
+  }
+
+  /// Has a function do its work on somebody's behalf, whatever the role is.
+  <R extends @Nullable Object> R as(Acting acting, Supplier<R> work) {
+    Acting outer = pinned;
+    pinned = acting;
+    parsed = null;
+    try {
+      return work.get();
+    } finally {
+      pinned = outer;
+      parsed = null;
+    }
   }
 
   /// Returns the values to whoever is about to change them.
@@ -123,6 +151,11 @@ public final class Settings {
         mode(Modes.withProperty(mode, name, value));
       }
       return;
+    }
+    if (pinned != null && name.equalsIgnoreCase(SetRole.SETTING)) {
+      throw new SqlError(
+          SqlState.INSUFFICIENT_PRIVILEGE,
+          "cannot set parameter \"role\" within security-definer function");
     }
     SettingBounds.require(values, name, value);
     beforeLocal.remove(name);
@@ -166,11 +199,9 @@ public final class Settings {
       throw new SqlError(
           SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"%s\" cannot be changed".formatted(name));
     }
-    boolean ofUser = name.equalsIgnoreCase("session_authorization");
-    boolean another = !text.equals(initial.get("session_authorization"));
-    if (another && (ofUser || (name.equalsIgnoreCase("role") && !text.equals("none")))) {
-      throw SqlError.unsupported("acting as another role")
-          .withHint("Connect as \"%s\".".formatted(text));
+    if (name.equalsIgnoreCase("session_authorization") && !text.equals(user)) {
+      throw SqlError.unsupported("SET SESSION AUTHORIZATION to another role")
+          .withHint("Use SET ROLE.");
     }
     put(name, SettingValues.checked(name.toLowerCase(Locale.ROOT), text, get(name)));
   }
@@ -217,9 +248,12 @@ public final class Settings {
     return value;
   }
 
+  /// As in PostgreSQL the role stays.
   void resetAll() {
-    beforeLocal.clear();
-    changing().replaceAll((name, _) -> initial.getOrDefault(name, ""));
+    beforeLocal.keySet().removeIf(name -> !name.equalsIgnoreCase(SetRole.SETTING));
+    changing()
+        .replaceAll(
+            (name, now) -> name.equals(SetRole.SETTING) ? now : initial.getOrDefault(name, ""));
   }
 
   /// A transaction begins.

@@ -153,7 +153,7 @@ public final class SqlSession implements AutoCloseable {
         statementMicros,
         parsed.dateOrder(),
         parsed.extraFloatDigits(),
-        identity.user(),
+        parsed.acting().user(),
         identity.database(),
         parsed.searchPath(),
         random,
@@ -166,7 +166,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private ParsedSettings parsed() {
-    return settings.parsed(identity.user());
+    return settings.parsed();
   }
 
   /// Runs the statements of a text, as the simple protocol sends it. When this returns or throws,

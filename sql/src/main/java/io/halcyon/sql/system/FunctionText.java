@@ -123,7 +123,8 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
     }
     String attributes =
         (function.volatility() == Function.Volatility.VOLATILE ? "" : " " + function.volatility())
-            + (function.strict() ? " STRICT" : "");
+            + (function.strict() ? " STRICT" : "")
+            + (function.definer() ? " SECURITY DEFINER" : "");
     return "CREATE OR REPLACE %s %s(%s)\n%s LANGUAGE %s\n%sAS %s$%s%7$s$\n"
         .formatted(
             function.kind().toUpperCase(Locale.ROOT),

@@ -65,6 +65,7 @@ final class PgDefaultAcl {
       case SEQUENCES -> "S";
       case SCHEMAS -> "n";
       case DATABASES -> "d";
+      case FUNCTIONS -> "f";
     };
   }
 

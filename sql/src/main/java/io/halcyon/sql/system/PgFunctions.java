@@ -52,10 +52,14 @@ final class PgFunctions {
         function(rows, function);
       }
     }
-    catalog.routines().all().forEach(function -> own(rows, function, catalog));
+    catalog.routines().all().forEach(function -> own(rows, function, catalog, session));
   }
 
-  private static void own(SystemRows rows, FunctionDescriptor function, CatalogSnapshot catalog) {
+  private static void own(
+      SystemRows rows,
+      FunctionDescriptor function,
+      CatalogSnapshot catalog,
+      SessionContext session) {
     function(rows, catalog.routines().of(function.id()).signature());
     List<Parameter> all = function.parameters();
     boolean plain = all.stream().allMatch(each -> each.mode() == Mode.IN);
@@ -64,6 +68,8 @@ final class PgFunctions {
         rows.set("pronamespace", function.schema())
             .set("proowner", catalog.owner(function.id()).id())
             .set("prolang", function.language() == FunctionDescriptor.Language.SQL ? SQL : PLPGSQL)
+            .set("prosecdef", function.definer())
+            .set("proacl", Rights.granted(function, catalog, session))
             .set("procost", 100.0)
             .set("proparallel", "u")
             .set(
@@ -130,7 +136,7 @@ final class PgFunctions {
                   "is_deterministic",
                   function.volatility() == Function.Volatility.IMMUTABLE ? "YES" : "NO")
               .set("is_null_call", function.procedure() ? null : function.strict() ? "YES" : "NO")
-              .set("security_type", "INVOKER");
+              .set("security_type", function.definer() ? "DEFINER" : "INVOKER");
     }
   }
 

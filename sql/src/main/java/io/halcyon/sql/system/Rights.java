@@ -2,9 +2,11 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.AclText;
 import io.halcyon.sql.type.Types;
@@ -40,8 +42,8 @@ public final class Rights {
 
   /// Where nobody proves who he is, a name without a role stands for the owner of everything.
   static String name(RoleDescriptor role, CatalogSnapshot catalog, SessionContext session) {
-    boolean stands = role.id() == PgServer.OWNER && catalog.role(session.user()) == null;
-    return stands ? session.user() : role.name();
+    String user = Acting.of(session).sessionUser();
+    return role.id() == PgServer.OWNER && catalog.role(user) == null ? user : role.name();
   }
 
   static String ownerName(int object, CatalogSnapshot catalog, SessionContext session) {
@@ -73,6 +75,15 @@ public final class Rights {
     }
     items.add(usual.getLast());
     items.addAll(ofOthers(database.id(), catalog, session));
+    return items.equals(usual) ? null : SqlArray.of(Types.TEXT, items);
+  }
+
+  /// Returns the privileges on a function; null if they are those of a new one.
+  static @Nullable SqlArray granted(
+      FunctionDescriptor function, CatalogSnapshot catalog, SessionContext session) {
+    List<String> usual = AclText.ofNew("f", ownerName(function.id(), catalog, session));
+    List<String> items = new ArrayList<>(function.restricted() ? List.of(usual.getLast()) : usual);
+    items.addAll(ofOthers(function.id(), catalog, session));
     return items.equals(usual) ? null : SqlArray.of(Types.TEXT, items);
   }
 

@@ -127,10 +127,11 @@ record TermCondition(
     }
 
     private static boolean isSame(BoundExpression one, BoundExpression other) {
-      return one instanceof BoundExpression.Column column
-              && other instanceof BoundExpression.Column own
-          ? column.levelsUp() == 0 && column.index() == own.index()
-          : one.equals(other);
+      if (one instanceof BoundExpression.Column column
+          && other instanceof BoundExpression.Column own) {
+        return column.levelsUp() == 0 && column.index() == own.index();
+      }
+      return one.equals(other);
     }
   }
 

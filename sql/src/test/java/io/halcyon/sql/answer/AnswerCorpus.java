@@ -61,6 +61,7 @@ final class AnswerCorpus {
           "triggers",
           "procedures",
           "inverted",
+          "acting",
           "cursors",
           "settings",
           "unchecked",

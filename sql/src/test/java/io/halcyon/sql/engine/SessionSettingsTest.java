@@ -136,10 +136,10 @@ class SessionSettingsTest {
         .containsExactly(isolation);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"set session authorization alice", "set role alice"})
-  void nobodyIsToldThatTheyAreAnotherUserNow(String statement) {
-    assertThatThrownBy(() -> sql.run(statement)).hasMessageContaining("not supported");
+  @Test
+  void nobodyIsToldThatTheyAreAnotherUserNow() {
+    assertThatThrownBy(() -> sql.run("set session authorization alice"))
+        .hasMessageContaining("not supported");
   }
 
   @ParameterizedTest

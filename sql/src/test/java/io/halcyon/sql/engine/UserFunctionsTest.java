@@ -50,9 +50,8 @@ class UserFunctionsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "create procedure p() language sql as 'select 1'",
         "create function f() returns int language c as 'f'",
-        "create function f() returns int security definer return 1",
+        "alter default privileges revoke execute on functions from public",
         "create function f(anyelement) returns int language sql as 'select 1'",
         "create function f(t) returns int language sql as 'select 1'",
         "create index on t (twice(n))",

@@ -136,9 +136,10 @@ class TriggersIT {
         """);
     assertThat(sql.query("CALL keep($1, $2, NULL)", 1, "a").getFirst().getString("word"))
         .isEqualTo("A");
-    String url = "jdbc:postgresql://%s/halcyon?user=halcyon&escapeSyntaxCallMode=call";
-    try (Connection connection =
-            DriverManager.getConnection(url.formatted(cluster.routerPostgresAddress()));
+    String url =
+        "jdbc:postgresql://%s/halcyon?user=halcyon&escapeSyntaxCallMode=call"
+            .formatted(cluster.routerPostgresAddress());
+    try (Connection connection = DriverManager.getConnection(url);
         CallableStatement call = connection.prepareCall("{call keep(?, ?, ?)}")) {
       call.setString(2, "b");
       call.registerOutParameter(2, Types.VARCHAR);

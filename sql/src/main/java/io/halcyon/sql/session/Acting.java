@@ -1,0 +1,27 @@
+package io.halcyon.sql.session;
+
+/// On whose behalf a statement runs (docs/adr/0076).
+///
+/// @param user whose rights it has: `current_user`
+/// @param sessionUser who has connected
+public record Acting(String user, String sessionUser, Reason reason) {
+  /// Why it has that user's rights.
+  public enum Reason {
+    LOGIN,
+    /// `SET ROLE`: for as long as the session's user is a member.
+    ROLE,
+    /// It is in the body of a `SECURITY DEFINER` function.
+    DEFINER
+  }
+
+  /// Returns that of a statement; one without a session acts for its user.
+  public static Acting of(SessionContext context) {
+    Acting acting = context.services().acting();
+    return acting == null ? new Acting(context.user(), context.user(), Reason.LOGIN) : acting;
+  }
+
+  /// Returns how a log names it.
+  public String described() {
+    return user.equals(sessionUser) ? user : sessionUser + " as " + user;
+  }
+}
