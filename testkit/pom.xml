@@ -25,7 +25,7 @@
 
   <properties>
     <!-- Its tests spend much of their time waiting for elections and leases. -->
-    <halcyon.forks>3</halcyon.forks>
+    <halcyon.forks>4</halcyon.forks>
   </properties>
 
 </project>

@@ -52,6 +52,9 @@ class PodContainersIT {
           "1024",
           "router.memoryMiB",
           "512",
+          // Many JVMs start on few cores, and none lives long enough to gain by a second compiler.
+          "javaOptions",
+          "-XX:TieredStopAtLevel=1",
           "users.secret",
           "users",
           "backup.enabled",

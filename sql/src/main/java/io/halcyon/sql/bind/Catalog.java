@@ -61,7 +61,9 @@ public interface Catalog {
         @Override
         public List<Operator> operators(List<String> schema, String symbol, boolean prefix) {
           boolean builtIn = schema.isEmpty() || schema.equals(List.of("pg_catalog"));
-          return builtIn ? Operators.named(symbol, prefix) : List.of();
+          List<Operator> all = Operators.named(symbol, prefix);
+          // Dumps name the schema of an extension, whichever that is.
+          return builtIn ? all : all.stream().filter(Extension::has).toList();
         }
 
         @Override

@@ -47,6 +47,11 @@ public enum Extension {
     return FUNCTIONS.contains(name);
   }
 
+  /// Returns whether an operator is of one of them.
+  public static boolean has(Operator operator) {
+    return operator.id() >= OIDS_FROM;
+  }
+
   @SuppressWarnings("EnumOrdinal") // nothing that is stored names it
   public int oid() {
     return OIDS_FROM + ordinal();

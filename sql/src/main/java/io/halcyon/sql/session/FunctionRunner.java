@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -11,6 +12,7 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.BlockReader;
 import io.halcyon.sql.procedural.Bodies;
 import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
@@ -63,7 +65,15 @@ final class FunctionRunner {
     }
     Settings settings = host.session().settings();
     Supplier<@Nullable Object> body =
-        () -> settings.<@Nullable Object>with(own, () -> runBody(host, routine, arguments, firing));
+        () -> {
+          if (Lists.any(
+              own.entrySet(), each -> ReplicationRole.isReplica(each.getKey(), each.getValue()))) {
+            ReplicationRole.require(
+                host.session().consult(context -> context.services().superuser()));
+          }
+          return settings.<@Nullable Object>with(
+              own, () -> runBody(host, routine, arguments, firing));
+        };
     if (definer == null) {
       return host.<@Nullable Object>atomically(body);
     }

@@ -141,7 +141,7 @@ public final class SettingValues {
       "password_encryption",
       "scram-sha-256",
       Trigrams.THRESHOLD,
-      "0.3",
+      Trigrams.USUAL_THRESHOLD,
       "quote_all_identifiers",
       "off",
       "role",

@@ -77,6 +77,7 @@ final class PgFunctions {
                 function.procedure() && function.givesParameters()
                     ? Types.RECORD.oid()
                     : function.result())
+            .set("pronargs", function.argumentTypes().size())
             .set("proargtypes", vector(function.argumentTypes()))
             .set(
                 "proallargtypes",

@@ -15,6 +15,8 @@ public final class Trigrams {
   /// The setting from which similarity on `%` is true.
   public static final String THRESHOLD = "pg_trgm.similarity_threshold";
 
+  public static final String USUAL_THRESHOLD = "0.3";
+
   private static final int BITS = 21;
   private static final int BLANK = ' ';
   private static final int UNKNOWN = -1;
@@ -96,7 +98,8 @@ public final class Trigrams {
 
   /// Returns a session's {@link #THRESHOLD}.
   public static double threshold(SessionContext session) {
-    return Double.parseDouble(Objects.requireNonNull(session.services().setting(THRESHOLD)));
+    return Double.parseDouble(
+        Objects.requireNonNullElse(session.services().setting(THRESHOLD), USUAL_THRESHOLD));
   }
 
   /// Returns the three characters of one.

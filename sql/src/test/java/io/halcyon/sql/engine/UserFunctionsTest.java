@@ -168,6 +168,7 @@ class UserFunctionsTest {
     session.run(
         "create function loose() returns int set session_replication_role = replica return 1");
     fails(bob, "select loose()", "42501");
+    assertThat(session.run("select loose()")).containsExactly("1");
     fails(bob, "insert into own values (1)", "42501");
     assertUnchanged();
   }

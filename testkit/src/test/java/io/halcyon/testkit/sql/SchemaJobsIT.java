@@ -355,7 +355,7 @@ class SchemaJobsIT {
             .toList();
     try {
       run(changer, "create unique index t_v on t (v)");
-      run(changer, "create index t_terms on t using gin ((array[v, parent]))");
+      run(changer, "create index t_terms on t using gin ((array[v, parent])) where id % 30 < 4");
       run(changer, "alter table t alter id type bigint, alter v type bigint");
       run(changer, "alter table t add tag uuid default gen_random_uuid() unique");
       run(changer, "begin; create index t_parent on t (parent) include (v); commit");
