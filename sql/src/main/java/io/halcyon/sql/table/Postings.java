@@ -38,7 +38,7 @@ final class Postings {
 
   private final StorageTransaction transaction;
   private final KeyRange within;
-  private final long worthwhile;
+  private final double worthwhile;
 
   // In the order of their keys; without those that have ended or are given up.
   private final List<Cursor> lists = new ArrayList<>();
@@ -46,7 +46,8 @@ final class Postings {
       new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.rows.element(), b.rows.element()));
   private int needed;
   private int pageRows = FIRST_PAGE;
-  private long named;
+  private double spent;
+  // The row that was passed last.
   private byte @Nullable [] last;
 
   /// One posting list.
@@ -64,13 +65,13 @@ final class Postings {
   }
 
   /// @param within the keys of the rows that may be found
-  /// @param worthwhile after so many rows it costs less to go through all that follow
+  /// @param worthwhile when it has cost so much, all rows that follow are gone through instead
   Postings(
       StorageTransaction transaction,
       EntryLayout index,
       TermSearch search,
       KeyRange within,
-      long worthwhile) {
+      double worthwhile) {
     this.transaction = transaction;
     this.within = within;
     this.worthwhile = worthwhile;
@@ -110,13 +111,12 @@ final class Postings {
   /// Returns the next keys of rows, in their order: points, or at last a range of all that are
   /// left. None when there are no more.
   List<KeyRange> next(int most) {
-    if (named > worthwhile && last != null && !lists.isEmpty()) {
-      lists.clear();
-      return List.of(within.behind(last, false));
-    }
     List<byte[]> found = new ArrayList<>();
     while (found.size() < most && !lists.isEmpty()) {
-      if (ready.size() == lists.size()) {
+      if (spent > worthwhile && last != null && found.isEmpty()) {
+        lists.clear();
+        return List.of(within.behind(last, false));
+      } else if (ready.size() == lists.size()) {
         passNextRow(found);
       } else if (found.isEmpty()) {
         giveUpDense();
@@ -125,7 +125,7 @@ final class Postings {
         break;
       }
     }
-    named += found.size();
+    spent += found.size() * StoredTables.entryCost(false);
     return KeyRange.points(found);
   }
 
@@ -145,8 +145,8 @@ final class Postings {
     }
     if (count >= needed) {
       found.add(row);
-      last = row;
     }
+    last = row;
     if (ended) {
       tidy();
     }
@@ -200,6 +200,7 @@ final class Postings {
     for (int i = 0; i < low.size(); i++) {
       Cursor list = low.get(i);
       List<byte[]> entries = parts.get(i).keys();
+      spent += entries.size();
       boolean wasEmpty = list.rows.isEmpty();
       entries.forEach(entry -> list.rows.add(row(entry)));
       list.rest =

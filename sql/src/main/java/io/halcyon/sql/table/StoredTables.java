@@ -434,8 +434,7 @@ public final class StoredTables implements Tables {
     Function<StorageTransaction, EntrySource> byTerms =
         scan == null
             ? null
-            : scan.rows(
-                ranges, rowsMax, allCost(access, inAnyOrder && scan.isForShards()), context);
+            : scan.rows(ranges, rowsMax, patience(scan, access, inAnyOrder), context);
     if (asked != null && !asked.namedOnly() && (!named || sorter != null)) {
       Manner manner = new Manner(path.reverse(), Math.max(rowsMax, SPARE_ROWS), rowsEach);
       EntrySource none = new EntrySource(transaction, List.of(), manner, null);
@@ -471,12 +470,11 @@ public final class StoredTables implements Tables {
     return many && inAnyOrder ? rows.withShards(work) : rows;
   }
 
-  /// Returns what it costs to go through all rows. Who writes would lose to any other writer for
-  /// it.
-  private double allCost(TableAccess access, boolean atShards) {
+  /// Who writes never goes through all rows instead: it would lose to any other writer for that.
+  private double patience(TermScan scan, TableAccess access, boolean inAnyOrder) {
     TableStatistics known = statistics.of(access.relation().id());
     return known == null || !onlyReads
-        ? Double.MAX_VALUE
-        : known.rows() * (atShards ? SHARD_ROW_COST : 1);
+        ? Double.POSITIVE_INFINITY
+        : scan.patience(known.rows(), inAnyOrder);
   }
 }

@@ -19,8 +19,14 @@ record TermScan(IndexLayout index, List<TermCondition> conditions) {
   /// No statistics tell of terms: PostgreSQL's usual share for equality.
   static final double SHARE = 0.005;
 
-  /// So many rows are fetched in any case.
-  private static final int WORTHWHILE_MIN = 2_000;
+  /// What a row costs, of an entry, if a shard checks such conditions on it.
+  private static final double SHARD_ROW_COST = 0.25;
+
+  /// A search is given up when it has cost this share of going through all rows. If what it finds
+  /// is spread evenly, it then takes 1.6 times as long as the better of the two ways, at the worst.
+  private static final double PATIENCE = 0.25;
+
+  private static final double PATIENCE_MIN = 8_000;
 
   /// Returns the way by an index; null if it serves none of some conditions.
   static @Nullable TermScan of(IndexLayout index, List<BoundExpression> conditions) {
@@ -29,17 +35,22 @@ record TermScan(IndexLayout index, List<TermCondition> conditions) {
     return served.isEmpty() ? null : new TermScan(index, served);
   }
 
-  /// Returns whether shards could check its conditions; `%` goes by a setting of the session.
-  boolean isForShards() {
-    return !Lists.any(conditions, each -> each.kind() == TermCondition.Kind.IS_SIMILAR);
+  /// Returns what a search may cost before all rows that are left are gone through instead.
+  ///
+  /// @param rows of the table
+  double patience(double rows, boolean inAnyOrder) {
+    // That operator goes by a setting of the session.
+    boolean atShards =
+        inAnyOrder && !Lists.any(conditions, each -> each.kind() == TermCondition.Kind.IS_SIMILAR);
+    return Math.max(PATIENCE_MIN, PATIENCE * rows * (atShards ? SHARD_ROW_COST : 1));
   }
 
   /// Returns what reads the rows in a transaction.
   ///
   /// @param ranges of the primary index
-  /// @param allCost what it would cost to go through all rows of the table
+  /// @param patience see {@link #patience}
   Function<StorageTransaction, EntrySource> rows(
-      List<KeyRange> ranges, long rowsMax, double allCost, EvaluationContext context) {
+      List<KeyRange> ranges, long rowsMax, double patience, EvaluationContext context) {
     TermSearch search = TermSearch.of(conditions, context);
     if (search == null || ranges.isEmpty() || ranges.getFirst().end() == null) {
       return in ->
@@ -50,8 +61,7 @@ record TermScan(IndexLayout index, List<TermCondition> conditions) {
         ranges.size() == 1
             ? ranges.getFirst()
             : new KeyRange(ranges.getFirst().start(), ranges.getLast().end(), null);
-    long worthwhile = (long) Math.max(WORTHWHILE_MIN, allCost / StoredTables.entryCost(false));
     return in ->
-        EntrySource.of(in, new Postings(in, index.entries(), search, within, worthwhile), rowsMax);
+        EntrySource.of(in, new Postings(in, index.entries(), search, within, patience), rowsMax);
   }
 }

@@ -63,6 +63,12 @@ class InvertedIndexTest {
   }
 
   @Test
+  void aSearchThatFindsMostRowsGoesOnAsAScanFromWhereItIs() {
+    assertThat(sql.run("select id from t where tags @> '{0}' order by tenant, id"))
+        .isEqualTo(sql.run("select id from t order by tenant, id"));
+  }
+
+  @Test
   void whatAsksForNoTermIsNotPlannedWithTheIndex() {
     assertThat(sql.run("explain select id from t where name like '%5%' and doc @> '{}'").getFirst())
         .startsWith("Seq Scan");

@@ -40,6 +40,8 @@ class InvertedIndexIT {
   private final long seed = seed();
   private final Random random = new Random(seed);
 
+  private int changes;
+
   private static long seed() {
     String given = System.getProperty("halcyon.seed", "");
     return given.isBlank() ? 1 : Long.parseLong(given);
@@ -68,12 +70,19 @@ class InvertedIndexIT {
     }
     sql.update("CREATE INDEX one ON indexed USING gin (tags, doc)");
     sql.update("CREATE INDEX other ON indexed USING gin (name gin_trgm_ops)");
+    sql.update("ANALYZE indexed");
     try (SqlSession session = sql.open()) {
       for (int round = 0; round < Integer.getInteger("halcyon.inverted.rounds", 4); round++) {
+        // Who only reads may give a search up for a scan.
+        boolean reads = round % 4 == 3;
         session.update(
-            "BEGIN ISOLATION LEVEL " + one("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"));
+            reads
+                ? "BEGIN READ ONLY"
+                : "BEGIN ISOLATION LEVEL "
+                    + one("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"));
         for (int i = 0; i < 20; i++) {
-          String statement = i % 4 == 3 ? change() : query();
+          String statement =
+              reads ? query().replace(" FOR UPDATE", "") : i % 4 == 3 ? change() : query();
           assertThat(rows(session, statement.replace("$T", "indexed")))
               .as("seed %d: %s", seed, statement)
               .isEqualTo(rows(session, statement.replace("$T", "plain")));
@@ -119,7 +128,8 @@ class InvertedIndexIT {
     return one(
         "DELETE FROM $T" + where,
         "UPDATE $T SET tags = tags[2:] || %d, name = reverse(name)".formatted(tag()) + where,
-        "UPDATE $T SET doc = doc || '{\"k1\": 1}', part = part || 'x'" + where,
+        "UPDATE $T SET doc = doc || '{\"k1\": 1}', part = part || 'x%d'".formatted(changes++)
+            + where,
         """
         INSERT INTO $T SELECT 'p' || (g + 9) %% 9, g + 9, %s FROM generate_series(%d, %d) g ON CONFLICT (part, id)
         DO UPDATE SET tags = excluded.tags, doc = excluded.doc, name = excluded.name RETURNING id\
