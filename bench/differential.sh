@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# differential.sh [--seed N] [--queries N] [--router PORT] [--plans [--record]] - sends random statements to a PostgreSQL 15 and to
+# differential.sh [--seed N] [--queries N] [--router PORT] [--plans|--triggers [--record]] - sends random statements to a PostgreSQL 15 and to
 # Halcyon's SQL engine, and prints what is not answered alike. Exits with 1 if that has no known reason.
 #
 #   bench/differential.sh --seed 1 --queries 100000    # an engine in the test's process: 300 statements a second
 #   bench/differential.sh --router 7432                # a running cluster, by way of a router's SQL port
 #   bench/differential.sh --plans                      # queries over thousands of rows, for all plans: 30 a second
+#   bench/differential.sh --triggers                   # changes of tables with random triggers
 #
 # Starts a PostgreSQL of its own on loopback, with nothing durable, and ends it. Needs Debian's postgresql-15,
 # or PGBIN=directory of initdb and pg_ctl, and what a build needs. As root, the server runs as user postgres.
@@ -18,8 +19,9 @@ while [ $# -gt 0 ]; do
   case $1 in
     --seed | --queries | --router) flags+=("-Dhalcyon.differential.${1#--}=${2:?$1 needs a number}"); shift 2 ;;
     --plans) test=PlansTest; shift ;;
+    --triggers) test=TriggeredChangesTest; shift ;;
     --record) flags+=(-Dhalcyon.differential.record=true -Dhalcyon.differential.queries=0); shift ;;
-    *) sed -n '2,10s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+    *) sed -n '2,11s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac
 done
 [ -x "$bin/initdb" ] || { echo "PostgreSQL 15 not found; on Debian: apt-get install postgresql-15" >&2; exit 1; }
