@@ -40,7 +40,7 @@ class RecordedFormatIT {
   private static final List<String> INVERTED =
       List.of(
           "CREATE INDEX terms ON kinds USING gin (j, j jsonb_path_ops, a, t gin_trgm_ops, n, u, ts, m)",
-          "CREATE PROCEDURE find(element int, OUT found int) LANGUAGE sql"
+          "CREATE PROCEDURE find(element int, OUT found int) LANGUAGE sql SECURITY DEFINER"
               + " AS 'SELECT id FROM kinds WHERE element = ANY (a)'");
 
   @TempDir Path directory;

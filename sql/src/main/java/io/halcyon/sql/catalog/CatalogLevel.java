@@ -57,7 +57,8 @@ public final class CatalogLevel {
                     || role.privileges().containsKey(DatabaseDescriptor.FIRST_ID));
   }
 
-  private static boolean needsInvertedIndexes(Descriptor object) {
+  /// Returns whether an object needs the level of inverted indexes.
+  static boolean needsInvertedIndexes(Descriptor object) {
     return (object instanceof TableDescriptor table
             && Lists.any(table.indexes(), IndexDescriptor::inverted))
         || (object instanceof FunctionDescriptor function

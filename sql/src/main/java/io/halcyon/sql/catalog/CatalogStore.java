@@ -3,6 +3,7 @@ package io.halcyon.sql.catalog;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.error.SqlError;
@@ -13,8 +14,11 @@ import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// How the catalog is stored: rows of a table of its own, all on one shard, read and written in
@@ -31,6 +35,14 @@ public final class CatalogStore {
       JsonMapper.builder()
           .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
           .build();
+
+  /// Stands before the JSON of an object that an earlier release must not read: it would pass over
+  /// the fields that it does not know, and so take an inverted index for an ordered one when it
+  /// restores a backup.
+  private static final String NEEDS_LEVEL = "needs_level_";
+
+  private static final int NEWEST_LEVEL = 4;
+  private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
 
   private CatalogStore() {}
 
@@ -164,19 +176,34 @@ public final class CatalogStore {
     var _ = parse(format(SchemaDescriptor.TEMPORARY));
   }
 
-  /// Returns an object as JSON.
+  /// Returns an object as it is stored.
   public static byte[] format(Descriptor descriptor) {
     try {
-      return JSON.writerFor(Descriptor.class).writeValueAsBytes(descriptor);
+      ObjectWriter writer = JSON.writerFor(Descriptor.class);
+      return CatalogLevel.needsInvertedIndexes(descriptor)
+          ? (NEEDS_LEVEL + NEWEST_LEVEL + " " + writer.writeValueAsString(descriptor))
+              .getBytes(StandardCharsets.UTF_8)
+          : writer.writeValueAsBytes(descriptor);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("a descriptor that is no JSON", e);
     }
   }
 
   /// Reads an object that {@link #format} wrote.
-  public static Descriptor parse(byte[] json) {
+  ///
+  /// @throws SqlError XX001 if it is damaged, 55000 if a later release has written it
+  public static Descriptor parse(byte[] stored) {
+    Matcher mark =
+        MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
+    int from = mark.lookingAt() ? mark.end() : 0;
+    if (from > 0 && Integer.parseInt(mark.group(1)) > NEWEST_LEVEL) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "an object of the catalog needs level %s of compatibility: install a newer release"
+              .formatted(mark.group(1)));
+    }
     try {
-      return JSON.readValue(json, Descriptor.class);
+      return JSON.readValue(stored, from, stored.length - from, Descriptor.class);
     } catch (IOException e) {
       throw new SqlError(
           SqlState.DATA_CORRUPTED, "an object of the catalog is damaged: " + e.getMessage());

@@ -475,6 +475,6 @@ public final class StoredTables implements Tables {
     TableStatistics known = statistics.of(access.relation().id());
     return known == null || !onlyReads
         ? Double.POSITIVE_INFINITY
-        : scan.patience(known.rows(), inAnyOrder);
+        : scan.patience((double) known.rows(), inAnyOrder);
   }
 }

@@ -1,7 +1,13 @@
 package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,6 +72,24 @@ class InvertedIndexTest {
   void aSearchThatFindsMostRowsGoesOnAsAScanFromWhereItIs() {
     assertThat(sql.run("select id from t where tags @> '{0}' order by tenant, id"))
         .isEqualTo(sql.run("select id from t order by tenant, id"));
+  }
+
+  @Test
+  void noReleaseTakesATableThatItCannotUnderstandForAnother() {
+    Descriptor table =
+        sql.storage.look(CatalogStore::load).all().stream()
+            .filter(TableDescriptor.class::isInstance)
+            .findAny()
+            .orElseThrow();
+    String stored = new String(CatalogStore.format(table), StandardCharsets.UTF_8);
+
+    // As the releases before level 4 read it.
+    assertThatThrownBy(() -> new ObjectMapper().readTree(stored))
+        .hasMessageContaining("needs_level_4");
+    assertThatThrownBy(() ->
+            CatalogStore.parse(
+                stored.replace("level_4", "level_5").getBytes(StandardCharsets.UTF_8)))
+        .hasMessageContaining("install a newer release");
   }
 
   @Test
