@@ -94,6 +94,16 @@ public final class Authority {
     return everything;
   }
 
+  /// Returns whether the user is a superuser, or can act as one by `SET ROLE`.
+  boolean mayBeSuperuser() {
+    return everything || rights.stream().anyMatch(each -> each.is(Attribute.SUPERUSER));
+  }
+
+  /// Returns that of another role.
+  Authority of(RoleDescriptor other) {
+    return of(catalog, other.name());
+  }
+
   /// Returns the user's role; null if it has none.
   public @Nullable RoleDescriptor role() {
     return role;

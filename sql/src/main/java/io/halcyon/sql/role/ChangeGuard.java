@@ -16,6 +16,7 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -125,6 +126,10 @@ public final class ChangeGuard {
   }
 
   private static void requireMaking(Authority authority, Descriptor made, Set<Integer> others) {
+    // It would be the first role's, and a function could run with all rights.
+    if (authority.role() == null) {
+      throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "the session's role has been dropped");
+    }
     // A schema that the same statement has made is its user's.
     int place = made instanceof SchemaDescriptor schema ? schema.database() : place(made);
     if (!others.contains(place)) {

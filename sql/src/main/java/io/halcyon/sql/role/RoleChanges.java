@@ -163,7 +163,7 @@ public final class RoleChanges {
   /// @throws SqlError 42501 if the user may not change a role
   static void requireAltering(Authority authority, RoleDescriptor role, boolean personal) {
     boolean self = authority.role() != null && authority.role().id() == role.id();
-    if (role.is(Attribute.SUPERUSER) && !authority.isSuperuser()) {
+    if (!self && !authority.isSuperuser() && authority.of(role).mayBeSuperuser()) {
       throw denied("must be superuser to alter superuser roles or change superuser attribute");
     }
     if (!authority.mayMakeRoles() && !(self && personal)) {
@@ -257,7 +257,8 @@ public final class RoleChanges {
   /// Makes a role a member of a group, or no member any more.
   private void join(RoleDescriptor given, RoleDescriptor group, boolean member) {
     Authority authority = authority();
-    if (group.is(Attribute.SUPERUSER) || group.isBuiltIn()) {
+    Authority ofGroup = authority.of(group);
+    if (ofGroup.mayBeSuperuser() || group.isBuiltIn()) {
       if (!authority.isSuperuser()) {
         throw denied("must be superuser to alter superusers");
       }
@@ -266,7 +267,6 @@ public final class RoleChanges {
     }
     RoleDescriptor role =
         (RoleDescriptor) java.util.Objects.requireNonNull(catalog().find(given.id()));
-    Authority ofGroup = Authority.of(catalog(), group.name());
     boolean circle =
         group.id() == role.id()
             || (!ofGroup.isSuperuser() && ofGroup.includes(role))

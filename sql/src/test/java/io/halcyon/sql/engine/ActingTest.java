@@ -79,6 +79,27 @@ class ActingTest {
         "create table own (n int); create trigger x before insert on own execute function fire()");
   }
 
+  /// What nobody owns is the first role's, who may do everything.
+  @Test
+  void aUserWhoIsDroppedWhileConnectedMakesNothing() {
+    owner.run("create user gone; grant create on schema public to public");
+    SessionRunner gone = new SessionRunner(owner.storage, "gone", Map.of(), true);
+    gone.run("select 1");
+    owner.run("drop user gone");
+
+    refused(
+        gone,
+        "create function all_of_it() returns int security definer return (select n from secret)");
+  }
+
+  @Test
+  void whoMayMakeRolesDoesNotBecomeASuperuserByWayOfAMember() {
+    owner.run("alter role eve createrole; create role root superuser; grant root to staff");
+    refused(eve, "grant staff to eve");
+    refused(eve, "alter role staff login password 'mine'");
+    eve.run("grant admin to eve");
+  }
+
   @Test
   void aTemporaryTableDoesNotTakeThePlaceOfAnother() {
     eve.run("create temp table log (n int); call note()");

@@ -55,13 +55,19 @@ public final class SessionRunner implements Client {
 
   /// @param settings that it begins with
   SessionRunner(InMemoryStorage storage, String user, Map<String, String> settings) {
+    this(storage, user, settings, false);
+  }
+
+  /// @param proved whether the user has proved who he is
+  SessionRunner(
+      InMemoryStorage storage, String user, Map<String, String> settings, boolean proved) {
     this.storage = storage;
     session =
         new SqlSession(
             new StoredEngine(storage, EngineConfig.DEFAULT, SystemClock.INSTANCE)
                 .open(DatabaseDescriptor.FIRST_ID),
             new Settings(user, settings),
-            new Identity(user, "halcyon", DatabaseDescriptor.FIRST_ID, 1, false, Oversight.NONE),
+            new Identity(user, "halcyon", DatabaseDescriptor.FIRST_ID, 1, proved, Oversight.NONE),
             () -> 0,
             NEVER,
             Sessions.NONE,
