@@ -6,7 +6,6 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
-import org.jspecify.annotations.Nullable;
 
 /// The setting `role`: whose rights a session has in the place of its user's. Stateless.
 public final class SetRole {
@@ -18,8 +17,8 @@ public final class SetRole {
   private SetRole() {}
 
   /// Returns whether a setting and its value name a role to act as.
-  public static boolean names(String name, @Nullable String value) {
-    return SETTING.equalsIgnoreCase(name) && value != null && !value.equals(NONE);
+  public static boolean names(String name, String value) {
+    return SETTING.equalsIgnoreCase(name) && !value.equals(NONE);
   }
 
   /// Requires that a session may act as a role. That is asked when it says so, and at each

@@ -18,10 +18,6 @@ enum IndexMethod {
   BTREE,
   GIN;
 
-  /// About pages and buffers, of which there are none.
-  private static final Set<String> IDLE_PARAMETERS =
-      Set.of("fillfactor", "fastupdate", "gin_pending_list_limit");
-
   /// Returns the one that finds all that a statement's would.
   ///
   /// @throws SqlError 0A000 if there is none, or it cannot do what else is said
@@ -48,13 +44,18 @@ enum IndexMethod {
       throw SqlError.unsupported("TABLESPACE", create.at());
     }
     for (var option : create.parameters().options()) {
-      if (!IDLE_PARAMETERS.contains(option.name())) {
+      if (!method.idleParameters().contains(option.name())) {
         throw SqlError.unsupported("index parameter \"" + option.name() + "\"", create.at());
       }
     }
     method.refuseIf(create.unique(), "unique indexes");
     method.refuseIf(!create.parameters().include().isEmpty(), "included columns");
     return method;
+  }
+
+  /// Returns those about pages and buffers, of which there are none.
+  private Set<String> idleParameters() {
+    return this == GIN ? Set.of("fastupdate", "gin_pending_list_limit") : Set.of("fillfactor");
   }
 
   private static boolean isOfTrigrams(IndexElement element) {

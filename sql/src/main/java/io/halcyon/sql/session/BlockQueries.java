@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
@@ -177,13 +178,20 @@ final class BlockQueries {
     // What is kept in the catalog as text must not depend on them.
     boolean lasting = statement instanceof TableStatement.CreateTableAs as && as.materializedView();
     SessionContext context = session.context(withVariables && !lasting ? variables : null);
+    Prepared prepared = prepare(session.engine(), statement, using, context);
+    return session.engine().execute(prepared, using.stream().map(Typed::value).toArray(), context);
+  }
+
+  /// @throws SqlError 42P02 if the statement has more parameters than are given
+  static Prepared prepare(
+      EngineSession engine, Statement statement, List<Typed> using, SessionContext context) {
     Prepared prepared =
-        session.engine().prepare(statement, using.stream().map(Typed::type).toList(), context);
+        engine.prepare(statement, using.stream().map(Typed::type).toList(), context);
     if (prepared.parameters().size() > using.size()) {
       throw new SqlError(
           SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + (using.size() + 1));
     }
-    return session.engine().execute(prepared, using.stream().map(Typed::value).toArray(), context);
+    return prepared;
   }
 
   private static Typed cell(List<OutputColumn> columns, @Nullable Batch rows, int row, int column) {

@@ -41,11 +41,7 @@ record ProcedureCall(
       @Nullable Variables variables) {
     EngineSession engine = host.session().engine();
     SessionContext context = host.session().context(variables);
-    Prepared prepared = engine.prepare(statement, Lists.map(parameters, Typed::type), context);
-    if (prepared.parameters().size() > parameters.size()) {
-      throw new SqlError(
-          SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + (parameters.size() + 1));
-    }
+    Prepared prepared = BlockQueries.prepare(engine, statement, parameters, context);
     try (Rows rows =
         engine.execute(prepared, parameters.stream().map(Typed::value).toArray(), context)) {
       @Nullable Object[] row = Objects.requireNonNull(rows.next()).row(0);

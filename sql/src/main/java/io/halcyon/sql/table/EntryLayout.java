@@ -73,7 +73,7 @@ final class EntryLayout {
     for (IndexDescriptor.Part part : index.parts()) {
       boolean expression = part.expression() != null;
       int ordinal = expression ? -1 : table.ordinal(part.column());
-      SqlType type = expression ? Types.byOid(part.type()) : table.columns().get(ordinal).sqlType();
+      SqlType type = part.typeIn(table);
       parts.add(
           new KeyPart(
               ordinal,

@@ -38,7 +38,7 @@ final class Postings {
 
   private final StorageTransaction transaction;
   private final KeyRange within;
-  private final double worthwhile;
+  private final double patience;
 
   // In the order of their keys; without those that have ended or are given up.
   private final List<Cursor> lists = new ArrayList<>();
@@ -65,16 +65,16 @@ final class Postings {
   }
 
   /// @param within the keys of the rows that may be found
-  /// @param worthwhile when it has cost so much, all rows that follow are gone through instead
+  /// @param patience when it has cost so much, all rows that follow are gone through instead
   Postings(
       StorageTransaction transaction,
       EntryLayout index,
       TermSearch search,
       KeyRange within,
-      double worthwhile) {
+      double patience) {
     this.transaction = transaction;
     this.within = within;
-    this.worthwhile = worthwhile;
+    this.patience = patience;
     this.needed = search.needed();
     for (long term :
         Stream.concat(search.terms().stream(), Stream.of(Terms.MANY)).sorted().toList()) {
@@ -113,7 +113,7 @@ final class Postings {
   List<KeyRange> next(int most) {
     List<byte[]> found = new ArrayList<>();
     while (found.size() < most && !lists.isEmpty()) {
-      if (spent > worthwhile && last != null && found.isEmpty()) {
+      if (spent > patience && last != null && found.isEmpty()) {
         lists.clear();
         return List.of(within.behind(last, false));
       } else if (ready.size() == lists.size()) {

@@ -93,6 +93,14 @@ class InvertedIndexTest {
   }
 
   @Test
+  void aMethodTakesNoParametersOfTheOther() {
+    assertThatThrownBy(() -> sql.run("create index on t (name) with (fastupdate = off)"))
+        .hasMessageContaining("fastupdate");
+    assertThatThrownBy(() -> sql.run("create index on t using gin (doc) with (fillfactor = 70)"))
+        .hasMessageContaining("fillfactor");
+  }
+
+  @Test
   void whatAsksForNoTermIsNotPlannedWithTheIndex() {
     assertThat(sql.run("explain select id from t where name like '%5%' and doc @> '{}'").getFirst())
         .startsWith("Seq Scan");
