@@ -85,6 +85,8 @@ class RecordedFormatIT {
       assertThat(sql.query("SELECT max(id) FROM orders"))
           .singleElement()
           .satisfies(row -> assertThat(row.getLong(0)).isGreaterThan(100));
+      assertThatThrownBy(() -> cluster.client().sql().update("INSERT INTO kinds (id) VALUES (2)"))
+          .hasMessageContaining("duplicate key");
       if (level < Levels.DATABASES) {
         databasesWaitForTheirLevel(sql);
       }

@@ -112,7 +112,8 @@ final class PartDecoder {
     return new Write(
         key(message.getKey()),
         value(message.hasValue(), message.getValue()),
-        message.hasBasis() ? timestamp(message.getBasis()) : Write.BLIND);
+        message.hasBasis() ? timestamp(message.getBasis()) : Write.BLIND,
+        message.getVacant());
   }
 
   static Request.Check check(CheckRecord message) {

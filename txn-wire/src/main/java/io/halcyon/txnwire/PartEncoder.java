@@ -86,7 +86,8 @@ final class PartEncoder {
   }
 
   static WriteRecord write(Write write) {
-    WriteRecord.Builder message = WriteRecord.newBuilder().setKey(key(write.key()));
+    WriteRecord.Builder message =
+        WriteRecord.newBuilder().setKey(key(write.key())).setVacant(write.vacant());
     Value value = write.value();
     if (value != null) {
       message.setValue(value(value));

@@ -158,7 +158,11 @@ final class RandomRecords {
   }
 
   private Write write() {
-    return new Write(key(), maybe(this::value), random.nextBoolean() ? Write.BLIND : timestamp());
+    return new Write(
+        key(),
+        maybe(this::value),
+        random.nextBoolean() ? Write.BLIND : timestamp(),
+        random.nextBoolean());
   }
 
   private Request.Check check() {

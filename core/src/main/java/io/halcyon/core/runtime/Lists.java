@@ -17,6 +17,9 @@ public final class Lists {
     if (list.size() <= 1) {
       return list.isEmpty() ? List.of() : List.of(function.apply(list.getFirst()));
     }
+    if (list.size() == 2) {
+      return List.of(function.apply(list.getFirst()), function.apply(list.getLast()));
+    }
     List<R> mapped = new ArrayList<>(list.size());
     for (T element : list) {
       mapped.add(function.apply(element));

@@ -112,6 +112,7 @@ final class Asker {
       case Statement.Lock _ -> Phase.LOCK;
       case Statement.Commit _ -> Phase.WRITE;
       case Statement.Put _,
+          Statement.Presume _,
           Statement.NewSnapshot _,
           Statement.Savepoint _,
           Statement.RollbackTo _,

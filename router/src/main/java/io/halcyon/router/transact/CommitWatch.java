@@ -39,6 +39,7 @@ final class CommitWatch {
           Statement.Ranges _,
           Statement.Lock _,
           Statement.Put _,
+          Statement.Presume _,
           Statement.NewSnapshot _,
           Statement.Advance _,
           Statement.Savepoint _,

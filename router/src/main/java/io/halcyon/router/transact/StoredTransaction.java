@@ -10,6 +10,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
@@ -282,6 +283,15 @@ final class StoredTransaction implements StorageTransaction {
   private static byte @Nullable [] value(Row row) {
     Value value = row.version().value();
     return value == null ? null : value.bytes();
+  }
+
+  @Override
+  public boolean presumeVacant(List<byte[]> keys) {
+    if (bulk.level() < Levels.VACANT_KEYS) {
+      return false;
+    }
+    expect(asker.ask(new Statement.Presume(Lists.map(keys, Key::new))), Answer.Done.class);
+    return true;
   }
 
   @Override

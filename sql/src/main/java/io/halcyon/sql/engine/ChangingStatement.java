@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundQuery;
@@ -21,7 +22,7 @@ final class ChangingStatement implements Executor.ChangedRows {
   private final EvaluationContext context;
   private final List<BoundQuery.Changed> beside;
   private final BiConsumer<BoundQuery.Changed, Runnable> watch;
-  private final IdentityHashMap<BoundQuery.Changed, List<Batch>> made = new IdentityHashMap<>();
+  private final IdentityHashMap<BoundQuery.Changed, List<Batch>> made = Maps.fewByIdentity();
 
   /// @param beside what its `WITH` changes, in the order of the text
   ChangingStatement(

@@ -39,7 +39,7 @@ public interface Prepared {
   ///
   /// @throws SqlError if not; the rows are closed then
   default Rows asDescribed(Rows rows) {
-    if (types(rows.columns()).equals(types(columns()))) {
+    if (rows.columns().equals(columns()) || types(rows.columns()).equals(types(columns()))) {
       return rows;
     }
     rows.close();

@@ -14,6 +14,8 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.TableUse;
 import io.halcyon.sql.schema.Uses;
 import io.halcyon.sql.session.SessionContext;
@@ -106,6 +108,16 @@ record PreparedStatement(
         other,
         uses,
         tables);
+  }
+
+  /// @throws SqlError 08P01 if it has more parameters than are given
+  void requireParameters(int given) {
+    if (given < parameters.size()) {
+      throw new SqlError(
+          SqlState.PROTOCOL_VIOLATION,
+          "bind message supplies %d parameters, but prepared statement requires %d"
+              .formatted(given, parameters.size()));
+    }
   }
 
   /// Returns whether it reads and changes no table.

@@ -45,6 +45,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   private final Callers callers = new Callers();
   private long locks;
+  private boolean presumes;
 
   /// Whether a call is under way that may wait for the locks of others.
   private volatile boolean locking;
@@ -104,9 +105,10 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     return lease != null && leases.lasts(lease);
   }
 
-  /// Returns whether nothing was read yet that would have shown that its lease has passed.
+  /// Returns whether nothing was read yet that would have shown that its lease has passed, and it
+  /// is not left to the commit to show that.
   boolean unconfirmed() {
-    return lease != null && inner.readTimestamp() == 0;
+    return lease != null && inner.readTimestamp() == 0 && !presumes;
   }
 
   /// Reads the version at its snapshot, and needs no lease any more.
@@ -262,6 +264,13 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public boolean presumeVacant(List<byte[]> keys) {
+    boolean done = inner.presumeVacant(keys);
+    presumes |= done;
+    return done;
+  }
+
+  @Override
   public long commit(long notAfter) {
     Lease held = lease;
     boolean settled = false;
@@ -269,6 +278,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       long until = until();
       for (int table : used) {
         inner.relyOn(new KeyRange(CatalogStore.objectKey(table), null, null), until);
+      }
+      if (presumes && inner.readTimestamp() == 0) {
+        inner.relyOn(new KeyRange(CatalogStore.versionKey(), null, null), until);
       }
       locking = !used.isEmpty();
       long at = inner.commit(notAfter);

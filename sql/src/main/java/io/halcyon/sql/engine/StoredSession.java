@@ -33,6 +33,7 @@ final class StoredSession implements EngineSession {
   private boolean implicit;
   private boolean alone;
   private final Losses losses;
+  private final Presumptions presumptions;
   private volatile @Nullable EngineTransaction transaction;
   private volatile boolean cancelled;
   private final StoredServices services;
@@ -47,6 +48,7 @@ final class StoredSession implements EngineSession {
     this.engine = engine;
     this.database = database;
     this.losses = new Losses(engine.clock());
+    this.presumptions = new Presumptions(engine.storage());
     this.temporary = new TemporaryTables(engine.config().statementBytesMax());
     this.services = new StoredServices(engine, database, this::isCancelled);
   }
@@ -161,11 +163,9 @@ final class StoredSession implements EngineSession {
       PreparedStatement statement = claimed(cached, now, above);
       SessionContext context = served(above, now);
       last = context;
-      if (parameters.length < statement.parameters().size()) {
-        throw new SqlError(
-            SqlState.PROTOCOL_VIOLATION,
-            "bind message supplies %d parameters, but prepared statement requires %d"
-                .formatted(parameters.length, statement.parameters().size()));
+      statement.requireParameters(parameters.length);
+      if (alone && !losses.again()) {
+        presumptions.begins(statement, now);
       }
       for (int i = 0; i < runs; i++) {
         statement
@@ -307,7 +307,7 @@ final class StoredSession implements EngineSession {
         }
         SessionContext context = last;
         if (context != null) {
-          now.changes().committing(Executor.contextWithoutTables(context));
+          now.changes().committing(() -> Executor.contextWithoutTables(context));
         }
         temporary.committing(now);
         notifications().committing(now.storage(), now.mode().readOnly());
@@ -478,9 +478,10 @@ final class StoredSession implements EngineSession {
         throw SqlError.cancelled();
       }
       EngineTransaction now = transaction;
-      throw now == null ? Failed.of(e) : losses.explained(e, now);
+      SqlError error = now == null ? Failed.of(e) : losses.explained(e, now);
+      throw services.discreet(presumptions.first(error, now));
     } catch (SqlError e) {
-      throw services.discreet(e);
+      throw services.discreet(presumptions.first(e, transaction));
     }
   }
 

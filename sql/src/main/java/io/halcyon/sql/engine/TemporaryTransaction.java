@@ -66,6 +66,11 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public boolean presumeVacant(List<byte[]> keys) {
+    return !temporary(keys) && inner.presumeVacant(keys);
+  }
+
+  @Override
   public void put(byte[] key, byte[] value) {
     if (TemporaryRows.has(key)) {
       rows.put(key, value);

@@ -1,6 +1,7 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.Tables;
@@ -39,8 +40,8 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final Tables tables;
   private final MemoryBudget budget;
   private final IdentityHashMap<BoundQuery.CommonTable.Definition, List<Batch>> commonTables =
-      new IdentityHashMap<>();
-  private final IdentityHashMap<BoundQuery.Working, List<Batch>> working = new IdentityHashMap<>();
+      Maps.fewByIdentity();
+  private final IdentityHashMap<BoundQuery.Working, List<Batch>> working = Maps.fewByIdentity();
   private final Subplans subplans = new Subplans(this, () -> !working.isEmpty());
 
   private @Nullable PlanRecorder recorder;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundExpression.Subquery;
@@ -29,12 +30,11 @@ final class Subplans {
   private final Executor executor;
   private final BooleanSupplier recurring;
   private final IdentityHashMap<BoundQuery, List<@Nullable Object[]>> answers =
-      new IdentityHashMap<>();
-  private final IdentityHashMap<BoundExpression, Optional<SemiJoin>> joins =
-      new IdentityHashMap<>();
-  private final IdentityHashMap<BoundQuery, Optional<KeyedAnswers>> keyed = new IdentityHashMap<>();
+      Maps.fewByIdentity();
+  private final IdentityHashMap<BoundExpression, Optional<SemiJoin>> joins = Maps.fewByIdentity();
+  private final IdentityHashMap<BoundQuery, Optional<KeyedAnswers>> keyed = Maps.fewByIdentity();
 
-  private final IdentityHashMap<BoundQuery, RememberedAnswers> remembered = new IdentityHashMap<>();
+  private final IdentityHashMap<BoundQuery, RememberedAnswers> remembered = Maps.fewByIdentity();
 
   /// All rows of a query.
   ///

@@ -1,11 +1,11 @@
 package io.halcyon.sql.memory;
 
+import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +29,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   private final ProcessMemory process;
   private final BooleanSupplier cancelled;
   private final AtomicLong held = new AtomicLong();
-  private final Set<SpillFile> files = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<SpillFile> files = Collections.newSetFromMap(Maps.fewByIdentity());
   private volatile boolean revoked;
   private boolean closed;
 

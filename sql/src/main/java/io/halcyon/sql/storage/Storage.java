@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Where transactions over keys come from. Thread-safe.
 public interface Storage {
@@ -93,7 +94,7 @@ public interface Storage {
   }
 
   /// Looks at something in a snapshot of its own, and returns what came of it.
-  default <R> R look(Function<StorageTransaction, R> work) {
+  default <R extends @Nullable Object> R look(Function<StorageTransaction, R> work) {
     StorageTransaction transaction = begin(TransactionMode.LOOK);
     try {
       return work.apply(transaction);

@@ -63,6 +63,12 @@ public interface StorageTransaction {
   /// Locks keys; what they hold is returned as by {@link #get}.
   LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy);
 
+  /// Takes keys that are about to be written for absent, without asking: the commit loses if one is
+  /// there then.
+  ///
+  /// @return false if that cannot be done; nothing has happened then
+  boolean presumeVacant(List<byte[]> keys);
+
   /// Buffers a write.
   void put(byte[] key, byte[] value);
 

@@ -137,6 +137,8 @@ public final class Changes {
   ///
   /// @param beforeWrite is told each table before they write to it; may refuse
   public <R extends @Nullable Object> R interrupt(IntConsumer beforeWrite, Supplier<R> statements) {
+    // A function may want to catch the error.
+    vacancies().forbid();
     StatementChanges outer = now;
     EvaluationContext outerContext = context;
     Runnable held = writes.setAside();
@@ -199,6 +201,10 @@ public final class Changes {
   /// Returns what makes the changes that statements ask for.
   public Triggers triggered() {
     return triggers;
+  }
+
+  public Vacancies vacancies() {
+    return writes.vacancies();
   }
 
   StatementChanges now() {
@@ -270,10 +276,14 @@ public final class Changes {
   }
 
   /// The transaction is about to commit.
-  public void committing(EvaluationContext newContext) {
-    context = newContext;
-    writers.clear();
-    foreignKeys.committing();
+  ///
+  /// @param newContext is asked for only if anything was deferred
+  public void committing(Supplier<EvaluationContext> newContext) {
+    if (foreignKeys.anyDeferred()) {
+      context = newContext.get();
+      writers.clear();
+      foreignKeys.committing();
+    }
   }
 
   /// Inserts rows, as wide as the table; no trigger fires.

@@ -22,6 +22,11 @@ interface EntryWrites {
   /// absent.
   List<byte @Nullable []> get(List<byte[]> keys);
 
+  /// Returns whether keys need not be read, since it is left to the commit to find them absent.
+  default boolean presumeVacant(List<Vacancies.Wanted> keys) {
+    return false;
+  }
+
   /// Returns whether a read may be left out whose answer is known. A transaction's first may not:
   /// it takes the snapshot, and confirms the lease of the catalog.
   default boolean maySkipReads() {

@@ -298,6 +298,10 @@ final class ForeignKeys {
     make(ofTransaction.stream().filter(check -> !modes.deferred(check.key())).toList());
   }
 
+  boolean anyDeferred() {
+    return !ofTransaction.isEmpty();
+  }
+
   /// Makes all checks that were deferred.
   void committing() {
     List<Check> due = List.copyOf(ofTransaction);

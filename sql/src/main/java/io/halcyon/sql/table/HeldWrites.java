@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldWrites implements EntryWrites {
   private final StorageTransaction transaction;
   private final StoredTables tables;
+  private final Vacancies vacancies;
   private @Nullable NavigableMap<byte[], Held> held;
 
   /// @param value null for a removal
@@ -22,6 +23,11 @@ final class HeldWrites implements EntryWrites {
   HeldWrites(StorageTransaction transaction, StoredTables tables) {
     this.transaction = transaction;
     this.tables = tables;
+    this.vacancies = new Vacancies(transaction);
+  }
+
+  Vacancies vacancies() {
+    return vacancies;
   }
 
   /// From now on writes are held back.
@@ -100,6 +106,11 @@ final class HeldWrites implements EntryWrites {
       }
     }
     return found;
+  }
+
+  @Override
+  public boolean presumeVacant(List<Vacancies.Wanted> keys) {
+    return vacancies.presume(keys);
   }
 
   @Override

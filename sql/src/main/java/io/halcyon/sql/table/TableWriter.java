@@ -311,8 +311,7 @@ final class TableWriter {
 
   /// @param old keys that the rows have had; null if they are new
   private void requireAbsent(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
-    List<byte[]> asked = new ArrayList<>();
-    List<Runnable> complaints = new ArrayList<>();
+    List<Vacancies.Wanted> wanted = new ArrayList<>();
     for (Keys ofIndex : keys) {
       EntryLayout entries = ofIndex.entries().layout();
       if (!entries.index().unique() || (isDrawn(entries) && writes.maySkipReads())) {
@@ -330,21 +329,16 @@ final class TableWriter {
           throw duplicate(ofIndex.entries(), rows, index);
         }
         if (before == null || !Arrays.equals(key, before.keys().get(row))) {
-          asked.add(key);
-          complaints.add(() -> {
-            throw duplicate(ofIndex.entries(), rows, index);
-          });
+          wanted.add(new Vacancies.Wanted(key, () -> duplicate(ofIndex.entries(), rows, index)));
         }
       }
     }
-    if (asked.isEmpty()) {
+    if (wanted.isEmpty() || writes.presumeVacant(wanted)) {
       return;
     }
-    List<byte @Nullable []> found = writes.get(asked);
-    for (int i = 0; i < found.size(); i++) {
-      if (found.get(i) != null) {
-        complaints.get(i).run();
-      }
+    SqlError taken = Vacancies.firstTaken(wanted, writes::get);
+    if (taken != null) {
+      throw taken;
     }
   }
 

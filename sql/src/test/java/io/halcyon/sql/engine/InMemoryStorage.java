@@ -161,6 +161,7 @@ final class InMemoryStorage implements Storage {
     // Some may be younger than the snapshot.
     private final List<byte[]> deleted = new ArrayList<>();
     private final NavigableSet<byte[]> written = new TreeSet<>(Arrays::compareUnsigned);
+    private final List<byte[]> presumed = new ArrayList<>();
     private boolean exclusive;
 
     /// @param sees false for one that only locks
@@ -333,6 +334,11 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
+    public boolean presumeVacant(List<byte[]> keys) {
+      return presumed.addAll(keys);
+    }
+
+    @Override
     public void put(byte[] key, byte[] value) {
       now.put(key, value);
       written.add(key);
@@ -376,6 +382,11 @@ final class InMemoryStorage implements Storage {
           .filter(key -> !Arrays.equals(base.get(key), now.get(key)))
           .forEach(committing);
       synchronized (InMemoryStorage.this) {
+        if (presumed.stream().anyMatch(committed::containsKey)) {
+          throw new HalcyonException(
+              new Failure.MustRestart(
+                  new TxnConflict(TxnConflict.Cause.WRITE_CHANGED, "", new byte[0], 0, "")));
+        }
         base.keySet().stream().filter(key -> !now.containsKey(key)).forEach(committed::remove);
         deleted.stream().filter(key -> !now.containsKey(key)).forEach(committed::remove);
         now.forEach((key, value) -> {

@@ -3,6 +3,7 @@ package io.halcyon.testkit.simulation;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.txn.coordinator.Answer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// One client: a transaction at a time, tried at one router after the other under the same request
@@ -63,7 +64,11 @@ final class TxnClient {
 
   private void next() {
     if (!stopped) {
-      run(TxnProgram.random(nextRequest(), world.scheduler().random()));
+      RandomGenerator random = world.scheduler().random();
+      run(
+          scene.inserting()
+              ? TxnProgram.inserting(nextRequest(), random)
+              : TxnProgram.random(nextRequest(), random));
     }
   }
 

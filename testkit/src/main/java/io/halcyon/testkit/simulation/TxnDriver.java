@@ -42,6 +42,7 @@ final class TxnDriver {
   private final Set<Key> deleted = new HashSet<>();
   private final List<Verdict> learned = new ArrayList<>();
   private final Set<Key> prepared = new LinkedHashSet<>();
+  private List<Key> presumed = List.of();
   private int next;
   private int attempts;
   private boolean committing;
@@ -97,6 +98,11 @@ final class TxnDriver {
     return reliedOn;
   }
 
+  /// Returns the keys that this attempt has taken for vacant.
+  List<Key> presumed() {
+    return presumed;
+  }
+
   /// Returns the keys that this attempt writes or deletes.
   Set<Key> touched() {
     Set<Key> touched = new LinkedHashSet<>(deleted);
@@ -146,7 +152,14 @@ final class TxnDriver {
       case Answer.Rows rows -> saw(rows.readAt(), rows.rows());
       case Answer.Locked locked -> saw(locked.readAt(), locked.rows());
       case Answer.Done _, Answer.Refused _ -> {}
+      case Answer.MustRestart _
+          when !presumed.isEmpty() && coordinator.id().coordinator() % 2 == 0 -> {
+        // As SQL does, which has no request that it would repeat.
+        presumed = List.of();
+        return new Statement.Rollback();
+      }
       case Answer.MustRestart _ -> {
+        presumed = List.of();
         attempts++;
         next = 0;
         committing = false;
@@ -190,6 +203,12 @@ final class TxnDriver {
           deleted.remove(write.key());
           return new Statement.Put(write.key(), value);
         }
+        case TxnProgram.Step.Presume presume -> {
+          if (attempts == 0) {
+            presumed = presume.keys();
+            return new Statement.Presume(presumed);
+          }
+        }
         case TxnProgram.Step.Apply _ ->
             throw new IllegalStateException("a single operation needs no coordinator");
         case TxnProgram.Step.OnlyIfEven _ -> {
@@ -229,6 +248,7 @@ final class TxnDriver {
           Statement.Scan _,
           Statement.Ranges _,
           Statement.Lock _,
+          Statement.Presume _,
           Statement.NewSnapshot _,
           Statement.Advance _,
           Statement.ReleaseSavepoint _,

@@ -34,7 +34,8 @@ final class TxnHistory {
       @Nullable Check reliedOn,
       long at,
       List<Seen> seen,
-      Set<Key> wrote) {}
+      Set<Key> wrote,
+      List<Key> presumed) {}
 
   private final TxnTruth truth;
   private final List<Committed> committed = new ArrayList<>();
@@ -53,7 +54,8 @@ final class TxnHistory {
             driver.reliedOn(),
             at,
             List.copyOf(driver.seen()),
-            driver.touched()));
+            driver.touched(),
+            driver.presumed()));
   }
 
   int count() {
@@ -68,6 +70,7 @@ final class TxnHistory {
           each);
       unchangedAsReliedOn(each);
       locksHeld(each);
+      each.presumed.forEach(key -> expect(each, key, Version.ABSENT, each.owner));
       switch (each.isolation) {
         case SERIALIZABLE -> asOfItsCommit(each);
         case SNAPSHOT -> each.seen.forEach(seen -> firstCommitterWins(each, seen));

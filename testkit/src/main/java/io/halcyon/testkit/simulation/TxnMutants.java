@@ -98,6 +98,11 @@ final class TxnMutants {
   }
 
   private List<Write> writes(List<Write> writes) {
+    if (scene.weak(TxnWeakening.IGNORE_VACANCY)) {
+      return writes.stream()
+          .map(write -> new Write(write.key(), write.value(), write.basis()))
+          .toList();
+    }
     if (!scene.weak(TxnWeakening.IGNORE_BASIS) && !trustsLocks()) {
       return writes;
     }

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a client wants done at once: a list of steps, some of which depend on what was read before.
@@ -26,6 +27,9 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
 
     /// Writes a value that no other attempt writes.
     record Write(Key key) implements Step {}
+
+    /// Presumes keys vacant, in the first attempt only: they may never be.
+    record Presume(List<Key> keys) implements Step {}
 
     /// A single operation, alone in its program: writes the key unless its value has an odd length.
     record Apply(Key key) implements Step {}
@@ -53,7 +57,7 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     List<Key> keys = new ArrayList<>();
     int count = random.nextInt(1, 4);
     while (keys.size() < count) {
-      Key key = TxnScene.KEYS.get(random.nextInt(TxnScene.KEYS.size()));
+      Key key = any(random);
       if (!keys.contains(key)) {
         keys.add(key);
       }
@@ -67,6 +71,31 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     boolean locks = isolation == Isolation.READ_COMMITTED && random.nextBoolean();
     List<Step> steps = locks ? locking(keys, random) : steps(keys, random);
     return new TxnProgram(request, keys.getFirst(), isolation, steps);
+  }
+
+  /// Returns one that inserts or deletes its keys, perhaps after it has read.
+  static TxnProgram inserting(RequestId request, RandomGenerator random) {
+    TxnProgram like = random(request, random);
+    if (random.nextInt(4) == 0) {
+      return like;
+    }
+    List<Key> keys =
+        Stream.of(like.anchor(), any(random)).limit(random.nextInt(1, 3)).distinct().toList();
+    List<Step> steps = new ArrayList<>();
+    if (random.nextInt(3) == 0) {
+      steps.add(get(List.of(any(random))));
+    }
+    if (random.nextBoolean()) {
+      steps.add(new Step.Presume(keys));
+      keys.forEach(key -> steps.add(new Step.Write(key)));
+    } else {
+      keys.forEach(key -> steps.add(new Step.Say(new Statement.Put(key, null))));
+    }
+    return new TxnProgram(request, like.anchor(), like.isolation(), steps);
+  }
+
+  private static Key any(RandomGenerator random) {
+    return TxnScene.KEYS.get(random.nextInt(TxnScene.KEYS.size()));
   }
 
   private static List<Step> locking(List<Key> keys, RandomGenerator random) {

@@ -27,6 +27,7 @@ final class TxnScene {
   private final double dawdling;
   private boolean moving;
   private boolean impatient;
+  private boolean inserting;
   private boolean calm;
   private long calmNanos;
   private final Map<TxnTurn, Integer> turns = new EnumMap<>(TxnTurn.class);
@@ -93,6 +94,15 @@ final class TxnScene {
   /// From now on sessions give up at any moment, and transactions have little time.
   void losePatience() {
     impatient = true;
+  }
+
+  /// From now on keys come and go, and many that are written are presumed vacant.
+  void insert() {
+    inserting = true;
+  }
+
+  boolean inserting() {
+    return inserting;
   }
 
   /// Returns whether somebody gives up now.

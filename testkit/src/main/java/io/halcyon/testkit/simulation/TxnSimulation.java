@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// Runs transactions on a small cluster under faults in virtual time; the seed decides everything.
@@ -71,11 +72,15 @@ public final class TxnSimulation {
   /// @param moving whether keys move between the shards all the while
   public static Result run(
       long seed, Set<TxnWeakening> weakenings, boolean moving, boolean tracing) {
-    return run(seed, weakenings, moving, false, tracing);
+    return run(seed, weakenings, moving, _ -> {}, tracing);
   }
 
   private static Result run(
-      long seed, Set<TxnWeakening> weakenings, boolean moving, boolean impatient, boolean tracing) {
+      long seed,
+      Set<TxnWeakening> weakenings,
+      boolean moving,
+      Consumer<TxnScene> manner,
+      boolean tracing) {
     Trace trace = new Trace(tracing);
     Set<Weakening> below = EnumSet.noneOf(Weakening.class);
     if (weakenings.contains(TxnWeakening.EFFECT_OF_OTHER_TERM)) {
@@ -86,9 +91,7 @@ public final class TxnSimulation {
     if (moving) {
       scene.move();
     }
-    if (impatient) {
-      scene.losePatience();
-    }
+    manner.accept(scene);
     Optional<String> violation = Optional.empty();
     try {
       new TxnSimulation(world, scene).play();
@@ -113,7 +116,19 @@ public final class TxnSimulation {
 
   /// Runs one seed in which sessions give up at any moment; with every third, keys move.
   public static Result runImpatient(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
-    return run(seed, weakenings, seed % 3 == 0, true, tracing);
+    return run(seed, weakenings, seed % 3 == 0, TxnScene::losePatience, tracing);
+  }
+
+  /// Runs one seed in which keys are inserted and deleted; with every third they move, with every
+  /// fourth sessions are impatient.
+  public static Result runInserting(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner = TxnScene::insert;
+    return run(
+        seed,
+        weakenings,
+        seed % 3 == 0,
+        seed % 4 == 0 ? manner.andThen(TxnScene::losePatience) : manner,
+        tracing);
   }
 
   private void play() {

@@ -65,6 +65,8 @@ public enum TxnWeakening {
   WAIT_FOR_THE_DEAD,
   /// Coordinators do not tell whom they wait for.
   DEADLOCKS_UNSEEN,
+  /// A key that was presumed vacant is written although it is there.
+  IGNORE_VACANCY,
   /// R1: the source serves moving keys until the ring says that the target does.
   MOVE_WITHOUT_FREEZE,
   /// C1: the target may write under what the source has served.
@@ -81,6 +83,11 @@ public enum TxnWeakening {
   MOVE_WITHOUT_SESSIONS,
   /// Ranges are read in parts though keys have moved between the parts.
   READ_ACROSS_MOVES;
+
+  /// Returns whether it concerns keys that are presumed vacant.
+  public boolean ofInserts() {
+    return this == IGNORE_VACANCY;
+  }
 
   /// Returns whether it concerns keys that move between shards.
   public boolean ofMovement() {

@@ -93,6 +93,15 @@ class TxnSimulationTest {
     }
   }
 
+  @Test
+  void keysThatWerePresumedVacantAreSoAtTheCommit() {
+    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+      assertThat(TxnSimulation.runInserting(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runInserting(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
   private static String end(TxnSimulation.Result result) {
     return result.trace().substring(Math.max(0, result.trace().length() - 8_000));
   }

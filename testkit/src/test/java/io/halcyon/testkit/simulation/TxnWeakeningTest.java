@@ -34,7 +34,11 @@ class TxnWeakeningTest {
     Set<TxnWeakening> weakenings = EnumSet.of(weakening);
     boolean caught =
         LongStream.concat(LongStream.of(TELLING), LongStream.rangeClosed(1, SEEDS_MAX))
-            .anyMatch(seed -> TxnSimulation.run(seed, weakenings, false).violation().isPresent());
+            .mapToObj(seed ->
+                weakening.ofInserts()
+                    ? TxnSimulation.runInserting(seed, weakenings, false)
+                    : TxnSimulation.run(seed, weakenings, false))
+            .anyMatch(result -> result.violation().isPresent());
     assertThat(caught).as(weakening + " is caught").isTrue();
   }
 

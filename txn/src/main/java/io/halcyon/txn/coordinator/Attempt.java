@@ -30,6 +30,7 @@ final class Attempt {
   private final Set<Key> bare = new HashSet<>();
   // With snapshots that several reads share: of each key that was written, the one of then.
   private final Map<Key, Long> snapshots = new HashMap<>();
+  private final Set<Key> presumed = new HashSet<>();
   private RequestId request;
   private boolean sharesSnapshots;
   private @Nullable Key anchor;
@@ -138,6 +139,11 @@ final class Attempt {
     }
   }
 
+  /// Keys are to be written only if they are vacant.
+  void presume(List<Key> keys) {
+    presumed.addAll(keys);
+  }
+
   boolean hasRead() {
     return hasRead;
   }
@@ -225,6 +231,7 @@ final class Attempt {
     writes.clear();
     bare.clear();
     snapshots.clear();
+    presumed.clear();
     reads.clear();
     readAt = givenReadAt;
     hasRead = false;
@@ -241,7 +248,12 @@ final class Attempt {
       var version = writes.get(key);
       byShard
           .computeIfAbsent(routing.shardOf(key), _ -> new ArrayList<>())
-          .add(new Write(key, version == null ? null : version.value(), basis(key)));
+          .add(
+              new Write(
+                  key,
+                  version == null ? null : version.value(),
+                  basis(key),
+                  presumed.contains(key)));
     }
     return byShard;
   }

@@ -322,6 +322,10 @@ public final class Coordinator {
                           new Answer.Locked(attempt.readAt(), List.copyOf(rows.values()), skipped)))
               .start(turn);
       case Statement.Put put -> put(turn, put);
+      case Statement.Presume presume -> {
+        attempt.presume(presume.keys());
+        desk.tell(turn, new Answer.Done());
+      }
       case Statement.NewSnapshot _ -> {
         attempt.beginsSnapshot();
         desk.tell(turn, new Answer.Done());

@@ -95,6 +95,15 @@ public sealed interface Statement {
     }
   }
 
+  /// Takes keys for vacant without asking: a commit that writes one of them loses if it exists
+  /// (docs/adr/0077). Holds for the attempt, savepoints notwithstanding. Only for shards that know
+  /// of {@link io.halcyon.txn.record.Write#vacant}. Answer: `Done`.
+  record Presume(List<Key> keys) implements Statement {
+    public Presume {
+      keys = List.copyOf(keys);
+    }
+  }
+
   /// With `READ_COMMITTED`: all reads from here to the next of these have one snapshot, which is
   /// new; without any, each read has its own. Answer: `Done`.
   record NewSnapshot() implements Statement {}

@@ -90,10 +90,12 @@ public sealed interface Response {
   /// @param by who, if that is remembered
   record Changed(Key key, long at, @Nullable TxnRef by) implements Response {}
 
-  /// Somebody else has written what the transaction writes, above the write's basis.
+  /// Somebody else has written what the transaction writes: above the write's basis, or where it
+  /// wants a vacant key.
   ///
   /// @param by who, if that is remembered
-  /// @param undecided whether the other has only prepared: if it aborts, another answer may follow
+  /// @param undecided whether another answer may follow: the other has only prepared and may abort,
+  ///   or the key may be deleted
   record WriteConflict(Key key, long at, @Nullable TxnRef by, boolean undecided)
       implements Response {
     /// Of a version that is there.

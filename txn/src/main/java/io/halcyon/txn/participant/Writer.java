@@ -166,8 +166,9 @@ final class Writer {
       return turn.reply(call, conflict, Reader.shownBy(conflict));
     }
     long at = timestamp(turn, txn.id().owner(), missing, Math.max(prepare.atLeast(), laid));
-    if (at == Long.MAX_VALUE) {
-      return turn.drop(call);
+    Wait refused = refused(turn, call, missing, at);
+    if (refused != null) {
+      return refused;
     }
     List<Change> changes = new ArrayList<>();
     for (Write write : missing) {
@@ -273,6 +274,23 @@ final class Writer {
     return at;
   }
 
+  /// Ends a call whose writes cannot be at their {@link #timestamp}; null if they can. A key that
+  /// is vacant there stays so, for it is locked and has no later version.
+  private @Nullable Wait refused(Turn turn, Call call, List<Write> writes, long at) {
+    if (at == Long.MAX_VALUE) {
+      return turn.drop(call);
+    }
+    for (Write write : writes) {
+      Version there = write.vacant() ? scene.state().at(write.key(), at) : Version.ABSENT;
+      if (there.exists()) {
+        long since = there.timestamp();
+        TxnRef by = scene.writers().writer(write.key(), since);
+        return turn.reply(call, new Response.WriteConflict(write.key(), since, by, true), since);
+      }
+    }
+    return null;
+  }
+
   /// Answers a call, or lets it wait, if its request is decided, being decided, or too old to be;
   /// null if it is still to be evaluated.
   private @Nullable Wait ended(Turn turn, Call call, TxnRef txn) {
@@ -317,8 +335,9 @@ final class Writer {
     Owner owner = txn.id().owner();
     long wanted = Math.max(commit.atLeast(), call.readAt);
     long at = anchor.leastCommit(txn, timestamp(turn, owner, commit.writes(), wanted));
-    if (at == Long.MAX_VALUE) {
-      return turn.drop(call);
+    Wait refused = refused(turn, call, commit.writes(), at);
+    if (refused != null) {
+      return refused;
     }
     if (commit.writes().isEmpty() && commit.atLeast() > 0) {
       // It has read at its snapshot and writes nothing; only the answer is to be remembered.
@@ -404,8 +423,9 @@ final class Writer {
     }
     long at =
         anchor.leastCommit(txn, timestamp(turn, txn.id().owner(), commit.writes(), commit.at()));
-    if (at == Long.MAX_VALUE) {
-      return turn.drop(call);
+    Wait refused = refused(turn, call, commit.writes(), at);
+    if (refused != null) {
+      return refused;
     }
     if (at > commit.notAfter()) {
       return turn.reply(call, new Response.MustMove(Math.max(at, turn.hlc())), 0);

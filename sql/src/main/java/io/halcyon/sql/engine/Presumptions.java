@@ -1,0 +1,88 @@
+package io.halcyon.sql.engine;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.BoundChange;
+import io.halcyon.sql.catalog.CatalogStore;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.engine.PreparedStatement.OfChange;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which of a session's inserts leave it to their commits to find their keys vacant, and
+/// makes their errors those that they would have had otherwise (docs/adr/0077). Owned by the
+/// session's thread.
+final class Presumptions {
+  /// A key that is taken costs an entry of the log this way, so after one so many inserts ask
+  /// first.
+  static final int WARY_INSERTS = 64;
+
+  /// Classes of SQLSTATE that a statement may have come to only since it went on, or that its
+  /// commit has: features, cardinality, data, constraints, conflicts, limits, functions.
+  private static final Set<String> LATER = Set.of("0A", "21", "22", "23", "40", "54", "P0");
+
+  private final Storage storage;
+  private int wary;
+
+  Presumptions(Storage storage) {
+    this.storage = storage;
+  }
+
+  /// A statement begins that is a transaction by itself, for the first time.
+  void begins(PreparedStatement statement, EngineTransaction now) {
+    if (!(statement.meaning() instanceof OfChange(BoundChange.Insert insert, var beside))
+        || !beside.isEmpty()
+        || insert.conflict() != null
+        || Lists.any(statement.uses(), use -> use.privilege() == Privilege.EXECUTE)) {
+      return;
+    }
+    TableDescriptor table = statement.catalog().table((int) insert.target().relation().id());
+    if (!table.triggers().isEmpty() || Lists.any(table.indexes(), Presumptions::computesKeys)) {
+      return;
+    }
+    if (wary > 0) {
+      wary--;
+    } else {
+      now.changes().vacancies().allow();
+    }
+  }
+
+  /// Such keys could not be named in an error once the statement has given its memory back.
+  private static boolean computesKeys(IndexDescriptor index) {
+    return index.unique() && Lists.any(index.parts(), part -> part.expression() != null);
+  }
+
+  /// Returns what a statement fails with: that a key is taken comes before what has happened since.
+  SqlError first(SqlError error, @Nullable EngineTransaction now) {
+    if (now == null
+        || !now.changes().vacancies().any()
+        || !LATER.contains(error.sqlState().substring(0, 2))) {
+      return error;
+    }
+    SqlError first;
+    try {
+      first = storage.look(snapshot -> taken(snapshot, now));
+    } catch (HalcyonException unread) {
+      error.addSuppressed(unread);
+      return error;
+    }
+    if (first == null) {
+      return error;
+    }
+    wary = WARY_INSERTS;
+    return first;
+  }
+
+  private static @Nullable SqlError taken(StorageTransaction snapshot, EngineTransaction now) {
+    SqlError taken = now.changes().vacancies().check(snapshot);
+    // Nothing has confirmed the lease: the key's index may be gone.
+    return taken == null || CatalogStore.version(snapshot) == now.snapshot().version()
+        ? taken
+        : CatalogStore.changedMeanwhile();
+  }
+}

@@ -1,0 +1,95 @@
+package io.halcyon.txn.coordinator;
+
+import static io.halcyon.txn.coordinator.Said.get;
+import static io.halcyon.txn.coordinator.Said.put;
+import static io.halcyon.txn.coordinator.Said.rows;
+import static io.halcyon.txn.fake.FakeCluster.commit;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.txn.fake.FakeCluster;
+import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.record.Key;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Keys that a transaction takes for vacant without asking (ADR 77).
+class VacantKeysTest {
+  private final FakeCluster cluster = new FakeCluster();
+
+  private Session inserting(Isolation isolation, String... keys) {
+    Session txn = cluster.begin(isolation);
+    txn.say(new Statement.Presume(Stream.of(keys).map(Key::of).toList()), Answer.Done.class);
+    Stream.of(keys).forEach(key -> txn.say(put(key, "new")));
+    return txn;
+  }
+
+  private void delete(String key) {
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    txn.say(new Statement.Put(Key.of(key), null));
+    txn.say(commit(), Answer.Committed.class);
+  }
+
+  private List<String> stored(String... keys) {
+    return rows(cluster.begin(Isolation.SERIALIZABLE).say(get(keys)));
+  }
+
+  @ParameterizedTest
+  @EnumSource(Isolation.class)
+  void oneRequestInsertsAKeyThatNeverWasOrIsNoMore(Isolation isolation) {
+    cluster.put("a2", "old");
+    delete("a2");
+    Session txn = inserting(isolation, "a1", "a2");
+    txn.say(commit(), Answer.Committed.class);
+    assertThat(txn.sentInAll()).isOne();
+    assertThat(stored("a1", "a2")).containsExactly("a1=new", "a2=new");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a1, a2, a2", "a1, b1, a1", "a1, b1, b1"})
+  void aKeyThatIsTakenFailsTheCommitInWhicheverPhase(String first, String second, String taken) {
+    cluster.put(taken, "old");
+    Session txn = inserting(Isolation.READ_COMMITTED, first, second);
+    assertThat(txn.say(commit(), Answer.MustRestart.class).conflict().key())
+        .isEqualTo(Key.of(taken));
+    assertThat(stored(first, second))
+        .contains(taken + "=old")
+        .noneMatch(row -> row.endsWith("new"));
+    assertThat(cluster.intentCount()).isZero();
+  }
+
+  /// The key may be deleted before a copy of the commit arrives.
+  @Test
+  void theLoserHasItsAbortRecorded() {
+    cluster.put("a1", "old");
+    Session txn = inserting(Isolation.SERIALIZABLE, "a1");
+    txn.say(commit(), Answer.MustRestart.class);
+    assertThat(txn.sent(Request.Abort.class)).isOne();
+  }
+
+  @Test
+  void whatWasReadOfTheKeyBeforeIsStillValidated() {
+    cluster.put("a1", "old");
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    assertThat(rows(txn.say(get("a1")))).containsExactly("a1=old");
+    delete("a1");
+    txn.say(new Statement.Presume(List.of(Key.of("a1"))));
+    txn.say(put("a1", "new"));
+    txn.say(commit(), Answer.MustRestart.class);
+  }
+
+  @Test
+  void theNextAttemptPresumesNothing() {
+    cluster.put("a1", "old");
+    Session txn = inserting(Isolation.SERIALIZABLE, "a1");
+    txn.say(commit(), Answer.MustRestart.class);
+    txn.say(new Statement.Restart());
+    txn.say(put("a1", "over"));
+    txn.say(commit(), Answer.Committed.class);
+    assertThat(stored("a1")).containsExactly("a1=over");
+  }
+}
