@@ -113,7 +113,12 @@ final class PartDecoder {
         key(message.getKey()),
         value(message.hasValue(), message.getValue()),
         message.hasBasis() ? timestamp(message.getBasis()) : Write.BLIND,
-        message.getVacant());
+        switch (message.getKind()) {
+          case WRITE_KIND_UNSPECIFIED -> Write.Kind.PUT;
+          case WRITE_KIND_INSERT -> Write.Kind.INSERT;
+          case WRITE_KIND_PATCH -> Write.Kind.PATCH;
+          case UNRECOGNIZED -> throw Bounds.unknown("kind of write");
+        });
   }
 
   static Request.Check check(CheckRecord message) {

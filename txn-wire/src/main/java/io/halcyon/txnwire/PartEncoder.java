@@ -17,6 +17,7 @@ import io.halcyon.proto.internal.v1.TxnRefRecord;
 import io.halcyon.proto.internal.v1.ValueRecord;
 import io.halcyon.proto.internal.v1.VerdictRecord;
 import io.halcyon.proto.internal.v1.WaitPolicyCode;
+import io.halcyon.proto.internal.v1.WriteKind;
 import io.halcyon.proto.internal.v1.WriteRecord;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
@@ -87,7 +88,14 @@ final class PartEncoder {
 
   static WriteRecord write(Write write) {
     WriteRecord.Builder message =
-        WriteRecord.newBuilder().setKey(key(write.key())).setVacant(write.vacant());
+        WriteRecord.newBuilder()
+            .setKey(key(write.key()))
+            .setKind(
+                switch (write.kind()) {
+                  case PUT -> WriteKind.WRITE_KIND_UNSPECIFIED;
+                  case INSERT -> WriteKind.WRITE_KIND_INSERT;
+                  case PATCH -> WriteKind.WRITE_KIND_PATCH;
+                });
     Value value = write.value();
     if (value != null) {
       message.setValue(value(value));

@@ -162,7 +162,7 @@ final class RandomRecords {
         key(),
         maybe(this::value),
         random.nextBoolean() ? Write.BLIND : timestamp(),
-        random.nextBoolean());
+        any(Write.Kind.values()));
   }
 
   private Request.Check check() {

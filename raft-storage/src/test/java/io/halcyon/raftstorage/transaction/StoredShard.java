@@ -51,7 +51,8 @@ final class StoredShard implements AutoCloseable {
             CONFIG,
             TermBound.of(bound, term),
             db.state(),
-            new TimestampCache(1 << 10, 4, bound.lowWater(term)));
+            new TimestampCache(1 << 10, 4, bound.lowWater(term)),
+            (_, patch) -> patch);
   }
 
   /// Restarts the replica, which then leads again.

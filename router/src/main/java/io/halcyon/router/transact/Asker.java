@@ -113,6 +113,7 @@ final class Asker {
       case Statement.Commit _ -> Phase.WRITE;
       case Statement.Put _,
           Statement.Presume _,
+          Statement.Patch _,
           Statement.NewSnapshot _,
           Statement.Savepoint _,
           Statement.RollbackTo _,

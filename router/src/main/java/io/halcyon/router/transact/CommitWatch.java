@@ -40,6 +40,7 @@ final class CommitWatch {
           Statement.Lock _,
           Statement.Put _,
           Statement.Presume _,
+          Statement.Patch _,
           Statement.NewSnapshot _,
           Statement.Advance _,
           Statement.Savepoint _,

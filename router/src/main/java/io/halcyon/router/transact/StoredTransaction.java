@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Tokens;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.router.activity.TrafficMeter;
@@ -12,6 +13,8 @@ import io.halcyon.router.bulk.BulkAccess;
 import io.halcyon.router.bulk.RunningScan;
 import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -287,10 +290,20 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public boolean presumeVacant(List<byte[]> keys) {
-    if (bulk.level() < Levels.VACANT_KEYS) {
+    if (bulk.level() < Levels.UNREAD_KEYS) {
       return false;
     }
     expect(asker.ask(new Statement.Presume(Lists.map(keys, Key::new))), Answer.Done.class);
+    return true;
+  }
+
+  @Override
+  public boolean patch(byte[] key, byte @Nullable [] patch) {
+    if (bulk.level() < Levels.UNREAD_KEYS) {
+      return false;
+    }
+    Value value = patch == null ? null : new Value(patch, 0);
+    write(key, value, new Statement.Patch(new Key(key), value));
     return true;
   }
 
@@ -315,15 +328,26 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   private void write(byte[] key, @Nullable Value value, boolean derived) {
+    write(key, value, new Statement.Put(new Key(key), value, derived));
+  }
+
+  private void write(byte[] key, @Nullable Value value, Statement statement) {
     if (driver.origin().readOnly()) {
       throw new HalcyonException(new Failure.Invalid("the transaction is read-only"));
     }
-    long bytes = WRITE_BYTES + key.length + (value == null ? 0L : value.bytes().length);
-    Failure full = driver.reserve(bytes);
+    int length = value == null ? 0 : value.bytes().length;
+    if (length > StoredKey.VALUE_BYTES_MAX) {
+      // A shard would refuse the commit, which cannot be given up once it has been asked for.
+      throw new SqlError(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "object is too big to be stored: size %d, maximum size %d"
+              .formatted(length, StoredKey.VALUE_BYTES_MAX));
+    }
+    Failure full = driver.reserve((long) WRITE_BYTES + key.length + length);
     if (full != null) {
       throw new HalcyonException(full);
     }
-    expect(asker.ask(new Statement.Put(new Key(key), value, derived)), Answer.Done.class);
+    expect(asker.ask(statement), Answer.Done.class);
   }
 
   @Override

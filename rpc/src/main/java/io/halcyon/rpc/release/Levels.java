@@ -34,12 +34,12 @@ public record Levels(int oldest, int newest) {
   /// as their owners or that not everybody may call.
   public static final int INVERTED_INDEXES = 4;
 
-  /// From this level on a shard refuses a write whose key had to be vacant and is not; an earlier
-  /// one would overwrite it.
-  public static final int VACANT_KEYS = 5;
+  /// From this level on a shard knows of writes that insert or patch; an earlier one would take
+  /// them for plain ones.
+  public static final int UNREAD_KEYS = 5;
 
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, VACANT_KEYS);
+  public static final Levels BUILD = new Levels(1, UNREAD_KEYS);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {

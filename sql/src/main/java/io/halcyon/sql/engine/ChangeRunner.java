@@ -192,6 +192,10 @@ final class ChangeRunner {
 
   private void update(BoundChange.Update update) {
     TableDescriptor table = layout(update).table();
+    if (transaction.changes().unread(update, table)) {
+      count = 1;
+      return;
+    }
     int width = table.columns().size();
     int sourceWidth = update.source().columns().size();
     Set<Bytes> seen = new HashSet<>();
@@ -217,6 +221,10 @@ final class ChangeRunner {
 
   private void delete(BoundChange.Delete delete) {
     TableDescriptor table = layout(delete).table();
+    if (transaction.changes().unread(delete, table)) {
+      count = 1;
+      return;
+    }
     int width = table.columns().size();
     boolean joined = delete.source().columns().size() > width + 1;
     Set<Bytes> seen = new HashSet<>();

@@ -14,13 +14,12 @@ import io.halcyon.sql.storage.StorageTransaction;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which of a session's inserts leave it to their commits to find their keys vacant, and
-/// makes their errors those that they would have had otherwise (docs/adr/0077). Owned by the
-/// session's thread.
+/// Decides which of a session's statements leave it to their commits to find keys as they presume
+/// them, and makes their errors those that they would have had otherwise (docs/adr/0077). Owned by
+/// the session's thread.
 final class Presumptions {
-  /// A key that is taken costs an entry of the log this way, so after one so many inserts ask
-  /// first.
-  static final int WARY_INSERTS = 64;
+  /// To be wrong costs an entry of the log, so after that so many statements ask first.
+  static final int WARY_STATEMENTS = 64;
 
   /// Classes of SQLSTATE that a statement may have come to only since it went on, or that its
   /// commit has: features, cardinality, data, constraints, conflicts, limits, functions.
@@ -35,20 +34,23 @@ final class Presumptions {
 
   /// A statement begins that is a transaction by itself, for the first time.
   void begins(PreparedStatement statement, EngineTransaction now) {
-    if (!(statement.meaning() instanceof OfChange(BoundChange.Insert insert, var beside))
+    if (!(statement.meaning() instanceof OfChange(BoundChange change, var beside))
         || !beside.isEmpty()
-        || insert.conflict() != null
+        || change instanceof BoundChange.Merge
         || Lists.any(statement.uses(), use -> use.privilege() == Privilege.EXECUTE)) {
       return;
     }
-    TableDescriptor table = statement.catalog().table((int) insert.target().relation().id());
-    if (!table.triggers().isEmpty() || Lists.any(table.indexes(), Presumptions::computesKeys)) {
+    TableDescriptor table = statement.catalog().table((int) change.target().relation().id());
+    if (!table.triggers().isEmpty()
+        || (change instanceof BoundChange.Insert insert
+            && (insert.conflict() != null
+                || Lists.any(table.indexes(), Presumptions::computesKeys)))) {
       return;
     }
     if (wary > 0) {
       wary--;
     } else {
-      now.changes().vacancies().allow();
+      now.changes().presumed().allow();
     }
   }
 
@@ -59,9 +61,14 @@ final class Presumptions {
 
   /// Returns what a statement fails with: that a key is taken comes before what has happened since.
   SqlError first(SqlError error, @Nullable EngineTransaction now) {
-    if (now == null
-        || !now.changes().vacancies().any()
-        || !LATER.contains(error.sqlState().substring(0, 2))) {
+    if (now == null || !LATER.contains(error.sqlState().substring(0, 2))) {
+      return error;
+    }
+    if (now.changes().presumed().anyRow()) {
+      // It is run again, and reads then.
+      wary = WARY_STATEMENTS;
+    }
+    if (!now.changes().presumed().anyVacant()) {
       return error;
     }
     SqlError first;
@@ -74,12 +81,12 @@ final class Presumptions {
     if (first == null) {
       return error;
     }
-    wary = WARY_INSERTS;
+    wary = WARY_STATEMENTS;
     return first;
   }
 
   private static @Nullable SqlError taken(StorageTransaction snapshot, EngineTransaction now) {
-    SqlError taken = now.changes().vacancies().check(snapshot);
+    SqlError taken = now.changes().presumed().check(snapshot);
     // Nothing has confirmed the lease: the key's index may be gone.
     return taken == null || CatalogStore.version(snapshot) == now.snapshot().version()
         ? taken

@@ -271,6 +271,13 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public boolean patch(byte[] key, byte @Nullable [] patch) {
+    boolean done = inner.patch(key, patch);
+    presumes |= done;
+    return done;
+  }
+
+  @Override
   public long commit(long notAfter) {
     Lease held = lease;
     boolean settled = false;

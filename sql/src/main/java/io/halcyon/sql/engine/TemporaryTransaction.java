@@ -71,6 +71,11 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
+  public boolean patch(byte[] key, byte @Nullable [] patch) {
+    return !TemporaryRows.has(key) && inner.patch(key, patch);
+  }
+
+  @Override
   public void put(byte[] key, byte[] value) {
     if (TemporaryRows.has(key)) {
       rows.put(key, value);

@@ -69,6 +69,13 @@ public interface StorageTransaction {
   /// @return false if that cannot be done; nothing has happened then
   boolean presumeVacant(List<byte[]> keys);
 
+  /// Buffers a change of a row that it has neither read nor written: the commit, which must come
+  /// next, loses if there is none.
+  ///
+  /// @param patch as {@link io.halcyon.sql.table.RowPatch} has it; null removes the row
+  /// @return false if that cannot be done; nothing has happened then
+  boolean patch(byte[] key, byte @Nullable [] patch);
+
   /// Buffers a write.
   void put(byte[] key, byte[] value);
 

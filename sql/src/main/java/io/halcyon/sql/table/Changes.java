@@ -1,6 +1,7 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.sql.access.TableAccess;
+import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
@@ -138,7 +139,7 @@ public final class Changes {
   /// @param beforeWrite is told each table before they write to it; may refuse
   public <R extends @Nullable Object> R interrupt(IntConsumer beforeWrite, Supplier<R> statements) {
     // A function may want to catch the error.
-    vacancies().forbid();
+    presumed().forbid();
     StatementChanges outer = now;
     EvaluationContext outerContext = context;
     Runnable held = writes.setAside();
@@ -203,8 +204,8 @@ public final class Changes {
     return triggers;
   }
 
-  public Vacancies vacancies() {
-    return writes.vacancies();
+  public Presumed presumed() {
+    return writes.presumed();
   }
 
   StatementChanges now() {
@@ -294,6 +295,17 @@ public final class Changes {
       count(table, rows);
       foreignKeys.childrenCame(table, null, rows);
     }
+  }
+
+  /// Makes an update or a deletion of one row that is {@linkplain Presumed presumed} to be there.
+  ///
+  /// @return false if its rows have to be read; nothing was done then
+  public boolean unread(BoundChange change, TableDescriptor table) {
+    boolean done = presumed().row(change, layouts.apply(table.id()), catalog.get(), context());
+    if (done) {
+      touched.merge(table.id(), 1L, Long::sum);
+    }
+    return done;
   }
 
   /// Makes the entries of one index for rows that are there.

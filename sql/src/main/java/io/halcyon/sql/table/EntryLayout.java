@@ -5,6 +5,7 @@ import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.key.KeyType;
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -18,6 +19,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -221,8 +223,24 @@ final class EntryLayout {
   /// Returns the value of a row's entry.
   ///
   /// @param before the value that it takes the place of; null if there is none
+  /// @throws SqlError 54000 if no shard would take it
   byte[] value(@Nullable Object[] row, byte @Nullable [] before) {
-    return index.inverted() ? NO_VALUE : codec.encode(row, stored, before);
+    byte[] value = index.inverted() ? NO_VALUE : codec.encode(row, stored, before);
+    if (value.length > StoredKey.VALUE_BYTES_MAX && !table.temporary()) {
+      throw new SqlError(
+              SqlState.PROGRAM_LIMIT_EXCEEDED,
+              "row is too big: size %d, maximum size %d"
+                  .formatted(value.length, StoredKey.VALUE_BYTES_MAX))
+          .withDetail("The row is one of table \"%s\".".formatted(table.name()))
+          .withHint(
+              "Values are stored within their rows, uncompressed: spread a large one over several.");
+    }
+    return value;
+  }
+
+  /// Returns the {@link RowPatch} that sets columns, by ordinal.
+  byte[] patch(Map<Integer, @Nullable Object> values) {
+    return codec.patch(values);
   }
 
   /// Reads columns of an entry into one row of vectors.

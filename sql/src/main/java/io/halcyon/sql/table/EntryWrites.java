@@ -23,7 +23,7 @@ interface EntryWrites {
   List<byte @Nullable []> get(List<byte[]> keys);
 
   /// Returns whether keys need not be read, since it is left to the commit to find them absent.
-  default boolean presumeVacant(List<Vacancies.Wanted> keys) {
+  default boolean presumeVacant(List<Presumed.Wanted> keys) {
     return false;
   }
 

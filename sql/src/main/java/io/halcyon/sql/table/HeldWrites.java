@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldWrites implements EntryWrites {
   private final StorageTransaction transaction;
   private final StoredTables tables;
-  private final Vacancies vacancies;
+  private final Presumed presumed;
   private @Nullable NavigableMap<byte[], Held> held;
 
   /// @param value null for a removal
@@ -23,11 +23,11 @@ final class HeldWrites implements EntryWrites {
   HeldWrites(StorageTransaction transaction, StoredTables tables) {
     this.transaction = transaction;
     this.tables = tables;
-    this.vacancies = new Vacancies(transaction);
+    this.presumed = new Presumed(transaction);
   }
 
-  Vacancies vacancies() {
-    return vacancies;
+  Presumed presumed() {
+    return presumed;
   }
 
   /// From now on writes are held back.
@@ -109,8 +109,8 @@ final class HeldWrites implements EntryWrites {
   }
 
   @Override
-  public boolean presumeVacant(List<Vacancies.Wanted> keys) {
-    return vacancies.presume(keys);
+  public boolean presumeVacant(List<Presumed.Wanted> keys) {
+    return presumed.vacant(keys);
   }
 
   @Override

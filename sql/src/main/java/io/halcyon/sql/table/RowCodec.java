@@ -10,6 +10,7 @@ import io.halcyon.sql.value.VectorBuilder;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Columns as the value of a stored row or index entry.
@@ -32,7 +33,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 final class RowCodec {
-  private static final int FORMAT = 1;
+  static final int FORMAT = 1;
+
+  /// Only in a {@link RowPatch}: the column is to have no field.
+  static final int NONE = 6;
+
   private static final int NULL = 0;
   private static final int INTEGER = 1;
   private static final int DOUBLE = 2;
@@ -79,6 +84,25 @@ final class RowCodec {
     }
     if (before != null) {
       keepNewer(before, last, out);
+    }
+    return out.toBytes();
+  }
+
+  /// Returns the {@link RowPatch} that sets columns.
+  ///
+  /// @param values by ordinal
+  byte[] patch(Map<Integer, @Nullable Object> values) {
+    ByteSink out = new ByteSink();
+    out.octet(FORMAT);
+    int last = 0;
+    for (int ordinal : byId) {
+      if (values.containsKey(ordinal)) {
+        int id = columns.get(ordinal).id();
+        if (field(ordinal, values.get(ordinal), last, out) != id) {
+          out.unsigned((long) (id - last) << 3 | NONE);
+        }
+        last = id;
+      }
     }
     return out.toBytes();
   }
@@ -137,7 +161,7 @@ final class RowCodec {
     }
   }
 
-  private static ByteSource open(byte[] value) {
+  static ByteSource open(byte[] value) {
     return opened(new ByteSource(value));
   }
 
@@ -216,7 +240,7 @@ final class RowCodec {
     };
   }
 
-  private static void skip(int kind, ByteSource in) {
+  static void skip(int kind, ByteSource in) {
     switch (kind) {
       case NULL, FALSE, TRUE -> {
         // Nothing follows.

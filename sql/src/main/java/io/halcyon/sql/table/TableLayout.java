@@ -31,6 +31,7 @@ public final class TableLayout {
   private final List<IndexLayout> indexes;
   private final List<@Nullable BoundExpression> defaults;
   private final List<BoundExpression> checks;
+  private final Set<Integer> loose;
   // of columns of domains, by where they are
   private final Map<Integer, List<BoundExpression>> domains;
   // by the triggers' ids
@@ -82,6 +83,12 @@ public final class TableLayout {
     this.indexes = indexes;
     this.defaults = defaults;
     this.checks = checks;
+    this.loose = NamedRow.looseColumns(this);
+  }
+
+  /// See {@link NamedRow#looseColumns}.
+  Set<Integer> loose() {
+    return loose;
   }
 
   /// @param expressions binds the expressions of the table's columns

@@ -311,7 +311,7 @@ final class TableWriter {
 
   /// @param old keys that the rows have had; null if they are new
   private void requireAbsent(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
-    List<Vacancies.Wanted> wanted = new ArrayList<>();
+    List<Presumed.Wanted> wanted = new ArrayList<>();
     for (Keys ofIndex : keys) {
       EntryLayout entries = ofIndex.entries().layout();
       if (!entries.index().unique() || (isDrawn(entries) && writes.maySkipReads())) {
@@ -329,14 +329,14 @@ final class TableWriter {
           throw duplicate(ofIndex.entries(), rows, index);
         }
         if (before == null || !Arrays.equals(key, before.keys().get(row))) {
-          wanted.add(new Vacancies.Wanted(key, () -> duplicate(ofIndex.entries(), rows, index)));
+          wanted.add(new Presumed.Wanted(key, () -> duplicate(ofIndex.entries(), rows, index)));
         }
       }
     }
     if (wanted.isEmpty() || writes.presumeVacant(wanted)) {
       return;
     }
-    SqlError taken = Vacancies.firstTaken(wanted, writes::get);
+    SqlError taken = Presumed.firstTaken(wanted, writes::get);
     if (taken != null) {
       throw taken;
     }

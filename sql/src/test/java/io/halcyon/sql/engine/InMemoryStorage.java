@@ -15,6 +15,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import io.halcyon.sql.table.EntryColumns;
 import io.halcyon.sql.table.FragmentRun;
+import io.halcyon.sql.table.RowPatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -162,6 +163,7 @@ final class InMemoryStorage implements Storage {
     private final List<byte[]> deleted = new ArrayList<>();
     private final NavigableSet<byte[]> written = new TreeSet<>(Arrays::compareUnsigned);
     private final List<byte[]> presumed = new ArrayList<>();
+    private boolean patchFailed;
     private boolean exclusive;
 
     /// @param sees false for one that only locks
@@ -339,6 +341,20 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
+    public boolean patch(byte[] key, byte @Nullable [] patch) {
+      byte[] row = now.get(key);
+      byte[] patched = row == null || patch == null ? row : RowPatch.apply(row, patch);
+      if (patched == null) {
+        patchFailed = true;
+      } else if (patch == null) {
+        delete(key);
+      } else {
+        put(key, patched);
+      }
+      return true;
+    }
+
+    @Override
     public void put(byte[] key, byte[] value) {
       now.put(key, value);
       written.add(key);
@@ -382,7 +398,7 @@ final class InMemoryStorage implements Storage {
           .filter(key -> !Arrays.equals(base.get(key), now.get(key)))
           .forEach(committing);
       synchronized (InMemoryStorage.this) {
-        if (presumed.stream().anyMatch(committed::containsKey)) {
+        if (patchFailed || presumed.stream().anyMatch(committed::containsKey)) {
           throw new HalcyonException(
               new Failure.MustRestart(
                   new TxnConflict(TxnConflict.Cause.WRITE_CHANGED, "", new byte[0], 0, "")));

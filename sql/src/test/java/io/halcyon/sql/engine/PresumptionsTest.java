@@ -2,14 +2,20 @@ package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.testing.SeededTest;
 import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.table.RowPatch;
+import java.util.List;
 import java.util.Objects;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Inserts that leave it to their commits to find their keys vacant (ADR 77): no client can tell.
+/// Statements that leave it to their commits to find keys vacant or rows there (ADR 77): no client
+/// can tell.
 class PresumptionsTest {
   private final SessionRunner sql = new SessionRunner();
 
@@ -21,6 +27,8 @@ class PresumptionsTest {
   }
 
   private int requests(String statement) {
+    // The first statement after a change of the schema reads the catalog.
+    sql.run("table t");
     int before = sql.storage.requests.get();
     sql.run(statement);
     return sql.storage.requests.get() - before;
@@ -78,9 +86,129 @@ class PresumptionsTest {
   @Test
   void whoHasMetADuplicateAsksFirstForAWhile() {
     assertThat(error("insert into t values (1, 2)")).startsWith("23505");
-    for (int i = 0; i < Presumptions.WARY_INSERTS; i++) {
+    for (int i = 0; i < Presumptions.WARY_STATEMENTS; i++) {
       assertThat(requests("insert into parent values (" + i + ")")).isOne();
     }
     assertThat(requests("insert into parent values (-1)")).isZero();
+  }
+
+  private static final String WIDE =
+      """
+      create table w (
+        a smallint, b text, note varchar(5), n numeric not null default 0, flag bool, f float8, gone int,
+        indexed int, included int, partial int, computed text, doubled int,
+        twice int generated always as (2 * doubled) stored, parent int references parent,
+        positive positive, tags int[], primary key (a, b))
+      """;
+
+  private static final List<String> COLUMNS =
+      List.of(
+          "a",
+          "note",
+          "n",
+          "flag",
+          "f",
+          "added",
+          "indexed",
+          "included",
+          "partial",
+          "computed",
+          "doubled",
+          "parent",
+          "positive",
+          "tags");
+
+  private static void makeWide(SessionRunner session) {
+    session.run(
+        "create table if not exists parent (id int primary key); insert into parent values (1)");
+    session.run("create domain positive as int check (value > 0)");
+    session.run(WIDE);
+    session.run("insert into w (a, b, gone) select g, 'b', 7 from generate_series(1, 5) g");
+    session.run("alter table w drop gone, add added int default 5");
+    session.run("create unique index w1 on w (indexed) include (included)");
+    session.run("create index w2 on w (lower(computed)) where partial > 0");
+    session.run("create index w3 on w using gin (tags)");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          set note = upper('x'), added = null, n = default where a = 1 and b = 'b'; false
+          set n = n + 1 where a = 1 and b = 'b'; true
+          set f = random() where a = 1 and b = 'b'; true
+          set note = 'x' where a = 1 and b = 'b' and flag; true
+          set note = 'x' where a = 1; true
+          set note = 'x' where a = 1 and b = 'b' returning n; true
+          set note = 'x', included = 1 where a = 1 and b = 'b'; true
+          """)
+  void anUpdateOfLooseColumnsOfOneRowReadsNothing(String rest, boolean reads) {
+    makeWide(sql);
+    assertThat(requests("update w " + rest) > 0).isEqualTo(reads);
+  }
+
+  @Test
+  void norDoesTheDeletionOfARowThatGoesAlone() {
+    sql.run("create table plain (id int primary key); insert into plain values (1), (2)");
+    assertThat(requests("delete from plain where id = 1")).isZero();
+    assertThat(sql.run("table plain")).containsExactly("2");
+    assertThat(requests("delete from t where id = 1")).isPositive();
+    sql.run("insert into parent values (1); insert into t values (2, 2, 1)");
+    assertThat(error("delete from parent where id = 1")).startsWith("23503");
+  }
+
+  @Test
+  void aRowThatWouldGrowTooLargeIsRefused() {
+    sql.run(
+        "create table large (id int primary key, a text, b text); insert into large values (1)");
+    assertThat(requests("update large set a = repeat('x', 600000) where id = 1")).isZero();
+    assertThat(error("update large set b = repeat('x', 600000) where id = 1")).startsWith("54000");
+  }
+
+  @SeededTest(runs = 3)
+  void updatesByThemselvesComeToWhatTheyDoInBlocks(RandomGenerator random) {
+    SessionRunner alone = new SessionRunner();
+    SessionRunner inBlocks = new SessionRunner();
+    makeWide(alone);
+    makeWide(inBlocks);
+    for (int i = 0; i < 150; i++) {
+      String update = update(random);
+      // A new session is not wary.
+      Answer answer = new SessionRunner(alone.storage).ask(update);
+      inBlocks.run("begin");
+      assertThat(answer).as(update).isEqualTo(inBlocks.ask(update));
+      inBlocks.run("commit");
+      assertThat(new SessionRunner(alone.storage).run("table w"))
+          .as(update)
+          .isEqualTo(inBlocks.run("table w"));
+    }
+    alone.run(
+        "select bt_index_check('w1'), bt_index_check('w2'), bt_index_check('w3'), bt_index_check('w_pkey')");
+  }
+
+  private static String update(RandomGenerator random) {
+    List<String> values = List.of("null", "default", "'1'", "'0'", "'1234567'", "'{2}'");
+    String sets =
+        random
+            .ints(random.nextInt(1, 3), 0, COLUMNS.size())
+            .distinct()
+            .mapToObj(i -> COLUMNS.get(i) + " = " + values.get(random.nextInt(values.size())))
+            .collect(Collectors.joining(", "));
+    int key = random.nextInt(10) == 0 ? 65_537 : random.nextInt(7);
+    return "update w set %s where a = %d and b = 'b'".formatted(sets, key);
+  }
+
+  @SeededTest(runs = 300)
+  void noDamagedPatchBreaksAShard(RandomGenerator random) {
+    byte[] row = {1, 9, 2, 13, 1, 'x'};
+    byte[] patch = new byte[random.nextInt(1, 12)];
+    random.nextBytes(patch);
+    patch[0] = 1;
+    byte[] patched = RowPatch.apply(row, patch);
+    if (patched != null) {
+      assertThat(RowPatch.apply(patched, patch)).isEqualTo(patched);
+    }
   }
 }

@@ -43,6 +43,7 @@ final class TxnDriver {
   private final List<Verdict> learned = new ArrayList<>();
   private final Set<Key> prepared = new LinkedHashSet<>();
   private List<Key> presumed = List.of();
+  private Statement.@Nullable Patch patch;
   private int next;
   private int attempts;
   private boolean committing;
@@ -103,6 +104,11 @@ final class TxnDriver {
     return presumed;
   }
 
+  /// Returns what this attempt patches, if anything.
+  Statement.@Nullable Patch patch() {
+    return patch;
+  }
+
   /// Returns the keys that this attempt writes or deletes.
   Set<Key> touched() {
     Set<Key> touched = new LinkedHashSet<>(deleted);
@@ -153,13 +159,16 @@ final class TxnDriver {
       case Answer.Locked locked -> saw(locked.readAt(), locked.rows());
       case Answer.Done _, Answer.Refused _ -> {}
       case Answer.MustRestart _
-          when !presumed.isEmpty() && coordinator.id().coordinator() % 2 == 0 -> {
+          when (!presumed.isEmpty() || patch != null)
+              && coordinator.id().coordinator() % 2 == 0 -> {
         // As SQL does, which has no request that it would repeat.
         presumed = List.of();
+        patch = null;
         return new Statement.Rollback();
       }
       case Answer.MustRestart _ -> {
         presumed = List.of();
+        patch = null;
         attempts++;
         next = 0;
         committing = false;
@@ -209,6 +218,14 @@ final class TxnDriver {
             return new Statement.Presume(presumed);
           }
         }
+        case TxnProgram.Step.Patch(Key key) -> {
+          if (attempts == 0) {
+            Value value = program.value(coordinator.id(), step);
+            written.put(key, value);
+            patch = new Statement.Patch(key, value);
+            return patch;
+          }
+        }
         case TxnProgram.Step.Apply _ ->
             throw new IllegalStateException("a single operation needs no coordinator");
         case TxnProgram.Step.OnlyIfEven _ -> {
@@ -249,6 +266,7 @@ final class TxnDriver {
           Statement.Ranges _,
           Statement.Lock _,
           Statement.Presume _,
+          Statement.Patch _,
           Statement.NewSnapshot _,
           Statement.Advance _,
           Statement.ReleaseSavepoint _,

@@ -9,6 +9,7 @@ import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +36,8 @@ final class TxnHistory {
       long at,
       List<Seen> seen,
       Set<Key> wrote,
-      List<Key> presumed) {}
+      List<Key> presumed,
+      Statement.@Nullable Patch patch) {}
 
   private final TxnTruth truth;
   private final List<Committed> committed = new ArrayList<>();
@@ -55,7 +57,8 @@ final class TxnHistory {
             at,
             List.copyOf(driver.seen()),
             driver.touched(),
-            driver.presumed()));
+            driver.presumed(),
+            driver.patch()));
   }
 
   int count() {
@@ -70,6 +73,7 @@ final class TxnHistory {
           each);
       unchangedAsReliedOn(each);
       locksHeld(each);
+      patchedWhatWasThere(each);
       each.presumed.forEach(key -> expect(each, key, Version.ABSENT, each.owner));
       switch (each.isolation) {
         case SERIALIZABLE -> asOfItsCommit(each);
@@ -79,6 +83,17 @@ final class TxnHistory {
                 .filter(seen -> seen.statement() instanceof Statement.Lock)
                 .forEach(seen -> firstCommitterWins(each, seen));
       }
+    }
+  }
+
+  private void patchedWhatWasThere(Committed txn) {
+    if (txn.patch instanceof Statement.Patch(Key key, Value patch) && patch != null) {
+      Value before = truth.at(key, txn.at, txn.owner).value();
+      check(
+          before != null
+              && TxnProgram.patched(before, patch).equals(truth.at(key, txn.at, null).value()),
+          "a patch that missed " + before,
+          txn);
     }
   }
 

@@ -98,17 +98,20 @@ final class TxnMutants {
   }
 
   private List<Write> writes(List<Write> writes) {
-    if (scene.weak(TxnWeakening.IGNORE_VACANCY)) {
-      return writes.stream()
-          .map(write -> new Write(write.key(), write.value(), write.basis()))
-          .toList();
-    }
     if (!scene.weak(TxnWeakening.IGNORE_BASIS) && !trustsLocks()) {
-      return writes;
+      return writes.stream().map(this::ofWeakenedKind).toList();
     }
     return writes.stream()
         .map(write -> new Write(write.key(), write.value(), Write.BLIND))
         .toList();
+  }
+
+  private Write ofWeakenedKind(Write write) {
+    TxnWeakening ignoring =
+        write.kind() == Write.Kind.INSERT
+            ? TxnWeakening.INSERT_OVERWRITES
+            : TxnWeakening.PATCH_OVERWRITES;
+    return scene.weak(ignoring) ? new Write(write.key(), write.value(), write.basis()) : write;
   }
 
   /// Returns an answer that is made up instead of asking; null to ask.

@@ -31,6 +31,9 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     /// Presumes keys vacant, in the first attempt only: they may never be.
     record Presume(List<Key> keys) implements Step {}
 
+    /// Patches a key with a value that no other attempt writes; in the first attempt only.
+    record Patch(Key key) implements Step {}
+
     /// A single operation, alone in its program: writes the key unless its value has an odd length.
     record Apply(Key key) implements Step {}
 
@@ -50,6 +53,12 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
   /// Returns the value that an attempt writes at one of its steps.
   Value value(TxnId attempt, int step) {
     String text = attempt + ":" + step;
+    return new Value(text.getBytes(StandardCharsets.UTF_8), 0);
+  }
+
+  /// Returns what a patch makes of a value: another one for each of both, and no longer.
+  static Value patched(Value stored, Value patch) {
+    String text = new String(patch.bytes(), StandardCharsets.UTF_8) + "/" + stored.hashCode();
     return new Value(text.getBytes(StandardCharsets.UTF_8), 0);
   }
 
@@ -73,7 +82,7 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     return new TxnProgram(request, keys.getFirst(), isolation, steps);
   }
 
-  /// Returns one that inserts or deletes its keys, perhaps after it has read.
+  /// Returns one that inserts, patches or deletes its keys, perhaps after it has read.
   static TxnProgram inserting(RequestId request, RandomGenerator random) {
     TxnProgram like = random(request, random);
     if (random.nextInt(4) == 0) {
@@ -85,11 +94,16 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     if (random.nextInt(3) == 0) {
       steps.add(get(List.of(any(random))));
     }
-    if (random.nextBoolean()) {
-      steps.add(new Step.Presume(keys));
-      keys.forEach(key -> steps.add(new Step.Write(key)));
-    } else {
-      keys.forEach(key -> steps.add(new Step.Say(new Statement.Put(key, null))));
+    switch (random.nextInt(3)) {
+      case 0 -> {
+        steps.add(new Step.Presume(keys));
+        keys.forEach(key -> steps.add(new Step.Write(key)));
+      }
+      case 1 -> {
+        keys.stream().limit(keys.size() - 1L).forEach(key -> steps.add(new Step.Write(key)));
+        steps.add(new Step.Patch(keys.getLast()));
+      }
+      default -> keys.forEach(key -> steps.add(new Step.Say(new Statement.Put(key, null))));
     }
     return new TxnProgram(request, like.anchor(), like.isolation(), steps);
   }

@@ -102,7 +102,12 @@ final class TxnReplica implements RaftMember.Listener {
     }
     if (now.participant == null && bound.readyIn(now.term)) {
       now.participant =
-          new Participant(scene.participants(), new Bound(now.term, now.raised), state, cache(now));
+          new Participant(
+              scene.participants(),
+              new Bound(now.term, now.raised),
+              state,
+              cache(now),
+              TxnProgram::patched);
     }
     node.later(() -> step(new Input.BoundMoved(), null));
   }

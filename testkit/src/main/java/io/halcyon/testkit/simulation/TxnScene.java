@@ -96,7 +96,7 @@ final class TxnScene {
     impatient = true;
   }
 
-  /// From now on keys come and go, and many that are written are presumed vacant.
+  /// From now on keys come and go, and many are written without being read.
   void insert() {
     inserting = true;
   }

@@ -119,8 +119,8 @@ public final class TxnSimulation {
     return run(seed, weakenings, seed % 3 == 0, TxnScene::losePatience, tracing);
   }
 
-  /// Runs one seed in which keys are inserted and deleted; with every third they move, with every
-  /// fourth sessions are impatient.
+  /// Runs one seed in which keys are inserted, patched and deleted; with every third they move,
+  /// with every fourth sessions are impatient.
   public static Result runInserting(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
     Consumer<TxnScene> manner = TxnScene::insert;
     return run(

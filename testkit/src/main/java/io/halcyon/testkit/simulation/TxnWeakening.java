@@ -66,7 +66,9 @@ public enum TxnWeakening {
   /// Coordinators do not tell whom they wait for.
   DEADLOCKS_UNSEEN,
   /// A key that was presumed vacant is written although it is there.
-  IGNORE_VACANCY,
+  INSERT_OVERWRITES,
+  /// A patch is written as it is, whatever is there.
+  PATCH_OVERWRITES,
   /// R1: the source serves moving keys until the ring says that the target does.
   MOVE_WITHOUT_FREEZE,
   /// C1: the target may write under what the source has served.
@@ -84,9 +86,9 @@ public enum TxnWeakening {
   /// Ranges are read in parts though keys have moved between the parts.
   READ_ACROSS_MOVES;
 
-  /// Returns whether it concerns keys that are presumed vacant.
-  public boolean ofInserts() {
-    return this == IGNORE_VACANCY;
+  /// Returns whether it concerns keys that are inserted or patched without being read.
+  public boolean ofUnreadKeys() {
+    return this == INSERT_OVERWRITES || this == PATCH_OVERWRITES;
   }
 
   /// Returns whether it concerns keys that move between shards.

@@ -94,7 +94,7 @@ class TxnSimulationTest {
   }
 
   @Test
-  void keysThatWerePresumedVacantAreSoAtTheCommit() {
+  void keysThatWereNotReadAreAtTheCommitAsTheyWerePresumed() {
     for (long seed : seeds(IMPATIENT, FRESH / 5)) {
       assertThat(TxnSimulation.runInserting(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runInserting(seed, Set.of(), true)))

@@ -35,7 +35,7 @@ class TxnWeakeningTest {
     boolean caught =
         LongStream.concat(LongStream.of(TELLING), LongStream.rangeClosed(1, SEEDS_MAX))
             .mapToObj(seed ->
-                weakening.ofInserts()
+                weakening.ofUnreadKeys()
                     ? TxnSimulation.runInserting(seed, weakenings, false)
                     : TxnSimulation.run(seed, weakenings, false))
             .anyMatch(result -> result.violation().isPresent());

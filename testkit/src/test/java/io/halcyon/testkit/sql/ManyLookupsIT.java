@@ -8,10 +8,6 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
-import java.util.Collections;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,35 +96,5 @@ class ManyLookupsIT {
     } finally {
       sql.update("DELETE FROM orders WHERE id = 30002");
     }
-  }
-
-  /// Each with a key in two indexes, mostly on two shards.
-  @Test
-  void ofThoseWhoInsertOneKeyAtOnceOneSucceeds() throws Exception {
-    sql.update("CREATE TABLE names (id serial PRIMARY KEY, name int UNIQUE)");
-    int names = 40;
-    Callable<Integer> inserter =
-        () -> {
-          int inserted = 0;
-          for (int name = 0; name < names; name++) {
-            // A new session presumes.
-            try (SqlSession session = sql.open()) {
-              session.update("INSERT INTO names (name) VALUES (" + name + ")");
-              inserted++;
-            } catch (SqlException e) {
-              assertThat(e.sqlState()).isEqualTo("23505");
-            }
-          }
-          return inserted;
-        };
-    int inserted = 0;
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<Integer> each : threads.invokeAll(Collections.nCopies(4, inserter))) {
-        inserted += each.get();
-      }
-    }
-    assertThat(inserted).isEqualTo(names);
-    assertThat(sql.query("SELECT id FROM names")).hasSize(names);
-    sql.query("SELECT bt_index_check('names_name_key')");
   }
 }

@@ -31,6 +31,7 @@ final class Attempt {
   // With snapshots that several reads share: of each key that was written, the one of then.
   private final Map<Key, Long> snapshots = new HashMap<>();
   private final Set<Key> presumed = new HashSet<>();
+  private @Nullable Key patched;
   private RequestId request;
   private boolean sharesSnapshots;
   private @Nullable Key anchor;
@@ -144,6 +145,27 @@ final class Attempt {
     presumed.addAll(keys);
   }
 
+  /// What is written to a key is a patch.
+  void patch(Key key) {
+    patched = key;
+  }
+
+  /// Returns whether a statement may be said now: see {@link Statement.Patch}.
+  boolean admits(Statement statement) {
+    return patched == null
+        ? !(statement instanceof Statement.Patch patch && writes.contains(patch.key()))
+        : statement instanceof Statement.Commit
+            || statement instanceof Statement.Rollback
+            || statement instanceof Statement.Restart;
+  }
+
+  private Write.Kind kind(Key key) {
+    if (key.equals(patched)) {
+      return Write.Kind.PATCH;
+    }
+    return presumed.contains(key) ? Write.Kind.INSERT : Write.Kind.PUT;
+  }
+
   boolean hasRead() {
     return hasRead;
   }
@@ -232,6 +254,7 @@ final class Attempt {
     bare.clear();
     snapshots.clear();
     presumed.clear();
+    patched = null;
     reads.clear();
     readAt = givenReadAt;
     hasRead = false;
@@ -248,12 +271,7 @@ final class Attempt {
       var version = writes.get(key);
       byShard
           .computeIfAbsent(routing.shardOf(key), _ -> new ArrayList<>())
-          .add(
-              new Write(
-                  key,
-                  version == null ? null : version.value(),
-                  basis(key),
-                  presumed.contains(key)));
+          .add(new Write(key, version == null ? null : version.value(), basis(key), kind(key)));
     }
     return byShard;
   }

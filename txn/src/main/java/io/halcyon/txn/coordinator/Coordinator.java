@@ -247,6 +247,9 @@ public final class Coordinator {
       interrupt(turn, statement);
       return;
     }
+    if (!desk.attempt().admits(statement)) {
+      throw new IllegalStateException("not beside a patch: " + statement);
+    }
     saidMillis = turn.millis();
     desk.begins();
     if (desk.over()) {
@@ -325,6 +328,10 @@ public final class Coordinator {
       case Statement.Presume presume -> {
         attempt.presume(presume.keys());
         desk.tell(turn, new Answer.Done());
+      }
+      case Statement.Patch patch -> {
+        attempt.patch(patch.key());
+        put(turn, new Statement.Put(patch.key(), patch.patch()));
       }
       case Statement.NewSnapshot _ -> {
         attempt.beginsSnapshot();

@@ -97,12 +97,19 @@ public sealed interface Statement {
 
   /// Takes keys for vacant without asking: a commit that writes one of them loses if it exists
   /// (docs/adr/0077). Holds for the attempt, savepoints notwithstanding. Only for shards that know
-  /// of {@link io.halcyon.txn.record.Write#vacant}. Answer: `Done`.
+  /// of {@link io.halcyon.txn.record.Write.Kind}. Answer: `Done`.
   record Presume(List<Key> keys) implements Statement {
     public Presume {
       keys = List.copyOf(keys);
     }
   }
+
+  /// Buffers a change of a value that it has not written, without reading it: the commit loses if
+  /// there is none. Nothing but the commit or a rollback may follow, since nobody here knows what
+  /// comes of it. Only for shards as in `Presume`. Answer: `Done`.
+  ///
+  /// @param patch for the shards' {@link io.halcyon.txn.participant.Patcher}; null deletes
+  record Patch(Key key, @Nullable Value patch) implements Statement {}
 
   /// With `READ_COMMITTED`: all reads from here to the next of these have one snapshot, which is
   /// new; without any, each read has its own. Answer: `Done`.

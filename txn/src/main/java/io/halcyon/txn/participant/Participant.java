@@ -71,10 +71,15 @@ public final class Participant {
   private long expiredMillis;
 
   /// @param cache empty, and counting everything at or below the term's low-water mark as read
-  public Participant(ParticipantConfig config, TermBound bound, ShardState state, ReadCache cache) {
+  public Participant(
+      ParticipantConfig config,
+      TermBound bound,
+      ShardState state,
+      ReadCache cache,
+      Patcher patcher) {
     this.config = config;
     this.state = state;
-    Scene scene = new Scene(bound, state, cache, flights, locks, new RecentWriters());
+    Scene scene = new Scene(bound, state, cache, flights, locks, new RecentWriters(), patcher);
     this.anchor = new Anchor(scene, config);
     this.resolver = new Resolver(scene, this::unlocked);
     this.reader = new Reader(scene, resolver);

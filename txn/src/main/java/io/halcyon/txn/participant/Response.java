@@ -90,12 +90,12 @@ public sealed interface Response {
   /// @param by who, if that is remembered
   record Changed(Key key, long at, @Nullable TxnRef by) implements Response {}
 
-  /// Somebody else has written what the transaction writes: above the write's basis, or where it
-  /// wants a vacant key.
+  /// Somebody else has written what the transaction writes: above the write's basis, or so that the
+  /// key is not as the write's kind wants it.
   ///
   /// @param by who, if that is remembered
   /// @param undecided whether another answer may follow: the other has only prepared and may abort,
-  ///   or the key may be deleted
+  ///   or the key may come or go
   record WriteConflict(Key key, long at, @Nullable TxnRef by, boolean undecided)
       implements Response {
     /// Of a version that is there.

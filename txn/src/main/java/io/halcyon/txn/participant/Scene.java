@@ -11,7 +11,8 @@ record Scene(
     ReadCache cache,
     Flights flights,
     LockTable locks,
-    RecentWriters writers) {
+    RecentWriters writers,
+    Patcher patcher) {
   /// Returns whether the request is older than what is remembered here: it must not be evaluated,
   /// since whether it has taken effect cannot be told any more.
   boolean tooOld(TxnRef txn) {

@@ -166,12 +166,15 @@ final class Writer {
       return turn.reply(call, conflict, Reader.shownBy(conflict));
     }
     long at = timestamp(turn, txn.id().owner(), missing, Math.max(prepare.atLeast(), laid));
-    Wait refused = refused(turn, call, missing, at);
-    if (refused != null) {
-      return refused;
+    if (at == Long.MAX_VALUE) {
+      return turn.drop(call);
+    }
+    Evaluation made = Evaluation.of(scene, missing, at);
+    if (made.unmet() != null) {
+      return turn.reply(call, made.unmet(), made.unmet().at());
     }
     List<Change> changes = new ArrayList<>();
-    for (Write write : missing) {
+    for (Write write : made.writes()) {
       changes.add(new Change.PutIntent(new Intent(write.key(), txn, at, write.value())));
     }
     scene
@@ -274,23 +277,6 @@ final class Writer {
     return at;
   }
 
-  /// Ends a call whose writes cannot be at their {@link #timestamp}; null if they can. A key that
-  /// is vacant there stays so, for it is locked and has no later version.
-  private @Nullable Wait refused(Turn turn, Call call, List<Write> writes, long at) {
-    if (at == Long.MAX_VALUE) {
-      return turn.drop(call);
-    }
-    for (Write write : writes) {
-      Version there = write.vacant() ? scene.state().at(write.key(), at) : Version.ABSENT;
-      if (there.exists()) {
-        long since = there.timestamp();
-        TxnRef by = scene.writers().writer(write.key(), since);
-        return turn.reply(call, new Response.WriteConflict(write.key(), since, by, true), since);
-      }
-    }
-    return null;
-  }
-
   /// Answers a call, or lets it wait, if its request is decided, being decided, or too old to be;
   /// null if it is still to be evaluated.
   private @Nullable Wait ended(Turn turn, Call call, TxnRef txn) {
@@ -335,9 +321,12 @@ final class Writer {
     Owner owner = txn.id().owner();
     long wanted = Math.max(commit.atLeast(), call.readAt);
     long at = anchor.leastCommit(txn, timestamp(turn, owner, commit.writes(), wanted));
-    Wait refused = refused(turn, call, commit.writes(), at);
-    if (refused != null) {
-      return refused;
+    if (at == Long.MAX_VALUE) {
+      return turn.drop(call);
+    }
+    Evaluation made = Evaluation.of(scene, commit.writes(), at);
+    if (made.unmet() != null) {
+      return turn.reply(call, made.unmet(), made.unmet().at());
     }
     if (commit.writes().isEmpty() && commit.atLeast() > 0) {
       // It has read at its snapshot and writes nothing; only the answer is to be remembered.
@@ -359,29 +348,34 @@ final class Writer {
     if (changed != null) {
       return turn.reply(call, changed, Reader.shownBy(changed));
     }
-    propose(turn, call, commit, at, List.of());
+    propose(turn, call, txn, made.writes(), commit.answer(), at, List.of());
     return Turn.SETTLED;
   }
 
   /// @param more changes that go along with the writes
   private void propose(
-      Turn turn, Call call, Request.CommitOnePhase commit, long at, List<Change> more) {
-    TxnRef txn = commit.txn();
+      Turn turn,
+      Call call,
+      TxnRef txn,
+      List<Write> writes,
+      Value answer,
+      long at,
+      List<Change> more) {
     RequestId request = txn.id().request();
     anchor.over(txn);
     List<Change> changes = new ArrayList<>(more);
-    for (Write write : commit.writes()) {
+    for (Write write : writes) {
       changes.add(new Change.PutVersion(write.key(), at, write.value()));
     }
     changes.add(
         new Change.RememberRequest(
-            request, txn.anchor(), new RequestOutcome(txn.id(), at, commit.answer())));
+            request, txn.anchor(), new RequestOutcome(txn.id(), at, answer)));
     scene
         .flights()
         .propose(
             turn,
             changes,
-            keys(commit.writes()),
+            keys(writes),
             at,
             request,
             (then, applied) -> {
@@ -389,10 +383,9 @@ final class Writer {
                 then.drop(call);
                 return;
               }
-              commit.writes().forEach(write -> scene.writers().wrote(write.key(), at, txn));
+              writes.forEach(write -> scene.writers().wrote(write.key(), at, txn));
               Set<Key> released = scene.locks().release(txn.id());
-              Response ended =
-                  new Response.Ended(txn, new TxnOutcome.Committed(at), commit.answer());
+              Response ended = new Response.Ended(txn, new TxnOutcome.Committed(at), answer);
               then.reply(call, ended, at);
               unlocked.unlocked(then, released);
             });
@@ -423,18 +416,25 @@ final class Writer {
     }
     long at =
         anchor.leastCommit(txn, timestamp(turn, txn.id().owner(), commit.writes(), commit.at()));
-    Wait refused = refused(turn, call, commit.writes(), at);
-    if (refused != null) {
-      return refused;
+    if (at == Long.MAX_VALUE) {
+      return turn.drop(call);
+    }
+    Evaluation made = Evaluation.of(scene, commit.writes(), at);
+    if (made.unmet() != null) {
+      return turn.reply(call, made.unmet(), made.unmet().at());
     }
     if (at > commit.notAfter()) {
       return turn.reply(call, new Response.MustMove(Math.max(at, turn.hlc())), 0);
     }
-    Request.CommitOnePhase here =
-        new Request.CommitOnePhase(
-            txn, commit.writes(), List.of(), at, false, commit.answer(), List.of());
     TxnOutcome committed = new TxnOutcome.Committed(at);
-    propose(turn, call, here, at, List.of(new Change.PutRecord(txn, committed)));
+    propose(
+        turn,
+        call,
+        txn,
+        made.writes(),
+        commit.answer(),
+        at,
+        List.of(new Change.PutRecord(txn, committed)));
     return Turn.SETTLED;
   }
 
@@ -457,11 +457,15 @@ final class Writer {
     // What it sees at `at` must stay so, also where it writes nothing.
     apply.keys().forEach(key -> scene.cache().note(key, at, txn.id().owner()));
     Request.Evaluated evaluated = apply.operation().evaluate(scene.state(), at);
-    Request.CommitOnePhase commit =
-        new Request.CommitOnePhase(
-            txn, evaluated.writes(), List.of(), at, true, evaluated.answer(), List.of());
     Value load = evaluated.load();
-    propose(turn, call, commit, at, load == null ? List.of() : List.of(new Change.Load(at, load)));
+    propose(
+        turn,
+        call,
+        txn,
+        evaluated.writes(),
+        evaluated.answer(),
+        at,
+        load == null ? List.of() : List.of(new Change.Load(at, load)));
     return Turn.SETTLED;
   }
 

@@ -12,6 +12,8 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.TermBound;
 import io.halcyon.txn.record.Change;
+import io.halcyon.txn.record.Value;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +58,8 @@ public final class FakeShard {
             CONFIG,
             TermBound.of(bound, term),
             state,
-            new TimestampCache(1 << 10, 4, bound.lowWater(term)));
+            new TimestampCache(1 << 10, 4, bound.lowWater(term)),
+            FakeShard::appended);
   }
 
   /// Asks and returns the number of the call.
@@ -181,5 +184,16 @@ public final class FakeShard {
     propose.changes().forEach(state::apply);
     bound.applied(term, bound.next(propose.latest(), millis));
     step(new Input.Landed(propose.proposal(), true));
+  }
+
+  /// A patch is appended; an empty one goes with nothing.
+  private static @Nullable Value appended(Value stored, Value patch) {
+    int length = patch.bytes().length;
+    byte[] both =
+        ByteBuffer.allocate(stored.bytes().length + length)
+            .put(stored.bytes())
+            .put(patch.bytes())
+            .array();
+    return length == 0 ? null : new Value(both, 0);
   }
 }

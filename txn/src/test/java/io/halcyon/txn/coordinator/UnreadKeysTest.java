@@ -4,7 +4,9 @@ import static io.halcyon.txn.coordinator.Said.get;
 import static io.halcyon.txn.coordinator.Said.put;
 import static io.halcyon.txn.coordinator.Said.rows;
 import static io.halcyon.txn.fake.FakeCluster.commit;
+import static io.halcyon.txn.fake.FakeCluster.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.halcyon.txn.fake.FakeCluster;
 import io.halcyon.txn.fake.FakeCluster.Session;
@@ -12,13 +14,14 @@ import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Keys that a transaction takes for vacant without asking (ADR 77).
-class VacantKeysTest {
+/// Keys that a transaction inserts or patches without asking (ADR 77).
+class UnreadKeysTest {
   private final FakeCluster cluster = new FakeCluster();
 
   private Session inserting(Isolation isolation, String... keys) {
@@ -91,5 +94,47 @@ class VacantKeysTest {
     txn.say(put("a1", "over"));
     txn.say(commit(), Answer.Committed.class);
     assertThat(stored("a1")).containsExactly("a1=over");
+  }
+
+  private Session patching(String key, @Nullable String patch, String... others) {
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    Stream.of(others).forEach(other -> txn.say(put(other, "new")));
+    txn.say(
+        new Statement.Patch(Key.of(key), patch == null ? null : value(patch)), Answer.Done.class);
+    return txn;
+  }
+
+  @Test
+  void aPatchIsOfWhatIsThereAtItsCommit() {
+    cluster.put("a1", "old");
+    Session first = patching("a1", "+1");
+    patching("a1", "+2").say(commit(), Answer.Committed.class);
+    first.say(commit(), Answer.Committed.class);
+    assertThat(first.sentInAll()).isOne();
+    assertThat(stored("a1")).containsExactly("a1=old+2+1");
+    patching("a1", null).say(commit(), Answer.Committed.class);
+    assertThat(stored("a1")).containsExactly("a1=-");
+  }
+
+  @Test
+  void soItIsInAnIntent() {
+    cluster.put("b1", "old");
+    patching("b1", "+1", "a1").say(commit(), Answer.Committed.class);
+    assertThat(stored("a1", "b1")).containsExactly("a1=new", "b1=old+1");
+  }
+
+  @Test
+  void aPatchOfNothingOrOneThatDoesNotFitLoses() {
+    patching("a1", "+1").say(commit(), Answer.MustRestart.class);
+    patching("a3", null).say(commit(), Answer.MustRestart.class);
+    cluster.put("a2", "old");
+    patching("a2", "").say(commit(), Answer.MustRestart.class);
+    assertThat(stored("a1", "a2")).containsExactly("a1=-", "a2=old");
+  }
+
+  @Test
+  void nobodyTakesAPatchForAValue() {
+    assertThatIllegalStateException().isThrownBy(() -> patching("a1", "+1").say(get("a1")));
+    assertThatIllegalStateException().isThrownBy(() -> patching("a1", "+1", "a1"));
   }
 }

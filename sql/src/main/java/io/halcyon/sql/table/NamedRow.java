@@ -1,0 +1,120 @@
+package io.halcyon.sql.table;
+
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.function.Function;
+import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.table.TableLayout.IndexLayout;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The one row that an `UPDATE` or `DELETE` names by its primary key, if the statement can do
+/// without reading it (docs/adr/0077). Stateless.
+final class NamedRow {
+  private NamedRow() {}
+
+  /// Returns the ordinals of the columns of a table that can be set with no regard to the rest of
+  /// their row, or to anything else that is stored.
+  static Set<Integer> looseColumns(TableLayout layout) {
+    TableDescriptor table = layout.table();
+    // PostgreSQL makes all checks anew, whichever column is set.
+    if (!table.triggers().isEmpty() || !table.checks().isEmpty()) {
+      return Set.of();
+    }
+    Set<Integer> bound = new HashSet<>(layout.domains().keySet());
+    layout.invariants().forEach(each -> StoredTables.columns(each, bound));
+    for (IndexLayout index : layout.indexes()) {
+      index.subjects().forEach(each -> StoredTables.columns(each, bound));
+      index.index().include().forEach(column -> bound.add(table.ordinal(column)));
+    }
+    for (ForeignKeyDescriptor key : table.foreignKeys()) {
+      key.columns().forEach(column -> bound.add(table.ordinal(column)));
+    }
+    return IntStream.range(0, table.columns().size())
+        .filter(i -> !bound.contains(i))
+        .filter(i -> table.columns().get(i).generated() != ColumnDescriptor.Generated.STORED)
+        .boxed()
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// Returns the patch that an update is; null if it is none.
+  static byte @Nullable [] patch(
+      TableLayout layout, Map<Integer, BoundExpression> assignments, EvaluationContext context) {
+    Map<Integer, @Nullable Object> values = new HashMap<>();
+    for (Map.Entry<Integer, BoundExpression> set : assignments.entrySet()) {
+      if (!layout.loose().contains(set.getKey()) || !isGiven(set.getValue())) {
+        return null;
+      }
+      Object value;
+      try {
+        value = CompiledExpression.value(set.getValue(), context);
+      } catch (SqlError onlyIfThereIsARow) {
+        return null;
+      }
+      if (value == null && layout.table().columns().get(set.getKey()).notNull()) {
+        return null;
+      }
+      values.put(set.getKey(), value);
+    }
+    byte[] patch = layout.rows().patch(values);
+    return patch.length > StoredKey.VALUE_BYTES_MAX ? null : patch;
+  }
+
+  /// Returns whether nothing goes or happens along with a row that is removed.
+  static boolean goesAlone(TableDescriptor table, CatalogSnapshot catalog) {
+    return table.indexes().size() == 1
+        && table.triggers().isEmpty()
+        && catalog.referring(table.id()).isEmpty();
+  }
+
+  /// Returns the key of the row that a change is of if it is there; null unless there is just one.
+  static byte @Nullable [] key(TableLayout layout, BoundQuery source, EvaluationContext context) {
+    if (!(source instanceof BoundQuery.Filter(BoundQuery.Scan _, BoundExpression where))) {
+      return null;
+    }
+    List<BoundExpression> conditions =
+        where instanceof BoundExpression.And(_, var operands) ? operands : List.of(where);
+    IndexMatch match =
+        StoredTables.match(layout.indexes().getFirst(), Comparison.among(conditions));
+    if (!match.unique()
+        || conditions.size() != match.equal().size()
+        || Lists.any(
+            match.equal(),
+            part ->
+                part.kind() != Comparison.Kind.EQUAL
+                    || !isGiven(Objects.requireNonNull(part.value())))) {
+      return null;
+    }
+    List<KeyRange> points = KeyRanges.of(match, context).ranges();
+    return points.size() == 1 ? points.getFirst().start() : null;
+  }
+
+  /// Returns whether a value needs no row, and nobody can tell whether it was computed.
+  private static boolean isGiven(BoundExpression expression) {
+    return switch (expression) {
+      case BoundExpression.Column _, BoundExpression.Subquery _ -> false;
+      case BoundExpression.Call call
+          when call.function().volatility() == Function.Volatility.VOLATILE
+              || call.function().isOfUsers() ->
+          false;
+      default -> BoundTrees.allChildren(expression, NamedRow::isGiven);
+    };
+  }
+}

@@ -1,0 +1,11 @@
+package io.halcyon.txn.participant;
+
+import io.halcyon.txn.record.Value;
+import org.jspecify.annotations.Nullable;
+
+/// Knows what the values of patches mean. Made by the shell, asked at the leader (S2).
+public interface Patcher {
+  /// Returns what a patch makes of a value; null if that is too large, or they do not go together.
+  /// Changes nothing.
+  @Nullable Value patched(Value stored, Value patch);
+}
