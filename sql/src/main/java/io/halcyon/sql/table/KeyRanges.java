@@ -103,6 +103,9 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
         }
         before = bytes;
         byte[] longer = concat(prefix.bytes(), bytes);
+        if (longer.length + StoredKey.SQL_TRAILER_BYTES > StoredKey.KEY_BYTES_MAX) {
+          continue; // no key begins so
+        }
         extended.add(
             new Prefix(
                 longer,
@@ -210,7 +213,19 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
         end = inclusive ? end(bound) : bound;
       }
     }
+    start = cut(start);
+    end = cut(end);
     return Arrays.compareUnsigned(start, end) < 0 ? new KeyRange(start, end, shard) : null;
+  }
+
+  /// Returns a bound that has the same keys before it, and that shards take.
+  private static byte[] cut(byte[] bound) {
+    if (bound.length <= StoredKey.KEY_BYTES_MAX) {
+      return bound;
+    }
+    byte[] cut = Arrays.copyOf(bound, StoredKey.KEY_BYTES_MAX + 1);
+    cut[StoredKey.KEY_BYTES_MAX] = 0;
+    return cut;
   }
 
   static byte[] end(byte[] prefix) {

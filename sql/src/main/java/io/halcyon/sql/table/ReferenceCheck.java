@@ -42,7 +42,7 @@ record ReferenceCheck(
     checks.statement(context);
     checks.checkForeignKey(child, key, rows);
     checks.statementEnded();
-    checks.committing(context);
+    checks.committing(() -> context);
   }
 
   /// Requires that all rows have their parents.
