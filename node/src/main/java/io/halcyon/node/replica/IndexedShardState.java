@@ -10,7 +10,7 @@ import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
-import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A shard's state whose store is not asked for intents where there are none: most keys have none,
@@ -24,8 +24,8 @@ record IndexedShardState(ShardState stored, IntentIndex index) implements ShardS
   }
 
   @Override
-  public List<Intent> intents(Span span) {
-    return index.isEmpty() ? List.of() : stored.intents(span);
+  public Stream<Intent> intents(Span span, boolean reverse) {
+    return index.isEmpty() ? Stream.empty() : stored.intents(span, reverse);
   }
 
   @Override

@@ -98,7 +98,7 @@ final class ParticipantHost {
             new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
             ParticipantHost::patched);
     this.answers = new HostedAnswers(replica, serving, this::retry);
-    state.forEachIntent(intents::add);
+    state.allIntents().forEach(intents::add);
     usedNanos = serving.nowNanos();
   }
 

@@ -373,7 +373,7 @@ final class Queries {
 
     @Override
     public boolean intents(StoredShardState state, long readAt) {
-      return state.intents(span()).stream().anyMatch(intent -> intent.preparedAt() <= readAt);
+      return state.intents(span(), false).anyMatch(intent -> intent.preparedAt() <= readAt);
     }
   }
 

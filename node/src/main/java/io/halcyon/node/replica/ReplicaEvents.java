@@ -71,7 +71,7 @@ final class ReplicaEvents implements LogListener {
   }
 
   private static boolean holdsIntents(ShardStore store) {
-    return !store.intents(FIRST_KEY, null, 1).isEmpty();
+    return !store.intents(FIRST_KEY, null, false, 1).isEmpty();
   }
 
   @Override

@@ -160,7 +160,8 @@ class TransactionWatchTest extends WatchFixture {
   private static List<Key> intents(TestShard shard, TxnRef txn) {
     List<Key> keys = new ArrayList<>();
     new StoredShardState(shard.node(1).store(), StoredKey::token, _ -> true)
-        .forEachIntent(intent -> {
+        .allIntents()
+        .forEach(intent -> {
           if (intent.txn().equals(txn)) {
             keys.add(intent.key());
           }

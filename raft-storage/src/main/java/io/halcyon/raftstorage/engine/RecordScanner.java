@@ -33,6 +33,19 @@ final class RecordScanner {
     return records;
   }
 
+  List<StoredRecord> intents(byte[] start, byte @Nullable [] end, boolean reverse, int bytesMax) {
+    List<StoredRecord> records = new ArrayList<>();
+    try (BoundedIterator iterator =
+        new BoundedIterator(database, ColumnFamily.INTENTS, null, start, end)) {
+      boolean at = reverse ? iterator.seekToLast() : iterator.seekToFirst();
+      for (long bytes = 0; at && bytes < bytesMax; bytes += records.getLast().bytes()) {
+        records.add(new StoredRecord(iterator.key(), iterator.value()));
+        at = reverse ? iterator.prev() : iterator.next();
+      }
+    }
+    return records;
+  }
+
   /// Returns keys whose newest version expired at or before `nowMillis`, the longest expired first.
   List<Expired> expired(long nowMillis, int limit, Predicate<byte[]> owns) {
     checkLimit(limit);

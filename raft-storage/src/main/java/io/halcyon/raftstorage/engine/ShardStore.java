@@ -296,9 +296,11 @@ public final class ShardStore implements AutoCloseable {
     return record(ColumnFamily.INTENTS, key);
   }
 
-  /// Returns the first intents of a range in key order; `end` null means to the last.
-  public List<StoredRecord> intents(byte[] start, byte @Nullable [] end, int limit) {
-    return guarded(() -> records.scan(ColumnFamily.INTENTS, start, end, limit));
+  /// Returns the first intents of a range in key order, or against it, until they have `bytes`;
+  /// `end` null means to the last.
+  public List<StoredRecord> intents(
+      byte[] start, byte @Nullable [] end, boolean reverse, int bytes) {
+    return guarded(() -> records.intents(start, end, reverse, bytes));
   }
 
   public byte @Nullable [] txn(byte[] key) {

@@ -19,9 +19,10 @@ import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a shard's participant sees of its replica's store.
@@ -45,7 +46,7 @@ public final class StoredShardState implements ShardState {
   private static final long PAGE_BYTES_MAX = 1L << 20;
 
   private static final byte[] FIRST_KEY = {0};
-  private static final int INTENTS_PAGE = 256;
+  private static final int INTENTS_PAGE_BYTES = 64 << 10;
 
   private final ShardStore store;
   private final RecordKeys keys;
@@ -121,40 +122,41 @@ public final class StoredShardState implements ShardState {
   }
 
   @Override
-  public List<Intent> intents(Span span) {
+  public Stream<Intent> intents(Span span, boolean reverse) {
+    return Stream.iterate(
+            page(span, reverse),
+            Objects::nonNull,
+            page -> page.rest() == null ? null : page(page.rest(), reverse))
+        .flatMap(page -> page.records().stream())
+        .filter(record -> owns.test(record.key()))
+        .map(record -> RecordReader.intent(store.shard(), new Key(record.key()), record.value()));
+  }
+
+  /// @param rest what is left of their span; null if nothing is
+  private record IntentPage(List<StoredRecord> records, @Nullable Span rest) {}
+
+  private IntentPage page(Span span, boolean reverse) {
     Key end = span.end();
     if (end != null && span.start().compareTo(end) >= 0) {
-      return List.of();
+      return new IntentPage(List.of(), null);
     }
-    List<Intent> intents = new ArrayList<>();
-    for (StoredRecord record :
-        store.intents(span.start().bytes(), endOf(span), Integer.MAX_VALUE)) {
-      if (owns.test(record.key())) {
-        intents.add(RecordReader.intent(store.shard(), new Key(record.key()), record.value()));
-      }
+    List<StoredRecord> records =
+        store.intents(span.start().bytes(), endOf(span), reverse, INTENTS_PAGE_BYTES);
+    if (records.stream().mapToLong(StoredRecord::bytes).sum() < INTENTS_PAGE_BYTES) {
+      return new IntentPage(records, null);
     }
-    return intents;
+    Key last = new Key(records.getLast().key());
+    return new IntentPage(records, rest(span, (reverse ? last : last.next()).bytes(), reverse));
+  }
+
+  /// Returns every intent of the keys that the shard serves, as {@link #intents} does.
+  public Stream<Intent> allIntents() {
+    return intents(new Span(new Key(FIRST_KEY), null), false);
   }
 
   /// Returns whether a key that the shard serves has an intent.
   public boolean holdsIntents() {
-    return !intents(new Span(new Key(FIRST_KEY), null)).isEmpty();
-  }
-
-  /// Hands over every intent of the keys that the shard serves, in key order, a page at a time.
-  public void forEachIntent(Consumer<Intent> task) {
-    byte[] from = FIRST_KEY;
-    List<StoredRecord> page;
-    do {
-      page = store.intents(from, null, INTENTS_PAGE);
-      for (StoredRecord record : page) {
-        Key key = new Key(record.key());
-        if (owns.test(record.key())) {
-          task.accept(RecordReader.intent(store.shard(), key, record.value()));
-        }
-        from = key.next().bytes();
-      }
-    } while (page.size() == INTENTS_PAGE);
+    return allIntents().findAny().isPresent();
   }
 
   @Override

@@ -174,10 +174,10 @@ class ShardStoreTest {
     assertThat(db.store.outcome(new RequestId(1, 3, id.createdMillis()))).isNull();
     assertThat(db.store.meta(bytes("owner"))).isEqualTo(bytes("me"));
     assertThat(db.store.intent(bytes("a"))).isEqualTo(bytes("i1"));
-    assertThat(db.store.intents(bytes("a"), null, 10))
+    assertThat(db.store.intents(bytes("a"), null, false, 1_000))
         .extracting(record -> text(record.key()) + text(record.value()))
         .containsExactly("ai1", "bi2");
-    assertThat(db.store.intents(bytes("a"), bytes("b"), 10)).hasSize(1);
+    assertThat(db.store.intents(bytes("a"), bytes("b"), false, 1_000)).hasSize(1);
     assertThat(db.store.txns(new byte[0], null, 10)).hasSize(1);
 
     db.apply(entry -> {

@@ -90,7 +90,7 @@ class StoredParticipantTest {
     assertThat(valueAt(at)).isEqualTo(VALUE);
     assertThat(valueAt(at - 1)).isNull();
     StoredShardState state = shard.db().state();
-    assertThat(state.intents(new Span(KEY, null))).isEmpty();
+    assertThat(state.intents(new Span(KEY, null), false)).isEmpty();
     assertThat(state.record(txn)).as("removed").isNull();
     assertThat(shard.answer(new Request.Status(txn)))
         .isEqualTo(

@@ -266,7 +266,8 @@ class StoredShardStatePropertyTest {
   }
 
   private void checkSpan(StoredShardState state, Span span, RandomGenerator random) {
-    assertThat(state.intents(span)).isEqualTo(model.intents(span));
+    assertThat(state.intents(span, false).toList()).isEqualTo(model.intents(span));
+    assertThat(state.intents(span, true).toList()).isEqualTo(model.intents(span).reversed());
     long from = past(random);
     long upTo = past(random);
     assertThat(state.changed(span, from, upTo))

@@ -118,7 +118,7 @@ class StoredShardStateTest {
 
     Span all = new Span(KEY, null);
     assertThat(state.scan(all, 200, 5, false).rows()).extracting(Row::key).containsExactly(ABSENT);
-    assertThat(state.intents(all)).isEmpty();
+    assertThat(state.intents(all, false)).isEmpty();
   }
 
   @Test
@@ -172,7 +172,7 @@ class StoredShardStateTest {
     db.applyRaw(entry);
 
     corrupted(() -> db.state().intent(KEY));
-    corrupted(() -> db.state().intents(new Span(KEY, null)));
+    corrupted(() -> db.state().intents(new Span(KEY, null), false).toList());
     corrupted(() -> db.state().outcome(request));
     corrupted(() -> db.state().record(TXN));
     corrupted(() -> db.state().resolved(TXN.id(), KEY));

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// | an answer | `Answered` |
 /// | no leader, no answer, overload, a leader without its lease | `Undelivered`: it asks again |
 /// | `NotOwner` | `Undelivered`: it asks the key's owner by then, and reads anew what was read in part |
-/// | a refusal that lasts (`Invalid`, `OutOfRange`, ...), or no room for its rows for a minute | the statement is given up |
+/// | a refusal that lasts (`Invalid`, `OutOfRange`, ...), or no room for its rows for a minute | the statement is given up; else `Undelivered`, a second later |
 ///
 /// A statement that is given up ends the transaction, without effect; a commit that has asked for a
 /// decision is only given up while it waits for a lock.
@@ -297,9 +297,17 @@ final class TransactionDriver {
           .addKeyValue("request", send.request().getClass().getSimpleName())
           .addKeyValue("problem", failure.message())
           .log("a shard refuses a request of a transaction");
+      transactions.afterRefusal(this, () -> undelivered(send));
+    } else {
+      undelivered(send);
     }
-    input(new Input.Undelivered(send.call()));
-    transactions.afterRest(this);
+  }
+
+  private void undelivered(Effect.Send send) {
+    if (!gone) {
+      input(new Input.Undelivered(send.call()));
+      transactions.afterRest(this);
+    }
   }
 
   /// Returns whether a call has waited for room in vain, rather than been left by its statement.

@@ -256,6 +256,12 @@ public final class Transactions {
     LoopTimer.after(timers, rest, () -> driver.strand().execute(driver::tick));
   }
 
+  /// Runs a task on a transaction's strand after a second: what a shard has refused for good is not
+  /// to keep the event loop busy, nor to fill the log.
+  void afterRefusal(TransactionDriver driver, Runnable task) {
+    LoopTimer.after(timers, TimeUnit.SECONDS.toNanos(1), () -> driver.strand().execute(task));
+  }
+
   ShardCalls calls() {
     return calls;
   }

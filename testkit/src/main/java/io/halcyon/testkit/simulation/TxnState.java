@@ -21,6 +21,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated state of a shard, in memory.
@@ -210,10 +211,10 @@ final class TxnState implements ShardState {
   }
 
   @Override
-  public List<Intent> intents(Span span) {
-    return intents.values().stream()
-        .filter(intent -> span.contains(intent.key()) && owned.contains(intent.key()))
-        .toList();
+  public Stream<Intent> intents(Span span, boolean reverse) {
+    return (reverse ? intents.descendingMap() : intents)
+        .values().stream()
+            .filter(intent -> span.contains(intent.key()) && owned.contains(intent.key()));
   }
 
   @Override

@@ -99,7 +99,8 @@ class SingleWritesIT {
   @Test
   void valuesThatAreLongerThanAnyKeyFindWhatTheyShould() {
     sql.update("CREATE TABLE pairs (a text, b text, n int, PRIMARY KEY (a, b))");
-    sql.update("INSERT INTO pairs VALUES (repeat('a', 5000), repeat('b', 3000)), (repeat('a', 5000), 'c')");
+    sql.update(
+        "INSERT INTO pairs VALUES (repeat('a', 5000), repeat('b', 3000)), (repeat('a', 5000), 'c')");
     for (int length : new int[] {3_175, 3_178, 3_181, 3_184, 5_000, 9_000}) {
       String where = " WHERE a = repeat('a', 5000) AND b %s repeat('b', " + length + ")";
       assertThat(sql.query("SELECT n FROM pairs" + where.formatted("=") + " FOR UPDATE")).isEmpty();

@@ -16,7 +16,7 @@ package io.halcyon.txn.coordinator;
 /// @param readLifetimeMillis longest life of one that is not; each of its statements has a lifetime
 /// @param restMillis rest before something undelivered is sent again
 /// @param pieceKeysMax keys of one prepare or resolve message
-/// @param pieceBytesMax bytes of one prepare message, unless one write is larger
+/// @param pieceBytesMax bytes of the keys and values of one message, unless one write is larger
 /// @param movesMax how often a commit timestamp that readers pushed is moved before the transaction
 ///   restarts
 /// @param locksInOrderMax a statement that locks by at most so many messages sends one after the

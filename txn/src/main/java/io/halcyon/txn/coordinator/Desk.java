@@ -6,15 +6,12 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
-import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Write;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -183,18 +180,11 @@ final class Desk {
   /// met them in two of its spans.
   void resolve(
       Turn turn, TxnRef txn, List<Key> keys, TxnOutcome outcome, boolean ended, Resolved done) {
-    Map<ShardId, List<Key>> byShard = new LinkedHashMap<>();
-    new LinkedHashSet<>(keys)
-        .forEach(
-            key -> byShard.computeIfAbsent(routing.shardOf(key), _ -> new ArrayList<>()).add(key));
     List<List<Key>> pieces = new ArrayList<>();
-    byShard
-        .values()
-        .forEach(all -> {
-          for (int from = 0; from < all.size(); from += config.pieceKeysMax()) {
-            pieces.add(all.subList(from, Math.min(all.size(), from + config.pieceKeysMax())));
-          }
-        });
+    for (List<Key> all :
+        Pieces.byShard(routing, List.copyOf(new LinkedHashSet<>(keys)), key -> key)) {
+      pieces.addAll(Pieces.of(all, Pieces::size, config.pieceBytesMax(), config.pieceKeysMax()));
+    }
     Set<List<Key>> open = new HashSet<>(pieces);
     for (List<Key> piece : pieces) {
       resolve(turn, new Request.Resolve(txn, piece, outcome, ended), open, done);
@@ -270,23 +260,16 @@ final class Desk {
   /// Returns the writes of each shard, in what fits into one message and one entry.
   List<List<Write>> writePieces() {
     List<List<Write>> pieces = new ArrayList<>();
+    // Each intent names it.
+    TxnRef txn = attempt.ref();
+    long anchor = txn == null ? 0 : Pieces.size(txn.anchor());
     for (List<Write> writes : attempt.writesByShard(routing).values()) {
-      List<Write> piece = new ArrayList<>();
-      long bytes = 0;
-      for (Write write : writes) {
-        Value value = write.value();
-        long size = (long) write.key().bytes().length + (value == null ? 0 : value.bytes().length);
-        boolean full =
-            piece.size() >= config.pieceKeysMax() || bytes + size > config.pieceBytesMax();
-        if (!piece.isEmpty() && full) {
-          pieces.add(piece);
-          piece = new ArrayList<>();
-          bytes = 0;
-        }
-        piece.add(write);
-        bytes += size;
-      }
-      pieces.add(piece);
+      pieces.addAll(
+          Pieces.of(
+              writes,
+              write -> anchor + Pieces.size(write),
+              config.pieceBytesMax(),
+              config.pieceKeysMax()));
     }
     return pieces;
   }

@@ -4,6 +4,8 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
+import io.halcyon.txn.record.Write;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -20,12 +22,17 @@ final class Pieces {
   /// Returns the parts in their order, each piece at most `bytesMax` unless one part alone is
   /// larger.
   static <T> List<List<T>> of(List<T> parts, ToLongFunction<T> size, long bytesMax) {
+    return of(parts, size, bytesMax, Integer.MAX_VALUE);
+  }
+
+  /// The same, each piece of at most `partsMax`.
+  static <T> List<List<T>> of(List<T> parts, ToLongFunction<T> size, long bytesMax, int partsMax) {
     List<List<T>> pieces = new ArrayList<>();
     List<T> piece = new ArrayList<>();
     long bytes = 0;
     for (T part : parts) {
       long more = size.applyAsLong(part);
-      if (!piece.isEmpty() && bytes + more > bytesMax) {
+      if (!piece.isEmpty() && (bytes + more > bytesMax || piece.size() == partsMax)) {
         pieces.add(piece);
         piece = new ArrayList<>();
         bytes = 0;
@@ -50,6 +57,11 @@ final class Pieces {
 
   static long size(Key key) {
     return key.bytes().length;
+  }
+
+  static long size(Write write) {
+    Value value = write.value();
+    return size(write.key()) + (value == null ? 0 : value.bytes().length);
   }
 
   static long size(Span span) {

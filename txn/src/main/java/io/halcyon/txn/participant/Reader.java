@@ -9,10 +9,12 @@ import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
+import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,12 @@ final class Reader {
 
   /// Ranges are left beyond fewer: one alone may have a page of as many as all points.
   private static final long RANGE_BYTES_MAX = POINT_BYTES_MAX / 2;
+
+  /// A page of a range ends after so many bytes of intents, and no more are told as obstacles.
+  private static final long INTENT_BYTES_MAX = POINT_BYTES_MAX / 4;
+
+  /// What an intent takes besides its keys and its value, about.
+  private static final int INTENT_OVERHEAD_BYTES = 64;
 
   /// More ranges than this are noted as one over them all: by themselves they would push out what
   /// others have noted, and that counts as a read of every key.
@@ -51,6 +59,7 @@ final class Reader {
     private final Map<Intent, TxnOutcome> decidedHere = new LinkedHashMap<>();
     private long shown;
     private long bytes;
+    private long obstacleBytes;
 
     Findings(long readAt, List<Verdict> known) {
       this.readAt = readAt;
@@ -59,6 +68,14 @@ final class Reader {
 
     void shows(long timestamp) {
       shown = Math.max(shown, timestamp);
+    }
+
+    /// Those that are left out are met when it is asked again.
+    void blockedBy(Intent intent) {
+      if (obstacleBytes <= INTENT_BYTES_MAX) {
+        obstacleBytes += bytesOfNames(intent);
+        obstacles.add(new Response.Obstacle(intent.txn(), intent.key()));
+      }
     }
 
     void add(Row row) {
@@ -141,7 +158,7 @@ final class Reader {
     Verdict verdict = verdict(findings, intent, findings.readAt);
     return switch (verdict) {
       case null -> {
-        findings.obstacles.add(new Response.Obstacle(intent.txn(), intent.key()));
+        findings.blockedBy(intent);
         yield stored;
       }
       case Verdict.Committed committed ->
@@ -182,7 +199,20 @@ final class Reader {
     Comparator<Key> order = reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
     TreeMap<Key, Version> rows = new TreeMap<>(order);
     page.rows().forEach(row -> rows.put(row.key(), row.version()));
-    for (Intent intent : scene.state().intents(covered)) {
+    long bytes = 0;
+    for (Iterator<Intent> all = scene.state().intents(covered, reverse).iterator();
+        all.hasNext(); ) {
+      Intent intent = all.next();
+      if (bytes > INTENT_BYTES_MAX) {
+        rows.tailMap(intent.key(), true).clear();
+        rest =
+            reverse
+                ? new Span(span.start(), intent.key().next())
+                : new Span(intent.key(), span.end());
+        break;
+      }
+      Value value = intent.value();
+      bytes += bytesOfNames(intent) + (value == null ? 0 : value.bytes().length);
       Version stored = scene.state().at(intent.key(), findings.readAt);
       Version seen = over(findings, stored, intent, read.reader());
       findings.shows(seen.timestamp());
@@ -197,6 +227,12 @@ final class Reader {
       findings.rest.add(rest);
     }
     return rows.size();
+  }
+
+  private static long bytesOfNames(Intent intent) {
+    return (long) INTENT_OVERHEAD_BYTES
+        + intent.key().bytes().length
+        + intent.txn().anchor().bytes().length;
   }
 
   Wait refresh(Turn turn, Call call, Request.Refresh refresh) {
@@ -258,17 +294,20 @@ final class Reader {
   }
 
   private @Nullable Response changedByIntent(Findings findings, Check check, TxnId own) {
-    List<Intent> intents =
+    Iterator<Intent> intents =
         check.span().isPoint()
-            ? pointIntent(check.span().start())
-            : scene.state().intents(check.span());
-    for (Intent intent : intents) {
+            ? pointIntent(check.span().start()).iterator()
+            : scene.state().intents(check.span(), false).iterator();
+    while (intents.hasNext()) {
+      Intent intent = intents.next();
+      // Only reads settle what they meet.
+      findings.decidedHere.clear();
       if (intent.txn().id().equals(own) || intent.preparedAt() > findings.readAt) {
         continue;
       }
       Verdict verdict = verdict(findings, intent, findings.readAt);
       if (verdict == null) {
-        findings.obstacles.add(new Response.Obstacle(intent.txn(), intent.key()));
+        findings.blockedBy(intent);
       } else if (verdict instanceof Verdict.Committed committed
           && committed.at() > check.from()
           && committed.at() <= findings.readAt) {

@@ -11,6 +11,7 @@ import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The replicated state of one shard as the participant needs it: exactly what has been applied.
@@ -39,8 +40,9 @@ public interface ShardState {
   /// Returns the intent on `key`, or null.
   @Nullable Intent intent(Key key);
 
-  /// Returns the intents on keys of `span`, in key order.
-  List<Intent> intents(Span span);
+  /// Returns the intents on keys of `span` in key order (descending if `reverse`). They are read as
+  /// they are taken: those of one transaction may be more than the heap holds.
+  Stream<Intent> intents(Span span, boolean reverse);
 
   /// Returns the decision record of an attempt anchored in this shard, or null.
   @Nullable TxnOutcome record(TxnRef txn);

@@ -1,5 +1,7 @@
 package io.halcyon.txn.fake;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.coordinator.Answer;
@@ -34,6 +36,7 @@ public final class FakeCluster implements Routing {
     private final Map<Class<?>, Integer> sent = new LinkedHashMap<>();
     private int sendsLeft = Integer.MAX_VALUE;
     private int rowsReceived;
+    private @Nullable Class<?> fatal;
     private boolean dead;
 
     private Session(Coordinator coordinator) {
@@ -87,6 +90,11 @@ public final class FakeCluster implements Routing {
       sendsLeft = sends;
     }
 
+    /// Dies when it is about to send a request of a kind.
+    public void dieBefore(Class<? extends Request> kind) {
+      fatal = kind;
+    }
+
     public boolean dead() {
       return dead;
     }
@@ -99,11 +107,14 @@ public final class FakeCluster implements Routing {
         switch (effect) {
           case Effect.Tell tell -> answers.add(tell.answer());
           case Effect.Send send -> {
-            if (sendsLeft == 0) {
+            if (sendsLeft == 0 || send.request().getClass() == fatal) {
               dead = true;
               return;
             }
             sendsLeft--;
+            if (send.request() instanceof Request.Resolve resolve) {
+              carried(resolve.keys().stream().mapToLong(key -> key.bytes().length).sum());
+            }
             sent.merge(send.request().getClass(), 1, Integer::sum);
             FakeShard shard = shard(send.shard());
             shard.observe(hlc);
@@ -114,6 +125,8 @@ public final class FakeCluster implements Routing {
       }
     }
   }
+
+  private static final int MESSAGE_BYTES_MAX = 4 << 20;
 
   private record Place(ShardId shard, long call) {}
 
@@ -209,6 +222,13 @@ public final class FakeCluster implements Routing {
           Response response = entry.getValue().answer(call);
           Caller caller = waiting.remove(new Place(entry.getKey(), call));
           if (caller != null && response != null && !caller.session.dead) {
+            carried(response.rowBytes());
+            if (response instanceof Response.Blocked blocked) {
+              carried(
+                  blocked.by().stream()
+                      .mapToLong(by -> by.key().bytes().length + by.txn().anchor().bytes().length)
+                      .sum());
+            }
             if (response instanceof Response.Rows rows) {
               caller.session.rowsReceived += rows.rows().size();
             }
@@ -218,6 +238,11 @@ public final class FakeCluster implements Routing {
         }
       }
     }
+  }
+
+  /// The wire takes no more.
+  private static void carried(long bytes) {
+    assertThat(bytes).as("bytes of a message").isLessThan(MESSAGE_BYTES_MAX);
   }
 
   public FakeShard shard(ShardId id) {

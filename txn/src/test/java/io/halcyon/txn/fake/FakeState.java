@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A shard's replicated state in memory.
@@ -96,8 +97,9 @@ public final class FakeState implements ShardState {
   }
 
   @Override
-  public List<Intent> intents(Span span) {
-    return intents.values().stream().filter(intent -> span.contains(intent.key())).toList();
+  public Stream<Intent> intents(Span span, boolean reverse) {
+    return (reverse ? intents.descendingMap() : intents)
+        .values().stream().filter(intent -> span.contains(intent.key()));
   }
 
   @Override

@@ -1,0 +1,79 @@
+package io.halcyon.txn.coordinator;
+
+import static io.halcyon.txn.coordinator.Said.get;
+import static io.halcyon.txn.coordinator.Said.put;
+import static io.halcyon.txn.coordinator.Said.rows;
+import static io.halcyon.txn.fake.FakeCluster.commit;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.txn.fake.FakeCluster;
+import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// However many and large a transaction's intents are, each message about them fits the wire.
+class ManyIntentsTest {
+  private static final Span OF_B = new Span(Key.of("b"), Key.of("bz"));
+  private static final String LONG = "k".repeat(8_000);
+
+  private final FakeCluster cluster = new FakeCluster();
+
+  private static String key(int number, String padding) {
+    return "b%04d%s".formatted(number, padding);
+  }
+
+  private Session writing(String anchor, int count, String padding, String value) {
+    Session txn = cluster.begin(Isolation.SERIALIZABLE);
+    txn.say(put(anchor, "x"));
+    IntStream.range(0, count).forEach(i -> txn.say(put(key(2 * i, padding), value)));
+    return txn;
+  }
+
+  /// Commits, and dies before it has resolved anything.
+  private void decide(Session txn) {
+    txn.dieBefore(Request.Resolve.class);
+    txn.say(commit());
+    cluster.pass(100);
+    assertThat(txn.dead()).isTrue();
+  }
+
+  @Test
+  void longKeysAreResolvedInSeveralMessages() {
+    writing("a", 1_000, LONG, "x").say(commit(), Answer.Committed.class);
+    cluster.pass(100);
+    assertThat(cluster.intentCount()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aScanHasThemPageByPageAmongWhatIsStored(boolean reverse) {
+    int count = 60;
+    IntStream.range(0, count).forEach(i -> cluster.put(key(2 * i + 1, ""), "stored"));
+    decide(writing("a", count, "", "v".repeat(100_000)));
+    List<String> expected = IntStream.range(0, 2 * count).mapToObj(i -> key(i, "")).toList();
+
+    Session reader = cluster.begin(Isolation.SERIALIZABLE);
+    assertThat(reader.say(new Statement.Scan(OF_B, 1_000, reverse), Answer.Rows.class).rows())
+        .extracting(row -> row.key().toString())
+        .isEqualTo(reverse ? expected.reversed() : expected);
+  }
+
+  @Test
+  void aReadIsToldOfSomeThatAreInItsWayAtATime() {
+    int count = 1_000;
+    Session before = cluster.begin(Isolation.SERIALIZABLE);
+    before.say(new Statement.Scan(OF_B, 10, false));
+    decide(writing("a" + LONG, count, "", "x"));
+
+    before.say(new Statement.Advance(cluster.shardOf("a").now()), Answer.MustRestart.class);
+    String[] keys = IntStream.range(0, count).mapToObj(i -> key(2 * i, "")).toArray(String[]::new);
+    assertThat(rows(cluster.begin(Isolation.SERIALIZABLE).say(get(keys))))
+        .allMatch(row -> row.endsWith("=x"));
+  }
+}
