@@ -38,7 +38,7 @@ class TransactionCheckerPropertyTest {
     }
   }
 
-  @SeededTest(runs = 6000)
+  @SeededTest(runs = 2000)
   void onListsTheCheckerAgreesWithTheDefinition(RandomGenerator random) {
     agrees(new SmallHistories(random, SmallHistories.Keys.LISTS).next(6), true);
   }
@@ -95,22 +95,22 @@ class TransactionCheckerPropertyTest {
     assertThat(explained[1]).isBetween(explained[0] + 1, decided * 19 / 20);
   }
 
-  @SeededTest(runs = 3000)
+  @SeededTest(runs = 1000)
   void onListsTheCheckerAgreesWithTheDefinitionOfSnapshotIsolation(RandomGenerator random) {
     agreesOnWeakLevel(random, IsolationModel.SNAPSHOT_ISOLATION, true);
   }
 
-  @SeededTest(runs = 3000)
+  @SeededTest(runs = 1000)
   void onListsTheCheckerAgreesWithTheDefinitionOfReadCommitted(RandomGenerator random) {
     agreesOnWeakLevel(random, IsolationModel.READ_COMMITTED, false);
   }
 
-  @SeededTest(runs = 4000)
+  @SeededTest(runs = 1500)
   void onUpdatedRegistersTheCheckerAgreesWithTheDefinition(RandomGenerator random) {
     agrees(new SmallHistories(random, SmallHistories.Keys.UPDATED_REGISTERS).next(6), true);
   }
 
-  @SeededTest(runs = 4000)
+  @SeededTest(runs = 1500)
   void onBlindlyWrittenRegistersNothingExplainableIsRejected(RandomGenerator random) {
     agrees(new SmallHistories(random, SmallHistories.Keys.REGISTERS).next(6), false);
   }

@@ -125,7 +125,9 @@ final class Exports {
     if (!replica.mayHoldIntents()) {
       return List.of();
     }
-    return replica.shardState().intents(new Span(new Key(start), new Key(end)), false)
+    return replica
+        .shardState()
+        .intents(new Span(new Key(start), new Key(end)), false)
         .filter(intent -> intent.preparedAt() <= readAt)
         .limit(BLOCKING_MAX)
         .map(Intent::key)

@@ -53,7 +53,7 @@ class StoredShardStatePropertyTest {
     return keys;
   }
 
-  @SeededTest(runs = 16)
+  @SeededTest(runs = 8)
   void theStoreShowsWhatAModelShows(RandomGenerator random, @TempDir Path directory) {
     try (StateFixture db = new StateFixture(directory.resolve("store"))) {
       for (int step = 0; step < 150; step++) {

@@ -219,7 +219,7 @@ record KeyRanges(List<KeyRange> ranges, boolean exact) {
   }
 
   /// Returns a bound that has the same keys before it, and that shards take.
-  private static byte[] cut(byte[] bound) {
+  static byte[] cut(byte[] bound) {
     if (bound.length <= StoredKey.KEY_BYTES_MAX) {
       return bound;
     }

@@ -92,10 +92,11 @@ final class Postings {
     if (ofRows.length < prefix || !Arrays.equals(ofRows, 0, prefix, within.start(), 0, prefix)) {
       return KeyRanges.end(term);
     }
-    return ByteBuffer.allocate(term.length + ofRows.length - prefix)
-        .put(term)
-        .put(ofRows, prefix, ofRows.length - prefix)
-        .array();
+    return KeyRanges.cut(
+        ByteBuffer.allocate(term.length + ofRows.length - prefix)
+            .put(term)
+            .put(ofRows, prefix, ofRows.length - prefix)
+            .array());
   }
 
   /// Returns the key of an entry's row: the same but for its beginning, and for where its trailer

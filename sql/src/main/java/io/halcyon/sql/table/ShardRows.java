@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Has the shards evaluate what is left of long ranges: the conditions that they can, the choice of
 /// columns, and groups or the first rows if all conditions are theirs. Owned by one thread.
 final class ShardRows {
+  /// Half of what an operation may have.
+  private static final int FRAGMENT_BYTES_MAX = 2 << 20;
+
   private final StorageTransaction transaction;
   private final RelationDescriptor relation;
   private final Fragment fragment;
@@ -55,6 +58,21 @@ final class ShardRows {
       TableAccess access,
       ShardWork work,
       EvaluationContext context) {
+    ShardRows rows = of(transaction, index, access, work, true, context);
+    // Its constants may be that large.
+    return rows.bytes.length <= FRAGMENT_BYTES_MAX
+        ? rows
+        : of(transaction, index, access, ShardWork.NONE, false, context);
+  }
+
+  /// @param checks whether shards are given any conditions
+  private static ShardRows of(
+      StorageTransaction transaction,
+      EntryLayout index,
+      TableAccess access,
+      ShardWork work,
+      boolean checks,
+      EvaluationContext context) {
     GroupStates states = work.groups();
     int columns = index.table().columns().size();
     List<BoundExpression> sent = new ArrayList<>();
@@ -62,7 +80,7 @@ final class ShardRows {
     for (BoundExpression condition : access.conditions()) {
       BoundExpression folded = Folding.fold(condition, context);
       BoundExpression answered = KnownSubqueries.answered(folded, context);
-      if (ExpressionCodec.writes(answered, columns)) {
+      if (checks && ExpressionCodec.writes(answered, columns)) {
         sent.add(answered);
       } else {
         left.add(folded);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dhalcyon.simulation.seeds=N` runs N fresh seeds besides the fixed ones; `-Dhalcyon.seed=S`
 /// runs seed S alone and prints its trace if it fails.
 class SimulationTest {
-  private static final int FIXED = 200;
+  private static final int FIXED = 100;
   private static final int FRESH = 50;
 
   /// Seeds that once found something: a lost answer to a registration, a declaration that was

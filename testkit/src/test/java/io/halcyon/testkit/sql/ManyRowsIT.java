@@ -344,4 +344,19 @@ class ManyRowsIT {
       assertThat(counts).isSubsetOf("1", all);
     }
   }
+
+  @Test
+  void whatIsTooLargeToBeSentToShardsIsEvaluatedByTheRouter() throws SQLException {
+    try (Connection connection = connect()) {
+      Jdbc.run(
+          connection, "CREATE TABLE few AS SELECT g::text AS t FROM generate_series(1, 6000) g");
+      String large = "repeat('x', 5000000)";
+      assertThat(
+              Jdbc.rows(
+                  connection, "SELECT count(*) FROM few WHERE t <> " + large + " AND t LIKE '1%'"))
+          .containsExactly("1111");
+      assertThat(Jdbc.rows(connection, "SELECT count(*) FILTER (WHERE t < " + large + ") FROM few"))
+          .containsExactly("6000");
+    }
+  }
 }

@@ -101,6 +101,11 @@ class SingleWritesIT {
     sql.update("CREATE TABLE pairs (a text, b text, n int, PRIMARY KEY (a, b))");
     sql.update(
         "INSERT INTO pairs VALUES (repeat('a', 5000), repeat('b', 3000)), (repeat('a', 5000), 'c')");
+    sql.update(
+        "CREATE TABLE tagged (k text PRIMARY KEY, tags int[]); CREATE INDEX ON tagged USING gin (tags)");
+    sql.update("INSERT INTO tagged SELECT g, ARRAY[g] FROM generate_series(1, 500) g");
+    assertThat(sql.query("SELECT k FROM tagged WHERE tags @> '{1}' AND k < repeat('k', 8178)"))
+        .hasSize(1);
     for (int length : new int[] {3_175, 3_178, 3_181, 3_184, 5_000, 9_000}) {
       String where = " WHERE a = repeat('a', 5000) AND b %s repeat('b', " + length + ")";
       assertThat(sql.query("SELECT n FROM pairs" + where.formatted("=") + " FOR UPDATE")).isEmpty();

@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,18 +58,21 @@ class SqlIT {
     return DriverManager.getConnection(address);
   }
 
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(strings = {"with.txt", "merge.txt", "altertype.txt", "constraints.txt"})
+  void soAreTheOthersInTheExtendedProtocol(String recording) throws Exception {
+    answersArePostgresqls(recording, "extended");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "shop.txt, simple",
     "shop.txt, extended",
     "with.txt, simple",
-    "with.txt, extended",
     "merge.txt, simple",
-    "merge.txt, extended",
     "altertype.txt, simple",
-    "altertype.txt, extended",
     "constraints.txt, simple",
-    "constraints.txt, extended",
     "insert.txt, simple",
     "insert.txt, extended",
     "dependencies.txt, simple",

@@ -13,10 +13,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.TreeSet;
 
 /// Locks keys and reads them; then moves the snapshot up to where they were read, if what was read
@@ -27,6 +27,9 @@ final class LockTask {
     void locked(Turn turn, Map<Key, Row> rows, List<Key> skipped);
   }
 
+  /// Of the rows of one statement.
+  private static final long BYTES_MAX = 16 << 20;
+
   private final Desk desk;
   private final Pusher pusher;
   private final Refresher refresher;
@@ -35,7 +38,7 @@ final class LockTask {
   private final Map<Key, Row> rows = new LinkedHashMap<>();
   private final List<Key> skipped = new ArrayList<>();
   // Pieces that are asked for one after the other.
-  private final Queue<List<Key>> later = new ArrayDeque<>();
+  private final Deque<List<Key>> later = new ArrayDeque<>();
   private long latest;
   private long bytes;
   private int open;
@@ -119,7 +122,11 @@ final class LockTask {
     if (response instanceof Response.Locked locked) {
       bytes += ReadTask.size(locked.rows());
     }
-    if (response instanceof Response.TooLarge || bytes > 2L * Request.Lock.BYTES_MAX) {
+    if (response instanceof Response.TooLarge && keys.size() > 1) {
+      open++;
+      later.addFirst(keys.subList(keys.size() / 2, keys.size()));
+      send(turn, keys.subList(0, keys.size() / 2));
+    } else if (response instanceof Response.TooLarge || bytes > BYTES_MAX) {
       // As after a refusal, what is locked stays so until the transaction ends.
       String why = "the values are too many bytes; lock fewer keys at once";
       desk.tell(turn, new Answer.Failed(Answer.Reason.INVALID, why, null));

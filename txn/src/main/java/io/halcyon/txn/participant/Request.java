@@ -72,8 +72,8 @@ public sealed interface Request {
   /// @param readAt 0 lets this leader assign the timestamp
   record Lock(TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt)
       implements Request {
-    /// Of the values of the keys together.
-    public static final int BYTES_MAX = 8 << 20;
+    /// Of the rows of an answer together, which has to fit into a message of 4 MiB.
+    public static final int BYTES_MAX = 2 << 20;
 
     public Lock {
       keys = List.copyOf(keys);

@@ -130,6 +130,6 @@ public sealed interface Response {
   /// before cannot be told any more.
   record TooOld() implements Response {}
 
-  /// Keys are locked, but their values are more than {@link Request.Lock#BYTES_MAX}: ask for fewer.
+  /// Keys are locked, but their rows are more than {@link Request.Lock#BYTES_MAX}: ask for fewer.
   record TooLarge() implements Response {}
 }

@@ -120,12 +120,12 @@ final class Writer {
       Version resolving = scene.flights().resolving(key);
       Version version = resolving == null ? scene.state().at(key, at) : resolving;
       shown = Math.max(shown, version.timestamp());
-      Value value = version.value();
-      bytes += value == null ? 0 : value.bytes().length;
+      Row row = new Row(key, version);
+      bytes += row.bytes();
       if (bytes > Request.Lock.BYTES_MAX) {
         return turn.reply(call, new Response.TooLarge(), shown);
       }
-      rows.add(new Row(key, version));
+      rows.add(row);
     }
     return turn.reply(call, new Response.Locked(at, rows, skipped), shown);
   }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.txn.fake.FakeCluster;
 import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// However many and large a transaction's intents are, each message about them fits the wire.
+/// However many and large a transaction's intents and locked rows are, each message about them fits
+/// the wire.
 class ManyIntentsTest {
   private static final Span OF_B = new Span(Key.of("b"), Key.of("bz"));
   private static final String LONG = "k".repeat(8_000);
@@ -75,5 +77,16 @@ class ManyIntentsTest {
     String[] keys = IntStream.range(0, count).mapToObj(i -> key(2 * i, "")).toArray(String[]::new);
     assertThat(rows(cluster.begin(Isolation.SERIALIZABLE).say(get(keys))))
         .allMatch(row -> row.endsWith("=x"));
+  }
+
+  @Test
+  void rowsThatAreTooLargeForOneAnswerAreLockedInSeveral() {
+    List<String> keys = IntStream.range(0, 7).mapToObj(i -> key(i, "")).toList();
+    keys.forEach(key -> cluster.put(key, "v".repeat(1_000_000)));
+    Statement lock =
+        new Statement.Lock(
+            keys.stream().map(Key::of).toList(), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT);
+    assertThat(cluster.begin(Isolation.SERIALIZABLE).say(lock, Answer.Locked.class).rows())
+        .hasSameSizeAs(keys);
   }
 }
