@@ -19,7 +19,6 @@ import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -125,20 +124,22 @@ public final class StoredShardState implements ShardState {
   public Stream<Intent> intents(Span span, boolean reverse) {
     return Stream.iterate(
             page(span, reverse),
-            Objects::nonNull,
-            page -> page.rest() == null ? null : page(page.rest(), reverse))
+            page -> !page.records().isEmpty(),
+            page -> page.rest() == null ? IntentPage.NONE : page(page.rest(), reverse))
         .flatMap(page -> page.records().stream())
         .filter(record -> owns.test(record.key()))
         .map(record -> RecordReader.intent(store.shard(), new Key(record.key()), record.value()));
   }
 
   /// @param rest what is left of their span; null if nothing is
-  private record IntentPage(List<StoredRecord> records, @Nullable Span rest) {}
+  private record IntentPage(List<StoredRecord> records, @Nullable Span rest) {
+    static final IntentPage NONE = new IntentPage(List.of(), null);
+  }
 
   private IntentPage page(Span span, boolean reverse) {
     Key end = span.end();
     if (end != null && span.start().compareTo(end) >= 0) {
-      return new IntentPage(List.of(), null);
+      return IntentPage.NONE;
     }
     List<StoredRecord> records =
         store.intents(span.start().bytes(), endOf(span), reverse, INTENTS_PAGE_BYTES);

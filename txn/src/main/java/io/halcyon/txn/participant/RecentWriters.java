@@ -8,18 +8,34 @@ import org.jspecify.annotations.Nullable;
 
 /// Who wrote a key last, as far as this term remembers: for explaining conflicts, and nothing else.
 final class RecentWriters {
-  private static final int KEYS_MAX = 10_000;
+  /// About ten thousand keys of the usual length.
+  private static final int BYTES_MAX = 2 << 20;
+
+  private static final int OVERHEAD_BYTES = 150;
 
   private record Written(long at, TxnRef by) {}
 
   private final Map<Key, Written> writers = new LinkedHashMap<>();
+  private long bytes;
 
   void wrote(Key key, long at, TxnRef by) {
-    writers.remove(key);
+    forget(key);
     writers.put(key, new Written(at, by));
-    if (writers.size() > KEYS_MAX) {
-      writers.remove(writers.keySet().iterator().next());
+    bytes += bytes(key, by);
+    while (bytes > BYTES_MAX) {
+      forget(writers.keySet().iterator().next());
     }
+  }
+
+  private void forget(Key key) {
+    Written last = writers.remove(key);
+    if (last != null) {
+      bytes -= bytes(key, last.by);
+    }
+  }
+
+  private static int bytes(Key key, TxnRef by) {
+    return OVERHEAD_BYTES + key.bytes().length + by.anchor().bytes().length;
   }
 
   /// Returns who wrote the version at `at`; null if nobody remembers.
