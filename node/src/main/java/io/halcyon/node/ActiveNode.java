@@ -19,6 +19,7 @@ import io.halcyon.node.membership.Members;
 import io.halcyon.node.membership.SystemLeaderCalls;
 import io.halcyon.node.movement.TokenSteps;
 import io.halcyon.node.repair.Scrubber;
+import io.halcyon.node.replica.HeldKeys;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.node.replica.Serving;
@@ -395,9 +396,11 @@ final class ActiveNode implements AutoCloseable {
 
   /// What opening and dropping a replica means to the rest of the node.
   private final class Around implements Holdings.Surroundings {
+    private final HeldKeys held = HeldKeys.ofHeap();
+
     @Override
     public Serving serving() {
-      return new Serving(clock, floor, lease);
+      return new Serving(clock, floor, lease, held);
     }
 
     @Override

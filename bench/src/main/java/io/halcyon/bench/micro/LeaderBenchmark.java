@@ -21,6 +21,7 @@ import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.Evaluation;
+import io.halcyon.node.replica.HeldKeys;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.ReplicaMetrics;
@@ -99,7 +100,8 @@ public class LeaderBenchmark {
     Replica leader =
         new Replica(
             SHARD,
-            new Serving(clock, new FloorKeeper(alone, clock, (_, _) -> {}), new Held()),
+            new Serving(
+                clock, new FloorKeeper(alone, clock, (_, _) -> {}), new Held(), HeldKeys.ofHeap()),
             ReplicaConfig.DEFAULT,
             new Evaluation(Runnable::run, Runnable::run, (_, _) -> {}),
             ReplicaMetrics.unread(SHARD),

@@ -13,12 +13,18 @@ import java.util.TreeMap;
 ///
 /// Owned by the proposer's turn.
 final class IntentIndex {
+  /// What it takes of the heap for a key besides its bytes, about.
+  private static final int INTENT_BYTES = 110;
+
   private final Map<Key, Long> preparedAt = new HashMap<>();
   private final TreeMap<Long, Integer> counts = new TreeMap<>();
+  private long bytes;
 
   void add(Intent intent) {
     Long before = preparedAt.put(intent.key(), intent.preparedAt());
-    if (before != null) {
+    if (before == null) {
+      bytes += INTENT_BYTES + intent.key().bytes().length;
+    } else {
       count(before, -1);
     }
     count(intent.preparedAt(), 1);
@@ -27,6 +33,7 @@ final class IntentIndex {
   private void remove(Key key) {
     Long before = preparedAt.remove(key);
     if (before != null) {
+      bytes -= INTENT_BYTES + key.bytes().length;
       count(before, -1);
     }
   }
@@ -58,6 +65,10 @@ final class IntentIndex {
   /// Returns whether the key has an intent, or may have one soon or have had one just now.
   boolean mayHold(Key key) {
     return preparedAt.containsKey(key);
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   boolean isEmpty() {

@@ -63,6 +63,7 @@ final class ParticipantHost {
   private long lastCall;
   private long usedNanos;
   private long closed;
+  private long heldBytes;
   private long patientNanos;
   // Read by any thread.
   private volatile long complete;
@@ -149,7 +150,12 @@ final class ParticipantHost {
     switch (call) {
       case HostedCall.Remote remote -> {
         usedNanos = serving.nowNanos();
-        ask(call, remote.request(), Long.MAX_VALUE);
+        Failure full = serving.held().refusal(remote.request());
+        if (full == null) {
+          ask(call, remote.request(), Long.MAX_VALUE);
+        } else {
+          HostedAnswers.fail(call, full);
+        }
       }
       case HostedCall.Read read -> ask(call, read.request(), Long.MAX_VALUE);
       case HostedCall.Write write ->
@@ -220,6 +226,12 @@ final class ParticipantHost {
       effects.forEach(this::perform);
       next.remove();
     }
+    holds(participant.lockBytes() + intents.bytes());
+  }
+
+  private void holds(long bytes) {
+    serving.held().changed(bytes - heldBytes);
+    heldBytes = bytes;
   }
 
   private void perform(Effect effect) {
@@ -376,6 +388,7 @@ final class ParticipantHost {
     housekeeping.clear();
     ready.clear();
     patient.clear();
+    holds(0);
   }
 
   private static Failure uncertain(HostedCall call, Failure failure) {

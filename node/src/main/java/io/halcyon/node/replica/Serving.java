@@ -3,11 +3,11 @@ package io.halcyon.node.replica;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.floor.FloorKeeper;
 
-/// What every replica of a node shares when it answers: the clock, the floor and the liveness
-/// lease.
+/// What every replica of a node shares when it answers: the clock, the floor, the liveness lease,
+/// and the room for locks.
 ///
 /// @param lease says whether this node may answer now
-public record Serving(HlcClock clock, FloorKeeper floor, Lease lease) {
+public record Serving(HlcClock clock, FloorKeeper floor, Lease lease, HeldKeys held) {
   /// The node's right to serve (rule C3). Thread-safe.
   public interface Lease {
     /// Returns whether the lease is valid at this moment.

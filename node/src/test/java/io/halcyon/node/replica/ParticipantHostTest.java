@@ -8,6 +8,7 @@ import static io.halcyon.node.testing.Requests.put;
 import static io.halcyon.node.testing.Requests.scan;
 import static io.halcyon.node.testing.Transactions.commit;
 import static io.halcyon.node.testing.Transactions.commitOnePhase;
+import static io.halcyon.node.testing.Transactions.key;
 import static io.halcyon.node.testing.Transactions.lock;
 import static io.halcyon.node.testing.Transactions.prepare;
 import static io.halcyon.node.testing.Transactions.read;
@@ -23,14 +24,17 @@ import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
 import io.halcyon.node.testing.TxnAnswer;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
+import io.halcyon.txn.record.Write;
 import io.halcyon.txnwire.TxnCodec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -329,6 +333,37 @@ class ParticipantHostTest {
       RequestId old = new RequestId(1, 1, 1);
       assertThat(shard.transact(1, commitOnePhase(txn("a", old), set("a", "1"))).answered())
           .isTrue();
+    }
+  }
+
+  private static Request prepareMany(TxnRef txn, String prefix) {
+    return prepare(
+        txn, IntStream.range(0, 1_000).mapToObj(i -> set(prefix + i, "1")).toArray(Write[]::new));
+  }
+
+  /// The nodes here have room for two thousand locks.
+  @Test
+  void whoWantsMoreKeysThanThereIsRoomForIsRefusedAndOthersGoOn() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 1)) {
+      TxnRef large = txn("elsewhere");
+      List<String> prefixes = List.of("a", "b", "c", "d", "e");
+      prefixes.forEach(
+          prefix -> shard.transact(1, prepareMany(large, prefix)).as(Response.Prepared.class));
+      assertThat(shard.transact(1, prepareMany(large, "f")).failure())
+          .isInstanceOf(Failure.TxnTooLarge.class);
+      shard.transact(1, prepare(txn("z"), set("z", "1"))).as(Response.Prepared.class);
+
+      // Without its lock an intent is in the way all the same.
+      Request nowait =
+          new Request.Lock(
+              txn("a7"), List.of(key("a7")), LockMode.SHARED, Request.WaitPolicy.NOWAIT, 0);
+      shard.transact(1, nowait).as(Response.LockRefused.class);
+
+      String[] keys = IntStream.range(0, 1_000).mapToObj(i -> "a" + i).toArray(String[]::new);
+      shard
+          .transact(1, resolve(large, new TxnOutcome.Aborted(TxnOutcome.Cause.COORDINATOR), keys))
+          .as(Response.Done.class);
+      shard.transact(1, prepareMany(txn("other"), "a")).as(Response.Prepared.class);
     }
   }
 }

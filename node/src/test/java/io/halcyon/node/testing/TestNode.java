@@ -8,6 +8,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.testing.FakeClock;
 import io.halcyon.node.floor.FloorKeeper;
 import io.halcyon.node.replica.Evaluation;
+import io.halcyon.node.replica.HeldKeys;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.node.replica.Serving;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One node of a {@link TestShard}.
 public final class TestNode implements AutoCloseable {
+  /// Room for two thousand locks.
+  private static final long HELD_BYTES_MAX = 1 << 20;
+
   private static final long TIMER_NANOS = 10_000_000;
 
   private record Timer(long atNanos, Runnable task) {}
@@ -65,7 +69,7 @@ public final class TestNode implements AutoCloseable {
     Replica opened =
         new Replica(
             shard.shard,
-            new Serving(clock, floor, lease),
+            new Serving(clock, floor, lease, new HeldKeys(HELD_BYTES_MAX)),
             shard.config,
             new Evaluation(shard.tasks::add, shard.tasks::add, this::later),
             new ReplicaMetrics(new SimpleMeterRegistry(), shard.shard),

@@ -172,7 +172,7 @@ class StoredShardStateTest {
     db.applyRaw(entry);
 
     corrupted(() -> db.state().intent(KEY));
-    corrupted(() -> db.state().intents(new Span(KEY, null), false).toList());
+    corrupted(() -> db.state().intents(new Span(KEY, null), false).forEach(_ -> {}));
     corrupted(() -> db.state().outcome(request));
     corrupted(() -> db.state().record(TXN));
     corrupted(() -> db.state().resolved(TXN.id(), KEY));

@@ -89,9 +89,13 @@ public final class LockTable {
     }
   }
 
+  /// What a locked key takes of the heap besides its bytes, about.
+  public static final int LOCK_BYTES = 500;
+
   private final Map<Key, Entry> entries = new HashMap<>();
   // In the order of coming, so that a run can be repeated.
   private final Map<Owner, Set<Key>> byOwner = new LinkedHashMap<>();
+  private long bytes;
 
   /// Takes a lock, or a place in the queue.
   ///
@@ -99,7 +103,7 @@ public final class LockTable {
   /// @return empty if the lock is held now, else who is in the way
   public List<Blocker> acquire(
       TxnRef owner, Key key, LockMode mode, boolean mayQueue, long nowMillis, long untilMillis) {
-    Entry entry = entries.computeIfAbsent(key, _ -> new Entry());
+    Entry entry = entries.computeIfAbsent(key, this::newEntry);
     Owner owning = owner.id().owner();
     Claim held = entry.holders.get(owning);
     if (held != null && (held.mode == LockMode.EXCLUSIVE || mode == LockMode.SHARED)) {
@@ -211,12 +215,23 @@ public final class LockTable {
   /// Takes a lock for the owner of an intent that was found in the replicated state, before anybody
   /// in the queue; refused silently if somebody else holds it.
   public void adopt(TxnRef owner, Key key, long nowMillis) {
-    Entry entry = entries.computeIfAbsent(key, _ -> new Entry());
+    Entry entry = entries.computeIfAbsent(key, this::newEntry);
     Owner owning = owner.id().owner();
     if (entry.holders.isEmpty()) {
       Claim claim = new Claim(owner, LockMode.EXCLUSIVE, nowMillis, Long.MAX_VALUE);
       grant(entry, owning, claim, LockMode.EXCLUSIVE);
       byOwner.computeIfAbsent(owning, _ -> new LinkedHashSet<>()).add(key);
+    }
+  }
+
+  /// Forgets an owner's lock unless somebody waits for it: its intent stands for it, until that is
+  /// [adopted][#adopt].
+  public void leaveToIntent(Owner owner, Key key) {
+    Entry entry = entries.get(key);
+    if (entry != null && entry.upgrades.isEmpty() && entry.queue.isEmpty()) {
+      entry.holders.remove(owner);
+      forget(owner, key);
+      drop(key, entry);
     }
   }
 
@@ -291,10 +306,20 @@ public final class LockTable {
     }
   }
 
+  private Entry newEntry(Key key) {
+    bytes += LOCK_BYTES + key.bytes().length;
+    return new Entry();
+  }
+
   private void drop(Key key, Entry entry) {
-    if (entry.isEmpty()) {
-      entries.remove(key);
+    if (entry.isEmpty() && entries.remove(key) != null) {
+      bytes -= LOCK_BYTES + key.bytes().length;
     }
+  }
+
+  /// Returns about how much of the heap it takes.
+  public long bytes() {
+    return bytes;
   }
 
   /// Returns the transactions that hold locks, for `txn list`.

@@ -119,6 +119,11 @@ public final class Participant {
     return parking.awaitsLanding(key -> flights.busy(key) && flights.resolving(key) == null);
   }
 
+  /// Returns about how much of the heap its locks take.
+  public long lockBytes() {
+    return locks.bytes();
+  }
+
   /// Returns the transactions that hold locks here, for `txn list`.
   public List<TxnRef> lockHolders() {
     return locks.holders();

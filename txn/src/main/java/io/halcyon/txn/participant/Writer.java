@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// The timestamp of a write is the least that is above the term's low-water mark (C1), above what
 /// is closed, above every read by others of what it writes (T1), and above every version there.
 final class Writer {
+  /// The locks of so many intents are not kept: they would take five times their room in the heap.
+  private static final int MANY_KEYS = 100;
+
   private final Scene scene;
   private final Anchor anchor;
   private final Reader reader;
@@ -169,7 +172,7 @@ final class Writer {
     if (at == Long.MAX_VALUE) {
       return turn.drop(call);
     }
-    Evaluation made = Evaluation.of(scene, missing, at);
+    WholeWrites made = WholeWrites.of(scene, missing, at);
     if (made.unmet() != null) {
       return turn.reply(call, made.unmet(), made.unmet().at());
     }
@@ -177,15 +180,22 @@ final class Writer {
     for (Write write : made.writes()) {
       changes.add(new Change.PutIntent(new Intent(write.key(), txn, at, write.value())));
     }
+    List<Key> keys = keys(missing);
+    Flights.Landing answer = Flights.Landing.answering(call, new Response.Prepared(at), 0);
     scene
         .flights()
         .propose(
             turn,
             changes,
-            keys(missing),
+            keys,
             at,
             null,
-            Flights.Landing.answering(call, new Response.Prepared(at), 0));
+            (then, applied) -> {
+              if (applied && keys.size() >= MANY_KEYS) {
+                keys.forEach(key -> scene.locks().leaveToIntent(txn.id().owner(), key));
+              }
+              answer.landed(then, applied);
+            });
     return Turn.SETTLED;
   }
 
@@ -324,7 +334,7 @@ final class Writer {
     if (at == Long.MAX_VALUE) {
       return turn.drop(call);
     }
-    Evaluation made = Evaluation.of(scene, commit.writes(), at);
+    WholeWrites made = WholeWrites.of(scene, commit.writes(), at);
     if (made.unmet() != null) {
       return turn.reply(call, made.unmet(), made.unmet().at());
     }
@@ -419,7 +429,7 @@ final class Writer {
     if (at == Long.MAX_VALUE) {
       return turn.drop(call);
     }
-    Evaluation made = Evaluation.of(scene, commit.writes(), at);
+    WholeWrites made = WholeWrites.of(scene, commit.writes(), at);
     if (made.unmet() != null) {
       return turn.reply(call, made.unmet(), made.unmet().at());
     }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param writes with whole values
 /// @param unmet why they cannot be; null if they can
-record Evaluation(List<Write> writes, Response.@Nullable WriteConflict unmet) {
-  static Evaluation of(Scene scene, List<Write> writes, long at) {
+record WholeWrites(List<Write> writes, Response.@Nullable WriteConflict unmet) {
+  static WholeWrites of(Scene scene, List<Write> writes, long at) {
     if (!Lists.any(writes, write -> write.kind() != Write.Kind.PUT)) {
-      return new Evaluation(writes, null);
+      return new WholeWrites(writes, null);
     }
     List<Write> whole = new ArrayList<>(writes.size());
     for (Write write : writes) {
@@ -26,12 +26,12 @@ record Evaluation(List<Write> writes, Response.@Nullable WriteConflict unmet) {
       Write made = over(write, there.value(), scene.patcher());
       if (made == null) {
         TxnRef by = scene.writers().writer(write.key(), there.timestamp());
-        return new Evaluation(
+        return new WholeWrites(
             List.of(), new Response.WriteConflict(write.key(), there.timestamp(), by, true));
       }
       whole.add(made);
     }
-    return new Evaluation(whole, null);
+    return new WholeWrites(whole, null);
   }
 
   private static @Nullable Write over(Write write, @Nullable Value stored, Patcher patcher) {
