@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.PreparedStatement.OfChange;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.Set;
@@ -61,7 +62,10 @@ final class Presumptions {
 
   /// Returns what a statement fails with: that a key is taken comes before what has happened since.
   SqlError first(SqlError error, @Nullable EngineTransaction now) {
-    if (now == null || !LATER.contains(error.sqlState().substring(0, 2))) {
+    // If it may have committed, the keys that are there may be its own.
+    if (now == null
+        || error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)
+        || !LATER.contains(error.sqlState().substring(0, 2))) {
       return error;
     }
     if (now.changes().presumed().anyRow()) {

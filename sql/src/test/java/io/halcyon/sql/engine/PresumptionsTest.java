@@ -2,6 +2,8 @@ package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.sql.answer.Answer;
 import io.halcyon.sql.table.RowPatch;
@@ -69,6 +71,17 @@ class PresumptionsTest {
     assertThat(error("insert into s default values"))
         .isEqualTo("23505 Key (id)=(1) already exists.");
     assertThat(sql.run("insert into s default values returning id")).containsExactly("2");
+  }
+
+  /// The key that is there may be its own.
+  @Test
+  void anOutcomeThatIsNotKnownIsNoDuplicate() {
+    sql.storage.committing =
+        key -> {
+          sql.storage.committed.put(key, new byte[] {1});
+          throw new HalcyonException(new Failure.Ambiguous("the answer was lost"));
+        };
+    assertThat(error("insert into parent values (1)")).startsWith("40003");
   }
 
   @Test
