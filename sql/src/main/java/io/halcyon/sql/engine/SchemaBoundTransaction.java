@@ -45,6 +45,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   private final Callers callers = new Callers();
   private long locks;
+  private boolean hasRead;
   private boolean presumes;
 
   /// Whether a call is under way that may wait for the locks of others.
@@ -210,6 +211,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   private void keepPromise() {
+    hasRead = true;
     if (inner.readTimestamp() > until()) {
       catchUp();
     }
@@ -263,9 +265,11 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
     }
   }
 
+  /// Not keys that may follow from what was read: one that is taken after the snapshot is a
+  /// conflict then, and no duplicate.
   @Override
   public boolean presumeVacant(List<byte[]> keys) {
-    boolean done = inner.presumeVacant(keys);
+    boolean done = !hasRead && inner.presumeVacant(keys);
     presumes |= done;
     return done;
   }

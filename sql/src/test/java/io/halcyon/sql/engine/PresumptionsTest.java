@@ -73,6 +73,12 @@ class PresumptionsTest {
     assertThat(sql.run("insert into s default values returning id")).containsExactly("2");
   }
 
+  @Test
+  void keysThatFollowFromRowsAreLookedForInTheSameSnapshot() {
+    int reading = requests("select id + 1 from t");
+    assertThat(requests("insert into parent select id + 1 from t")).isEqualTo(reading + 1);
+  }
+
   /// The key that is there may be its own.
   @Test
   void anOutcomeThatIsNotKnownIsNoDuplicate() {

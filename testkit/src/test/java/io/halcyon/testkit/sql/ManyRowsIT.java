@@ -324,21 +324,21 @@ class ManyRowsIT {
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Jdbc.run(
           writer,
-          "DROP TABLE IF EXISTS large",
-          "CREATE TABLE large (k text PRIMARY KEY, v text)",
-          "INSERT INTO large VALUES ('')");
+          "DROP TABLE IF EXISTS bulky",
+          "CREATE TABLE bulky (k text PRIMARY KEY, v text)",
+          "INSERT INTO bulky VALUES ('')");
       Future<?> written =
           threads.submit(() -> {
-            Jdbc.run(writer, "INSERT INTO large SELECT " + rows);
+            Jdbc.run(writer, "INSERT INTO bulky SELECT " + rows);
             return true;
           });
       Set<String> counts = new HashSet<>();
       while (!written.isDone()) {
-        counts.addAll(Jdbc.rows(reader, "SELECT count(*) FROM large"));
+        counts.addAll(Jdbc.rows(reader, "SELECT count(*) FROM bulky"));
       }
       written.get();
       String all =
-          Jdbc.rows(reader, "SELECT count(*) FROM (SELECT FROM large ORDER BY k DESC FOR SHARE) l")
+          Jdbc.rows(reader, "SELECT count(*) FROM (SELECT FROM bulky ORDER BY k DESC FOR SHARE) l")
               .getFirst();
       assertThat(all).isIn("41", "2001");
       assertThat(counts).isSubsetOf("1", all);
