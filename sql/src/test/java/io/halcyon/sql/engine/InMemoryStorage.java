@@ -21,10 +21,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,6 +53,9 @@ final class InMemoryStorage implements Storage {
   /// How often keys were asked for.
   final AtomicInteger requests = new AtomicInteger();
 
+  /// The same by thread: statistics are loaded in the background.
+  final Map<Thread, Integer> requestsOf = new ConcurrentHashMap<>();
+
   /// How many rows of ranges were returned.
   final AtomicInteger rowsRead = new AtomicInteger();
 
@@ -70,6 +75,11 @@ final class InMemoryStorage implements Storage {
   long now = 1;
 
   final NavigableMap<byte[], byte[]> committed = new TreeMap<>(Arrays::compareUnsigned);
+
+  private void asked() {
+    requests.incrementAndGet();
+    requestsOf.merge(Thread.currentThread(), 1, Integer::sum);
+  }
 
   @Override
   public synchronized StorageTransaction begin(TransactionMode mode) {
@@ -175,7 +185,7 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public List<byte @Nullable []> get(List<byte[]> keys) {
-      requests.incrementAndGet();
+      asked();
       return peek(keys);
     }
 
@@ -222,7 +232,7 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public ScanPage scan(ScanRequest request) {
-      requests.incrementAndGet();
+      asked();
       var range = now.subMap(request.start(), true, request.end(), false);
       var ordered = request.reverse() ? range.descendingMap() : range;
       List<byte[]> keys = new ArrayList<>();
@@ -241,7 +251,7 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public List<RangePart> scanAll(RangesRequest request) {
-      requests.incrementAndGet();
+      asked();
       List<RangePart> parts = new ArrayList<>();
       int left = Math.min(rangesPage, request.limit());
       for (KeyRange range : request.ranges()) {
@@ -286,7 +296,7 @@ final class InMemoryStorage implements Storage {
       return new ShardScan() {
         @Override
         public byte @Nullable [] next() {
-          requests.incrementAndGet();
+          asked();
           if (left.isEmpty()) {
             return null;
           }

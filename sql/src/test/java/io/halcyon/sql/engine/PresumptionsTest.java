@@ -31,9 +31,9 @@ class PresumptionsTest {
   private int requests(String statement) {
     // The first statement after a change of the schema reads the catalog.
     sql.run("table t");
-    int before = sql.storage.requests.get();
+    sql.storage.requestsOf.clear();
     sql.run(statement);
-    return sql.storage.requests.get() - before;
+    return sql.storage.requestsOf.getOrDefault(Thread.currentThread(), 0);
   }
 
   private String error(String statement) {
