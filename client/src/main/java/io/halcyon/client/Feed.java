@@ -1,14 +1,17 @@
 package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.proto.v1.EventPart;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.proto.v1.FollowResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Every change of tables or keys, once, in the order of commits.
 ///
@@ -25,9 +28,14 @@ public final class Feed implements AutoCloseable {
 
   private final FeedSpec spec;
   private final LastingStream<FollowResponse> stream;
+  private final Session session;
   private volatile String position;
 
+  /// What has come of an event that is too large for one message.
+  private ByteString begun = ByteString.EMPTY;
+
   Feed(Session session, FeedSpec spec) {
+    this.session = session;
     this.spec = spec;
     this.position = spec.position();
     Duration silence = spec.progress().multipliedBy(SILENT_INTERVALS).plus(SILENCE_MARGIN);
@@ -41,6 +49,7 @@ public final class Feed implements AutoCloseable {
             .addAllTables(spec.tables())
             .setInitialScan(spec.initialScan())
             .setBefore(spec.before())
+            .setInParts(true)
             .setProgressMillis((int) spec.progress().toMillis());
     spec.keyPrefixes().forEach(prefix -> request.addKeyPrefixes(ByteString.copyFrom(prefix)));
     if (!position.isEmpty()) {
@@ -74,7 +83,7 @@ public final class Feed implements AutoCloseable {
   /// @return empty when none came in time, or the feed has been closed or has ended
   /// @throws HalcyonException as {@link #next}
   public Optional<FeedBatch> poll(Duration patience) {
-    FollowResponse response = stream.poll(patience);
+    FollowResponse response = nextWhole(patience);
     if (response == null) {
       return Optional.empty();
     }
@@ -90,6 +99,31 @@ public final class Feed implements AutoCloseable {
             resolved == 0 ? Optional.empty() : Optional.of(Answers.timestamp(resolved)),
             response.getPosition(),
             response.getEnded()));
+  }
+
+  /// Returns the next message that has a position, with an event that came in parts as its last.
+  private @Nullable FollowResponse nextWhole(Duration patience) {
+    long until = session.nowNanos() + patience.toNanos();
+    FollowResponse response = stream.poll(patience);
+    while (response != null && response.hasPart()) {
+      EventPart part = response.getPart();
+      begun = part.getOffset() == 0 ? part.getData() : begun.concat(part.getData());
+      if (part.getLast()) {
+        return response.toBuilder().clearPart().addEvents(completed()).build();
+      }
+      response = stream.poll(Duration.ofNanos(until - session.nowNanos()));
+    }
+    return response;
+  }
+
+  private io.halcyon.proto.v1.FeedEvent completed() {
+    try {
+      return io.halcyon.proto.v1.FeedEvent.parseFrom(begun);
+    } catch (InvalidProtocolBufferException e) {
+      throw new HalcyonException(new Failure.Internal("the parts of a feed's event do not fit"), e);
+    } finally {
+      begun = ByteString.EMPTY;
+    }
   }
 
   private static FeedEvent event(io.halcyon.proto.v1.FeedEvent event) {

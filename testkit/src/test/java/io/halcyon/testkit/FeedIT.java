@@ -179,4 +179,29 @@ class FeedIT {
       return next(feed);
     }
   }
+
+  @Test
+  void rowsOfMegabytesAreToldWhole() {
+    sql.update("CREATE TABLE wide (id int PRIMARY KEY, v text)");
+    sql.update("INSERT INTO wide VALUES (1, repeat('a', 3000000))");
+    String first = "{\"id\":1,\"v\":\"%s\"}".formatted("a".repeat(3_000_000));
+    String second = first.replace('a', 'b');
+    FeedSpec spec =
+        FeedSpec.tables("wide").withInitialScan().withBefore().progress(Duration.ofMillis(50));
+    try (Feed feed = client.feed(spec)) {
+      List<String> lines = upToNow(feed);
+      sql.transact(session -> {
+        session.update("INSERT INTO wide VALUES (0, '')");
+        return session.update("UPDATE wide SET v = translate(v, 'a', 'b') WHERE id = 1");
+      });
+      sql.update("DELETE FROM wide WHERE id = 1");
+      lines.addAll(upToNow(feed));
+      assertThat(lines.stream().map(line -> line.replace(first, "A").replace(second, "B")))
+          .containsExactly(
+              "read wide {\"id\":1} to A",
+              "insert wide {\"id\":0} to {\"id\":0,\"v\":\"\"}",
+              "update wide {\"id\":1} to B from A",
+              "delete wide {\"id\":1} from B");
+    }
+  }
 }

@@ -6,7 +6,6 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.transaction.ChangeWriter;
 import io.halcyon.raftstorage.transaction.StoredShardState;
-import io.halcyon.sql.table.RowPatch;
 import io.halcyon.txn.cache.TimestampCache;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
@@ -16,7 +15,6 @@ import io.halcyon.txn.participant.ParticipantConfig;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.TermBound;
 import io.halcyon.txn.record.Change;
-import io.halcyon.txn.record.Value;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -97,7 +95,7 @@ final class ParticipantHost {
             new RaisedBound(bound, lowWater),
             new IndexedShardState(state, intents),
             new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
-            ParticipantHost::patched);
+            new RowPatcher());
     this.answers = new HostedAnswers(replica, serving, this::retry);
     state.allIntents().forEach(intents::add);
     usedNanos = serving.nowNanos();
@@ -395,10 +393,5 @@ final class ParticipantHost {
     return call instanceof HostedCall.Write
         ? new Failure.Ambiguous("the shard's leader changed while the write was under way")
         : failure;
-  }
-
-  private static @Nullable Value patched(Value row, Value patch) {
-    byte[] patched = RowPatch.apply(row.bytes(), patch.bytes());
-    return patched == null ? null : new Value(patched, row.expiresAtMillis());
   }
 }

@@ -6,13 +6,27 @@ import io.halcyon.proto.v1.FeedEvent;
 import io.halcyon.proto.v1.FeedEvent.Operation;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.router.kv.UserKeys;
+import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.table.FedTable;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Turns stored keys and values into what a feed tells.
 ///
 /// @param before whether it tells what was there before
-record Changes(boolean before) {
+/// @param storage has the values that lie apart from their rows
+record Changes(boolean before, Storage storage) {
+  /// Returns how many bytes have to be read to tell a change.
+  long bytesApart(WatchEvent change) {
+    return bytesApart(change.getKey(), change.getValue())
+        + (before ? bytesApart(change.getKey(), change.getReplaced()) : 0);
+  }
+
+  private static long bytesApart(ByteString key, ByteString value) {
+    return key.byteAt(0) == StoredKey.KV ? 0 : FedTable.bytesApart(value.toByteArray());
+  }
+
   /// Returns a change of a row or pair as it is told.
   FeedEvent of(WatchEvent change, FedTables tables) {
     boolean deleted = change.getKind() == WatchEvent.Kind.DELETE;
@@ -54,17 +68,22 @@ record Changes(boolean before) {
     FedTable table = tables.of(key);
     event.setTable(table.name());
     if (value != null) {
-      FedTable.Texts row = table.read(key.toByteArray(), value.toByteArray());
+      FedTable.Texts row = table.read(key.toByteArray(), value.toByteArray(), true, asOf(at));
       event.setKey(ByteString.copyFromUtf8(row.key())).setAfter(ByteString.copyFromUtf8(row.row()));
     }
     // Some columns of a key are exact only in the row.
     if (replaced != null && (before || value == null)) {
-      FedTable.Texts row = table.read(key.toByteArray(), replaced.toByteArray());
+      FedTable.Texts row =
+          table.read(key.toByteArray(), replaced.toByteArray(), before, asOf(at - 1));
       event.setKey(ByteString.copyFromUtf8(row.key()));
       if (before) {
         event.setBefore(ByteString.copyFromUtf8(row.row()));
       }
     }
     return event.build();
+  }
+
+  private Function<List<byte[]>, List<byte @Nullable []>> asOf(long timestamp) {
+    return keys -> storage.lookAt(timestamp, then -> then.get(keys));
   }
 }

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.proto.v1.EventPart;
 import io.halcyon.proto.v1.FeedEvent;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.proto.v1.FollowResponse;
@@ -20,10 +21,13 @@ import io.halcyon.sql.session.Client.ClientGone;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.ScanPage;
 import io.halcyon.sql.storage.StorageTransaction.ScanRequest;
+import io.halcyon.sql.table.FedTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One client's feed. It is always in one of two states, which its {@link Position} tells: it reads
@@ -37,6 +41,16 @@ import org.jspecify.annotations.Nullable;
 /// A thread of its own runs it; {@link #end} is for any.
 final class Feed {
   private static final int MESSAGE_BYTES = 1 << 20;
+
+  /// A larger event goes in parts of this size: gRPC's clients take 4 MiB unless told otherwise.
+  private static final int PART_BYTES = 2 << 20;
+
+  /// Less than what the Java client takes as one message.
+  private static final int WHOLE_BYTES_MAX = 15 << 20;
+
+  /// A value takes so many times its size on its way to JSON.
+  private static final int COPIES = 6;
+
   private static final int PAGE_ROWS = 1_000;
   private static final ByteString VERSION = ByteString.copyFrom(FedSchema.versionKey());
 
@@ -64,7 +78,7 @@ final class Feed {
     this.outlet = outlet;
     this.share = owner.watches().room().share();
     this.rights = rights;
-    this.changes = new Changes(request.getBefore());
+    this.changes = new Changes(request.getBefore(), owner.storage());
     this.position = beginning();
     this.tables = new FedTables(schemaAt(position.schemaAt(VERSION)), position);
     rights.require(position, tables.schema());
@@ -171,9 +185,11 @@ final class Feed {
     }
     for (int row = 0; row < page.keys().size(); row++) {
       byte[] key = page.keys().get(row);
-      FeedEvent event = changes.read(key, page.values().get(row), at, tables);
+      byte[] value = page.values().get(row);
       position = position.scannedTo(source, ByteString.copyFrom(key));
-      tell(event);
+      tell(
+          source instanceof Source.Table ? FedTable.bytesApart(value) : 0,
+          () -> changes.read(key, value, at, tables));
     }
     if (!page.more()) {
       position = position.scannedTo(source, ByteString.EMPTY);
@@ -252,7 +268,7 @@ final class Feed {
       }
       position = position.at(Cursor.behind(event));
       if (!event.getKey().equals(VERSION)) {
-        tell(changes.of(event, tables));
+        tell(changes.bytesApart(event), () -> changes.of(event, tables));
       } else if (schemaChanges(event.getTimestamp())) {
         flush();
         return false;
@@ -280,11 +296,55 @@ final class Feed {
     return others;
   }
 
+  /// @param bytesApart that are read to make the event
+  private void tell(long bytesApart, Supplier<FeedEvent> event) {
+    if (bytesApart == 0) {
+      tell(event.get());
+      return;
+    }
+    long room = COPIES * bytesApart;
+    CompletableFuture<Boolean> granted = new CompletableFuture<>();
+    share.awaitPatiently(room, () -> granted.complete(true), () -> granted.complete(false));
+    if (!granted.join()) {
+      throw new HalcyonException(Failure.Overloaded.noRoom(room));
+    }
+    tell(event.get());
+    share.giveBack(room);
+  }
+
   private void tell(FeedEvent event) {
+    if (request.getInParts() && event.getSerializedSize() > PART_BYTES) {
+      tellInParts(event.toByteString());
+      return;
+    }
+    if (event.getSerializedSize() > WHOLE_BYTES_MAX) {
+      throw new HalcyonException(
+          new Failure.Unsupported(
+              "a change of %s has %d bytes: follow it with a newer client, or set in_parts"
+                  .formatted(event.getTable(), event.getSerializedSize())));
+    }
     told.add(event);
     toldBytes += event.getSerializedSize();
     if (toldBytes >= MESSAGE_BYTES) {
       flush();
+    }
+  }
+
+  private void tellInParts(ByteString event) {
+    for (int from = 0; from < event.size(); from += PART_BYTES) {
+      int to = Math.min(event.size(), from + PART_BYTES);
+      FollowResponse.Builder response =
+          FollowResponse.newBuilder()
+              .setPart(
+                  EventPart.newBuilder()
+                      .setOffset(from)
+                      .setData(event.substring(from, to))
+                      .setLast(to == event.size()));
+      if (to == event.size()) {
+        send(response);
+      } else {
+        outlet.send(response.build(), share);
+      }
     }
   }
 

@@ -308,6 +308,11 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   @Override
+  public boolean hasValuesApart() {
+    return bulk.level() >= Levels.VALUES_APART;
+  }
+
+  @Override
   public void put(byte[] key, byte[] value) {
     write(key, new Value(value, 0), false);
   }

@@ -56,6 +56,11 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
+  public boolean hasValuesApart() {
+    return bulk.level() >= Levels.VALUES_APART;
+  }
+
+  @Override
   public boolean mayHave(byte[] prefix) {
     return bulk.mayHave(prefix);
   }

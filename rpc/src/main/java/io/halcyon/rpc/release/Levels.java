@@ -38,8 +38,11 @@ public record Levels(int oldest, int newest) {
   /// them for plain ones.
   public static final int UNREAD_KEYS = 5;
 
+  /// From this level on rows may have values apart.
+  public static final int VALUES_APART = 6;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, UNREAD_KEYS);
+  public static final Levels BUILD = new Levels(1, VALUES_APART);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {

@@ -46,6 +46,11 @@ public final class Share implements AutoCloseable {
     room.await(this, new Wait(bytes, untilNanos, granted, refused));
   }
 
+  /// Like {@link #await}, for {@link Room#PATIENCE} at most.
+  public void awaitPatiently(long bytes, Runnable granted, Runnable refused) {
+    await(bytes, room.nowNanos() + Room.PATIENCE.toNanos(), granted, refused);
+  }
+
   /// Uses more if it fits, or if the room is empty: for those who do not wait, but refuse.
   public boolean offer(long bytes) {
     involved = true;

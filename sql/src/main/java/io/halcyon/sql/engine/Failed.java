@@ -38,9 +38,7 @@ final class Failed {
                     SqlState.QUERY_CANCELED, "canceling transaction due to operator request");
             case UNKNOWN -> new SqlError(SqlState.SERIALIZATION_FAILURE, message);
           };
-      case Failure.TxnTooLarge _ ->
-          new SqlError(SqlState.CONFIGURATION_LIMIT_EXCEEDED, message)
-              .withHint("Split the transaction, or raise router.transactions.writes-max.");
+      case Failure.TxnTooLarge _ -> new SqlError(SqlState.CONFIGURATION_LIMIT_EXCEEDED, message);
       case Failure.Ambiguous _ ->
           new SqlError(
                   SqlState.STATEMENT_COMPLETION_UNKNOWN, "the outcome of the commit is not known")

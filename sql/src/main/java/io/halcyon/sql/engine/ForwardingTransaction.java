@@ -101,4 +101,9 @@ abstract class ForwardingTransaction implements StorageTransaction {
   public void resume() {
     inner.resume();
   }
+
+  @Override
+  public boolean hasValuesApart() {
+    return inner.hasValuesApart();
+  }
 }

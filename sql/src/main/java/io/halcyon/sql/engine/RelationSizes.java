@@ -10,6 +10,7 @@ import io.halcyon.sql.session.SessionServices.Measured;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.table.ValuesApart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -45,7 +46,7 @@ record RelationSizes(Storage storage, CatalogSnapshot catalog) {
     List<byte[]> prefixes = new ArrayList<>();
     for (Descriptor object : catalog.all()) {
       if (object instanceof TableDescriptor table && !table.temporary()) {
-        table.indexes().forEach(index -> prefixes.add(prefix(table, index)));
+        table.indexes().stream().flatMap(index -> prefixes(table, index)).forEach(prefixes::add);
       }
     }
     return storage.bytesOf(prefixes);
@@ -55,12 +56,13 @@ record RelationSizes(Storage storage, CatalogSnapshot catalog) {
     if (table.temporary()) {
       return null;
     }
-    List<byte[]> prefixes = indexes.map(index -> prefix(table, index)).toList();
+    List<byte[]> prefixes = indexes.flatMap(index -> prefixes(table, index)).toList();
     return storage.bytesOf(prefixes);
   }
 
-  private static byte[] prefix(TableDescriptor table, IndexDescriptor index) {
+  private static Stream<byte[]> prefixes(TableDescriptor table, IndexDescriptor index) {
     int number = index.storage() == 0 ? table.storage() : index.storage();
-    return new KeyEncoder().tablePrefix(number, index.number()).toBytes();
+    byte[] own = new KeyEncoder().tablePrefix(number, index.number()).toBytes();
+    return index.primary() ? Stream.of(own, ValuesApart.all(table).start()) : Stream.of(own);
   }
 }

@@ -64,6 +64,9 @@ public interface Storage {
   /// Returns whether all know of inverted indexes, and of what came with their level.
   boolean hasInvertedIndexes();
 
+  /// Returns whether all know of rows with values apart, and of what came with their level.
+  boolean hasValuesApart();
+
   /// Removes all keys from `start`, with which they begin, to before `end`. Doing it twice is
   /// harmless.
   ///

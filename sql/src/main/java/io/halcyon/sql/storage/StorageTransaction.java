@@ -76,6 +76,9 @@ public interface StorageTransaction {
   /// @return false if that cannot be done; nothing has happened then
   boolean patch(byte[] key, byte @Nullable [] patch);
 
+  /// As {@link Storage#hasValuesApart}.
+  boolean hasValuesApart();
+
   /// Buffers a write.
   void put(byte[] key, byte[] value);
 

@@ -25,4 +25,9 @@ record DirectWrites(StorageTransaction transaction, Consumer<List<byte[]>> taken
     taken.accept(keys);
     return transaction.get(keys);
   }
+
+  @Override
+  public boolean mayHaveValuesApart() {
+    return transaction.hasValuesApart();
+  }
 }

@@ -110,6 +110,10 @@ public final class Draft implements AutoCloseable {
       boolean own = index.index().primary() && distinct.contains(number);
       if (index.index().unique() && !own) {
         var _ = storage.look(now -> index.stride(now, index.all(), 1) == null);
+        if (index.index().primary()) {
+          KeyRange pieces = ValuesApart.all(index.table());
+          var _ = storage.look(now -> index.stride(now, pieces, 1) == null);
+        }
       }
     }
     unsettled = false;
@@ -145,18 +149,25 @@ public final class Draft implements AutoCloseable {
       EntryLayout index = worker.target().indexNumbered(number).entries();
       load.writer()
           .forEachKey(
-              number,
-              made,
-              (key, row) ->
-                  byRow
-                      .get(row)
-                      .add(new Entry(new Bytes(key), new Bytes(index.value(made.row(row), null)))));
+              number, made, (key, row) -> addEntries(index, key, made.row(row), byRow.get(row)));
     }
     Map<Bytes, List<Entry>> entries = new LinkedHashMap<>();
     for (int row = 0; row < rows.size(); row++) {
       entries.put(new Bytes(worker.key(rows, row)), byRow.get(row));
     }
     return entries;
+  }
+
+  /// Pieces are told by their keys, and given without their bytes.
+  private static void addEntries(
+      EntryLayout index, byte[] key, @Nullable Object[] row, List<Entry> to) {
+    ValuesApart.Split stored = index.apart().split(key, index.value(row, null));
+    to.add(new Entry(new Bytes(key), new Bytes(stored.row())));
+    for (ValuesApart.Pointer value : stored.apart().keySet()) {
+      for (byte[] piece : index.apart().keys(value)) {
+        to.add(new Entry(new Bytes(piece), new Bytes(EntryLayout.NO_VALUE)));
+      }
+    }
   }
 
   /// Makes the entries those of the rows at `to`, if they are those of the rows at `from`.

@@ -8,6 +8,7 @@ import io.halcyon.sql.value.LongVector;
 import io.halcyon.sql.value.ObjectVector;
 import io.halcyon.sql.value.Vector;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Some columns of a batch of entries, decoded. Any {@link FragmentRun} that reads entries in the
@@ -19,10 +20,13 @@ public final class EntryColumns {
   private final byte[] layout;
   private final int rows;
   private final @Nullable Vector[] columns;
+  private final List<byte[]> passedOver;
 
   /// @param layout see {@link Fragment#layout}
   /// @param columns by ordinal of the table; null for those that were not read
-  EntryColumns(byte[] layout, int rows, @Nullable Vector[] columns) {
+  /// @param passedOver the keys of further rows, which have values apart
+  EntryColumns(byte[] layout, int rows, @Nullable Vector[] columns, List<byte[]> passedOver) {
+    this.passedOver = List.copyOf(passedOver);
     this.layout = layout;
     this.rows = rows;
     this.columns = columns;
@@ -30,6 +34,10 @@ public final class EntryColumns {
 
   int rows() {
     return rows;
+  }
+
+  List<byte[]> passedOver() {
+    return passedOver;
   }
 
   @Nullable Vector column(int ordinal) {
@@ -47,7 +55,7 @@ public final class EntryColumns {
     }
     @Nullable Vector[] all = new @Nullable Vector[columns.length];
     Arrays.setAll(all, at -> earlier.columns[at] == null ? columns[at] : earlier.columns[at]);
-    return new EntryColumns(layout, rows, all);
+    return new EntryColumns(layout, rows, all, passedOver);
   }
 
   /// Returns how much of the heap they take, about.
@@ -55,6 +63,9 @@ public final class EntryColumns {
     long bytes = OVERHEAD_BYTES + (long) Long.BYTES * columns.length;
     for (Vector column : columns) {
       bytes += column == null ? 0 : OVERHEAD_BYTES + bytes(column);
+    }
+    for (byte[] key : passedOver) {
+      bytes += OVERHEAD_BYTES + key.length;
     }
     return bytes;
   }

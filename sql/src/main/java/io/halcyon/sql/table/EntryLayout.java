@@ -20,6 +20,7 @@ import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,7 @@ final class EntryLayout {
   private final TableDescriptor table;
   private final IndexDescriptor index;
   private final RowCodec codec;
+  private final ValuesApart apart;
   private final List<KeyPart> parts;
   private final List<KeyPart> suffix;
   private final List<KeyPart> order;
@@ -61,6 +63,7 @@ final class EntryLayout {
     this.table = table;
     this.index = index;
     this.codec = codec;
+    this.apart = new ValuesApart(table, codec);
     this.parts = index.inverted() ? List.of(TERM) : parts(table, index);
     this.suffix = index.primary() ? List.of() : suffix(table, parts);
     this.order = Stream.concat(parts.stream(), suffix.stream()).toList();
@@ -131,6 +134,10 @@ final class EntryLayout {
 
   TableDescriptor table() {
     return table;
+  }
+
+  ValuesApart apart() {
+    return apart;
   }
 
   List<KeyPart> parts() {
@@ -220,20 +227,17 @@ final class EntryLayout {
     };
   }
 
-  /// Returns the value of a row's entry.
+  /// Returns the value of a row's entry; of the row itself, before any of it is put {@link #apart}.
   ///
   /// @param before the value that it takes the place of; null if there is none
-  /// @throws SqlError 54000 if no shard would take it
+  /// @throws SqlError 54000 if it is too large
   byte[] value(@Nullable Object[] row, byte @Nullable [] before) {
     byte[] value = index.inverted() ? NO_VALUE : codec.encode(row, stored, before);
-    if (value.length > StoredKey.VALUE_BYTES_MAX && !table.temporary()) {
+    if (value.length > StoredKey.VALUE_BYTES_MAX && !index.primary() && !table.temporary()) {
       throw new SqlError(
-              SqlState.PROGRAM_LIMIT_EXCEEDED,
-              "row is too big: size %d, maximum size %d"
-                  .formatted(value.length, StoredKey.VALUE_BYTES_MAX))
-          .withDetail("The row is one of table \"%s\".".formatted(table.name()))
-          .withHint(
-              "Values are stored within their rows, uncompressed: spread a large one over several.");
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "index row size %d exceeds maximum %d for index \"%s\""
+              .formatted(value.length, StoredKey.VALUE_BYTES_MAX, index.name()));
     }
     return value;
   }
@@ -247,8 +251,24 @@ final class EntryLayout {
   ///
   /// @param slots by ordinal of the table, which of `out` a column goes to; -1 for none. Only
   ///   columns that entries hold
-  void read(byte[] key, byte[] value, int[] slots, VectorBuilder[] out, int row) {
-    read(key, key.length, new ByteSource(value), slots, out, row);
+  /// @param elsewhere returns the value of a column that is, by its ordinal
+  void read(
+      byte[] key,
+      byte[] value,
+      int[] slots,
+      VectorBuilder[] out,
+      int row,
+      BiFunction<Integer, ValuesApart.Pointer, @Nullable Object> elsewhere) {
+    int[] within = slots;
+    if (ValuesApart.any(value)) {
+      within = slots.clone();
+      for (Map.Entry<Integer, ValuesApart.Pointer> column : apart.among(value, slots).entrySet()) {
+        int ordinal = column.getKey();
+        within[ordinal] = -1;
+        out[slots[ordinal]].set(row, elsewhere.apply(ordinal, column.getValue()));
+      }
+    }
+    read(key, key.length, new ByteSource(value), within, out, row);
   }
 
   /// Reads columns of an entry whose key is at the beginning of a buffer.

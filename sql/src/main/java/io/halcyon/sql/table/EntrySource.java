@@ -30,6 +30,12 @@ final class EntrySource {
   ///
   /// @param lock how they are locked; null if they are not
   record Page(List<byte[]> keys, List<byte[]> values, @Nullable RowLock lock) {
+    Page first(int count) {
+      return count == keys.size()
+          ? this
+          : new Page(keys.subList(0, count), values.subList(0, count), lock);
+    }
+
     /// Returns what comes after so many entries; null if nothing does.
     @Nullable Page after(int count) {
       return count == keys.size()

@@ -22,6 +22,9 @@ interface EntryWrites {
   /// absent.
   List<byte @Nullable []> get(List<byte[]> keys);
 
+  /// Returns whether rows may have {@linkplain ValuesApart values apart} yet.
+  boolean mayHaveValuesApart();
+
   /// Returns whether keys need not be read, since it is left to the commit to find them absent.
   default boolean presumeVacant(List<Presumed.Wanted> keys) {
     return false;

@@ -10,6 +10,7 @@ import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,15 +58,33 @@ public final class FedTable {
   /// A row's primary key, and all of it.
   public record Texts(String key, String row) {}
 
+  /// Returns how many bytes a stored row has apart.
+  public static long bytesApart(byte[] value) {
+    return ValuesApart.pointers(value).stream().mapToLong(ValuesApart.Pointer::length).sum();
+  }
+
   /// Returns a stored row as JSON.
   ///
+  /// @param all whether more than its key is of interest
+  /// @param reader returns what was under keys when the row was so
   /// @throws io.halcyon.sql.error.SqlError if it is damaged
-  public Texts read(byte[] storedKey, byte[] value) {
+  public Texts read(
+      byte[] storedKey,
+      byte[] value,
+      boolean all,
+      Function<List<byte[]>, List<byte @Nullable []>> reader) {
     VectorBuilder[] cells = new VectorBuilder[columns.size()];
     for (int i = 0; i < cells.length; i++) {
       cells[i] = new VectorBuilder(columns.get(i).sqlType().carrier(), 1);
     }
-    rows.read(storedKey, value, slots, cells, 0);
+    rows.read(
+        storedKey,
+        value,
+        slots,
+        cells,
+        0,
+        (ordinal, where) ->
+            all || key.contains(ordinal) ? rows.apart().read(ordinal, where, reader) : null);
     @Nullable Object[] values = new @Nullable Object[cells.length];
     Arrays.setAll(values, ordinal -> cells[ordinal].build(1).get(0));
     return new Texts(json(key, values), json(seen, values));

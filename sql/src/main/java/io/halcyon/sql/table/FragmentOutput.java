@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.fragment.RowsCodec;
@@ -7,14 +8,41 @@ import io.halcyon.sql.fragment.StateCodec;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
-/// Reads what a {@link FragmentRun} gave. Stateless.
+/// What a {@link FragmentRun} gives: batches of rows, or groups. If it has passed over rows with
+/// {@linkplain ValuesApart values apart}, `0 | length | their keys` comes first. Stateless.
 final class FragmentOutput {
   private FragmentOutput() {}
 
-  /// Returns the rows, none of the batches empty.
-  static List<Batch> rows(Fragment fragment, byte[] output) {
+  /// @param keys each behind its length
+  static byte[] of(ByteSink keys, ByteSink evaluated) {
+    if (keys.length() == 0) {
+      return evaluated.toBytes();
+    }
+    ByteSink out = new ByteSink();
+    out.unsigned(0);
+    out.unsigned(keys.length());
+    out.append(keys);
+    out.append(evaluated);
+    return out.toBytes();
+  }
+
+  /// Hands out the keys of the rows that were passed over, and returns what follows them.
+  static ByteSource open(byte[] output, Consumer<byte[]> passedOver) {
     ByteSource in = new ByteSource(output);
+    // No batch is empty, and nothing follows if there are no groups.
+    if (output.length > 1 && output[0] == 0) {
+      in.skip(1);
+      for (ByteSource keys = in.slice((int) in.unsigned()); keys.remaining() > 0; ) {
+        passedOver.accept(keys.slice((int) keys.unsigned()).rest());
+      }
+    }
+    return in;
+  }
+
+  /// Returns the rows, none of the batches empty.
+  static List<Batch> rows(Fragment fragment, ByteSource in) {
     List<Batch> batches = new ArrayList<>();
     while (in.remaining() > 0) {
       batches.add(RowsCodec.read(fragment.types(), in));
@@ -23,8 +51,7 @@ final class FragmentOutput {
   }
 
   /// Has groups taken in.
-  static void groups(byte[] output, GroupStates into) {
-    ByteSource in = new ByteSource(output);
+  static void groups(ByteSource in, GroupStates into) {
     for (long left = in.unsigned(); left > 0; left--) {
       StateCodec.readGroup(in, into);
     }

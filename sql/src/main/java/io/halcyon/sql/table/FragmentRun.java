@@ -58,10 +58,12 @@ public final class FragmentRun {
   private final @Nullable GroupStates groups;
   private final ByteSink out = new ByteSink();
   private final @Nullable RankedPage ranked;
+  private final ByteSink passedOver = new ByteSink();
   private long returnedRows;
   private long groupedBytes;
 
   // Of the batch that is being read.
+  private final List<byte[]> withValuesApart = new ArrayList<>();
   private int rows;
   private int entryBytes;
 
@@ -145,18 +147,25 @@ public final class FragmentRun {
   /// @return whether the batch may be longer
   /// @throws io.halcyon.sql.error.SqlError if the entry is damaged
   public boolean add(byte[] key, int keyLength, byte[] value, int valueOffset, int valueLength) {
-    if (rows == 0) {
+    if (entryBytes == 0) {
       for (int ordinal = 0; ordinal < slots.length; ordinal++) {
         if (slots[ordinal] >= 0) {
           builders[ordinal] = new VectorBuilder(type(ordinal).carrier(), Batch.ROWS);
         }
       }
     }
-    ByteSource record = new ByteSource(value, valueOffset, valueOffset + valueLength);
-    entries.read(key, keyLength, record, slots, builders, rows);
-    rows++;
+    if (ValuesApart.any(value, valueOffset, valueLength)) {
+      withValuesApart.add(Arrays.copyOf(key, keyLength));
+    } else if (needed.isEmpty()) {
+      // Only counted; so these may also be the pieces of such values.
+      rows++;
+    } else {
+      ByteSource record = new ByteSource(value, valueOffset, valueOffset + valueLength);
+      entries.read(key, keyLength, record, slots, builders, rows++);
+    }
     entryBytes += keyLength + valueLength;
-    return rows < Batch.ROWS && entryBytes < BATCH_BYTES_MAX && rows != rowsLeft();
+    int all = rows + withValuesApart.size();
+    return all < Batch.ROWS && entryBytes < BATCH_BYTES_MAX && all != rowsLeft();
   }
 
   /// Without conditions a page has just as many rows as were asked for: so a range is cut into
@@ -171,7 +180,8 @@ public final class FragmentRun {
     for (int ordinal : needed) {
       columns[ordinal] = builders[ordinal].build(rows);
     }
-    EntryColumns batch = new EntryColumns(layout, rows, columns);
+    EntryColumns batch = new EntryColumns(layout, rows, columns, withValuesApart);
+    withValuesApart.clear();
     rows = 0;
     entryBytes = 0;
     return batch;
@@ -179,7 +189,7 @@ public final class FragmentRun {
 
   /// Returns whether a batch that another run has made can be taken next.
   public boolean accepts(EntryColumns batch) {
-    if (!batch.hasLayout(layout) || batch.rows() > rowsLeft()) {
+    if (!batch.hasLayout(layout) || batch.rows() + batch.passedOver().size() > rowsLeft()) {
       return false;
     }
     for (int ordinal : needed) {
@@ -223,6 +233,17 @@ public final class FragmentRun {
   /// @return whether the page may be longer
   /// @throws io.halcyon.sql.error.SqlError if an expression fails
   public boolean take(EntryColumns read) {
+    for (byte[] key : read.passedOver()) {
+      passedOver.unsigned(key.length);
+      passedOver.bytes(key);
+      returnedRows++;
+    }
+    return (read.rows() == 0 || evaluate(read))
+        && passedOver.length() < OUTPUT_BYTES
+        && returnedRows < fragment.enough();
+  }
+
+  private boolean evaluate(EntryColumns read) {
     List<Vector> columns = new ArrayList<>(slots.length);
     for (int ordinal = 0; ordinal < slots.length; ordinal++) {
       Vector column = slots[ordinal] < 0 ? null : read.column(ordinal);
@@ -248,7 +269,7 @@ public final class FragmentRun {
     }
     RowsCodec.write(only(batch, fragment.columns()), types, out);
     returnedRows += batch.size();
-    return out.length() < OUTPUT_BYTES && returnedRows < fragment.enough();
+    return out.length() < OUTPUT_BYTES;
   }
 
   private static Batch only(Batch rows, Collection<Integer> ordinals) {
@@ -263,6 +284,6 @@ public final class FragmentRun {
     } else if (ranked != null && ranked.rows().size() > 0) {
       RowsCodec.write(ranked.rows(), types, out);
     }
-    return out.toBytes();
+    return FragmentOutput.of(passedOver, out);
   }
 }

@@ -117,4 +117,9 @@ final class HeldWrites implements EntryWrites {
   public boolean maySkipReads() {
     return transaction.readTimestamp() != 0;
   }
+
+  @Override
+  public boolean mayHaveValuesApart() {
+    return transaction.hasValuesApart();
+  }
 }

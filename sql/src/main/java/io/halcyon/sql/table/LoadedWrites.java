@@ -76,4 +76,9 @@ final class LoadedWrites implements EntryWrites {
         ? storage.look(transaction -> transaction.get(keys))
         : Collections.nCopies(keys.size(), null);
   }
+
+  @Override
+  public boolean mayHaveValuesApart() {
+    return storage.hasValuesApart();
+  }
 }

@@ -13,6 +13,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The one row that an `UPDATE` or `DELETE` names by its primary key, if the statement can do
-/// without reading it (docs/adr/0077). Stateless.
+/// without reading it (docs/adr/0077). Tables with triggers never get here. Stateless.
 final class NamedRow {
   private NamedRow() {}
 
@@ -35,7 +36,7 @@ final class NamedRow {
   static Set<Integer> looseColumns(TableLayout layout) {
     TableDescriptor table = layout.table();
     // PostgreSQL makes all checks anew, whichever column is set.
-    if (!table.triggers().isEmpty() || !table.checks().isEmpty()) {
+    if (!table.checks().isEmpty()) {
       return Set.of();
     }
     Set<Integer> bound = new HashSet<>(layout.domains().keySet());
@@ -54,14 +55,17 @@ final class NamedRow {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// Returns the patch that an update is; null if it is none.
+  /// Returns whether an update sets only loose columns, to values that need no row.
+  static boolean mayPatch(TableLayout layout, Map<Integer, BoundExpression> assignments) {
+    return layout.loose().containsAll(assignments.keySet())
+        && !Lists.any(assignments.values(), value -> !isGiven(value));
+  }
+
+  /// Returns the patch of an update that {@link #mayPatch}; null if it has to read after all.
   static byte @Nullable [] patch(
       TableLayout layout, Map<Integer, BoundExpression> assignments, EvaluationContext context) {
     Map<Integer, @Nullable Object> values = new HashMap<>();
     for (Map.Entry<Integer, BoundExpression> set : assignments.entrySet()) {
-      if (!layout.loose().contains(set.getKey()) || !isGiven(set.getValue())) {
-        return null;
-      }
       Object value;
       try {
         value = CompiledExpression.value(set.getValue(), context);
@@ -69,6 +73,9 @@ final class NamedRow {
         return null;
       }
       if (value == null && layout.table().columns().get(set.getKey()).notNull()) {
+        return null;
+      }
+      if (Footprint.ofOne(value) > StoredKey.VALUE_BYTES_MAX) {
         return null;
       }
       values.put(set.getKey(), value);
@@ -79,9 +86,7 @@ final class NamedRow {
 
   /// Returns whether nothing goes or happens along with a row that is removed.
   static boolean goesAlone(TableDescriptor table, CatalogSnapshot catalog) {
-    return table.indexes().size() == 1
-        && table.triggers().isEmpty()
-        && catalog.referring(table.id()).isEmpty();
+    return table.indexes().size() == 1 && catalog.referring(table.id()).isEmpty();
   }
 
   /// Returns the key of the row that a change is of if it is there; null unless there is just one.

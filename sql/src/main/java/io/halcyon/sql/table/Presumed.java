@@ -59,7 +59,10 @@ public final class Presumed {
       return false;
     }
     if (change instanceof BoundChange.Update update) {
-      byte[] key = NamedRow.key(layout, update.source(), context);
+      byte[] key =
+          NamedRow.mayPatch(layout, update.assignments())
+              ? NamedRow.key(layout, update.source(), context)
+              : null;
       byte[] patch = key == null ? null : NamedRow.patch(layout, update.assignments(), context);
       patched = key != null && patch != null && transaction.patch(key, patch);
     } else if (change instanceof BoundChange.Delete delete

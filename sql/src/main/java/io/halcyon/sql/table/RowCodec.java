@@ -3,6 +3,7 @@ package io.halcyon.sql.table;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.type.SqlType;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// | 2 | 8 bytes, a double |
 /// | 3, 4 | none: false, true |
 /// | 5 | varint of a length, and bytes as {@link ValueCodec} makes them |
+/// | 7 | varint of a length, and the name under which these bytes are {@linkplain ValuesApart apart} |
+///
+/// The format is 02 if a field is of kind 7.
 ///
 /// A column without a field is NULL, or has the value that rows are given which were stored before
 /// it was added. Fields of unknown columns can be skipped; those of columns that are newer than
@@ -34,17 +38,22 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 final class RowCodec {
   static final int FORMAT = 1;
+  static final int FORMAT_WITH_VALUES_APART = 2;
+
+  static final int BYTES = 5;
 
   /// Only in a {@link RowPatch}: the column is to have no field.
   static final int NONE = 6;
+
+  static final int APART = 7;
 
   private static final int NULL = 0;
   private static final int INTEGER = 1;
   private static final int DOUBLE = 2;
   private static final int FALSE = 3;
   private static final int TRUE = 4;
-  private static final int BYTES = 5;
 
+  private final TableDescriptor table;
   private final List<ColumnDescriptor> columns;
   private final SqlType[] types;
   private final @Nullable Object[] missing;
@@ -56,6 +65,7 @@ final class RowCodec {
 
   /// @param missing the value of rows that were stored before each column was added
   RowCodec(TableDescriptor table, @Nullable Object[] missing) {
+    this.table = table;
     this.columns = table.columns();
     this.missing = missing.clone();
     this.nextColumn = table.nextColumn();
@@ -135,6 +145,10 @@ final class RowCodec {
         out.unsigned(delta | BYTES);
         ByteSink bytes = new ByteSink();
         ValueCodec.write(types[ordinal], value, bytes);
+        if (!table.temporary()) {
+          // Before it is copied once more.
+          ValuesApart.requireRow(table, (long) out.length() + bytes.length());
+        }
         out.unsigned(bytes.length());
         out.append(bytes);
       }
@@ -143,30 +157,29 @@ final class RowCodec {
   }
 
   private void keepNewer(byte[] before, int last, ByteSink out) {
-    ByteSource in = open(before);
-    int written = last;
-    int id = 0;
-    while (in.remaining() > 0) {
-      long head = in.unsigned();
-      id += (int) (head >>> 3);
-      int kind = (int) head & 7;
-      int from = in.remaining();
-      ByteSource start = in.copy();
-      skip(kind, in);
-      if (id >= nextColumn) {
-        out.unsigned((long) (id - written) << 3 | kind);
-        out.bytes(start.slice(from - in.remaining()).rest());
-        written = id;
+    long written = last;
+    for (StoredFields field = new StoredFields(before);
+        field.id() != StoredFields.END;
+        field.next()) {
+      if (field.id() >= nextColumn) {
+        if (field.kind() == APART) {
+          // Its name depends on the row's key, which may be another by now.
+          throw CatalogStore.changedMeanwhile();
+        }
+        written = field.copyTo(out, written);
       }
     }
   }
 
-  static ByteSource open(byte[] value) {
-    return opened(new ByteSource(value));
+  /// Returns the ordinal of a column; -1 if this version of the table has none of that id.
+  int ordinal(int id) {
+    return id < nextColumn ? ordinals[id] : -1;
   }
 
-  private static ByteSource opened(ByteSource in) {
-    if (in.octet() != FORMAT) {
+  /// Reads the format of a value.
+  static ByteSource opened(ByteSource in) {
+    int format = in.octet();
+    if (format != FORMAT && format != FORMAT_WITH_VALUES_APART) {
       throw ValueCodec.corrupted("row");
     }
     return in;
@@ -174,7 +187,8 @@ final class RowCodec {
 
   /// Reads columns into the next row of vectors.
   ///
-  /// @param slots by ordinal of the table, which of `out` the column goes to; -1 for none
+  /// @param slots by ordinal of the table, which of `out` the column goes to; -1 for none, and for
+  ///   what is apart
   /// @param stored which columns the value has; others are left alone
   /// @param row of the vectors
   void decode(ByteSource value, int[] slots, boolean[] stored, VectorBuilder[] out, int row) {
@@ -187,7 +201,7 @@ final class RowCodec {
       long head = in.unsigned();
       id += (int) (head >>> 3);
       int kind = (int) head & 7;
-      int ordinal = id < nextColumn ? ordinals[id] : -1;
+      int ordinal = ordinal(id);
       int slot = ordinal < 0 ? -1 : slots[ordinal];
       if (slot < 0) {
         skip(kind, in);
@@ -248,6 +262,10 @@ final class RowCodec {
       case INTEGER -> in.unsigned();
       case DOUBLE -> in.skip(Double.BYTES);
       case BYTES -> in.skip((int) in.unsigned());
+      case APART -> {
+        in.unsigned();
+        in.skip(ValuesApart.NAME_BYTES);
+      }
       default -> throw ValueCodec.corrupted("row");
     }
   }

@@ -12,15 +12,9 @@ import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockedRows;
 import io.halcyon.sql.table.EntryLayout.KeyPart;
-import io.halcyon.sql.type.Carrier;
-import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
-import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -48,9 +42,7 @@ final class RowSource implements BatchSource {
   private final boolean fetches;
   private final int width;
   private final boolean raw;
-  // By ordinal, where a column is among those that are decoded; -1 for none.
-  private final int[] slots;
-  private final int[] keySlots;
+  private final RowDecoder decoder;
   private final List<CompiledExpression> conditions;
   private boolean candidates;
   private boolean shardsHelp;
@@ -61,7 +53,7 @@ final class RowSource implements BatchSource {
   private boolean atShards;
   private boolean shardsSearch;
   private @Nullable ShardSearch search;
-  // Reads the rows that the search has found.
+  // Reads the rows that shards have named.
   private @Nullable EntrySource found;
   private DoublePredicate goesOn = _ -> true;
   private long examined;
@@ -70,6 +62,8 @@ final class RowSource implements BatchSource {
 
   // Entries whose rows were too large to be read with those before them.
   private EntrySource.@Nullable Page unfetched;
+  // What is left of a page behind a row that was taken by itself.
+  private EntrySource.@Nullable Page undecoded;
 
   RowSource(
       StorageTransaction transaction,
@@ -91,11 +85,7 @@ final class RowSource implements BatchSource {
     if (access.lock() != null) {
       layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
     }
-    this.slots = new int[layout.table().columns().size()];
-    Arrays.setAll(slots, ordinal -> needed.contains(ordinal) ? ordinal : -1);
-    this.keySlots = new int[slots.length];
-    Arrays.fill(keySlots, -1);
-    layout.rows().parts().forEach(part -> keySlots[part.ordinal()] = part.ordinal());
+    this.decoder = new RowDecoder(transaction, layout.rows(), needed, width, context);
     List<CompiledExpression> compiled = new ArrayList<>();
     for (BoundExpression condition : access.conditions()) {
       compiled.add(CompiledExpression.folded(condition, width, context));
@@ -185,15 +175,11 @@ final class RowSource implements BatchSource {
       if (!goesOn.test(examined * StoredTables.entryCost(!fetches))) {
         return null;
       }
-      EntrySource.Page page = unfetched == null ? nextPage() : unfetched;
+      EntrySource.Page page = undecoded == null ? nextFetched() : undecoded;
       if (page == null) {
         return null;
       }
-      Batch rows =
-          checked(
-              fetches ? fetched(page) : decoded(index, page.keys(), page.values(), slots),
-              conditions);
-      examined += page.keys().size();
+      Batch rows = met(page);
       passed += rows.size();
       if (candidates && rows.size() > 0) {
         return rows;
@@ -208,6 +194,28 @@ final class RowSource implements BatchSource {
     }
   }
 
+  /// Returns entries that hold all columns that are needed.
+  private EntrySource.@Nullable Page nextFetched() {
+    EntrySource.Page page = unfetched == null ? nextPage() : unfetched;
+    return page == null || !fetches ? page : fetched(page);
+  }
+
+  /// Returns those of the first rows of a page that meet the conditions. One that needs values
+  /// which are apart is taken by itself.
+  private Batch met(EntrySource.Page page) {
+    int count = 0;
+    while (count < page.keys().size() && !decoder.needsValuesApart(page.values().get(count))) {
+      count++;
+    }
+    examined += Math.max(1, count);
+    undecoded = page.after(Math.max(1, count));
+    if (count == 0) {
+      return decoder.met(page, access.conditions(), conditions);
+    }
+    EntryLayout holder = fetches ? layout.rows() : index;
+    return checked(decoder.decoded(holder, page.first(count)), conditions);
+  }
+
   private EntrySource.@Nullable Page nextPage() {
     KeyRange rest = shardsSearch && search == null ? entries.longRest() : null;
     if (rest != null && passed * SEARCHED_PER_ROW_MIN <= examined) {
@@ -217,16 +225,28 @@ final class RowSource implements BatchSource {
         entries.skip(rest);
       }
     }
-    while (search != null) {
+    while (true) {
       EntrySource.Page page = found == null ? null : found.next();
       if (page != null) {
         return page;
       }
-      List<KeyRange> keys = search.next(LOCKED_MAX);
+      List<KeyRange> keys = named();
+      if (keys.isEmpty()) {
+        found = null;
+        return entries.next();
+      }
       found = new EntrySource(transaction, keys, EntrySource.Manner.ALL, null);
-      search = keys.isEmpty() ? null : search;
     }
-    return entries.next();
+  }
+
+  /// Returns more of the rows that shards have only named.
+  private List<KeyRange> named() {
+    if (search == null) {
+      return shards == null ? List.of() : KeyRange.points(shards.passedOver());
+    }
+    List<KeyRange> keys = search.next(LOCKED_MAX);
+    search = keys.isEmpty() ? null : search;
+    return keys;
   }
 
   private Batch checked(Batch rows, List<CompiledExpression> by) {
@@ -248,9 +268,8 @@ final class RowSource implements BatchSource {
   }
 
   /// Returns the rows that entries belong to.
-  private Batch fetched(EntrySource.Page page) {
-    Batch primary = decoded(index, page.keys(), page.values(), keySlots);
-    List<byte[]> keys = primaryKeys(primary);
+  private EntrySource.Page fetched(EntrySource.Page page) {
+    List<byte[]> keys = primaryKeys(decoder.keyColumns(index, page));
     List<byte[]> values = new ArrayList<>(keys.size());
     for (byte[] value : entries.readFirst(keys, page.lock())) {
       if (value == null) {
@@ -261,56 +280,19 @@ final class RowSource implements BatchSource {
       values.add(value);
     }
     unfetched = page.after(values.size());
-    return decoded(layout.rows(), keys.subList(0, values.size()), values, slots);
+    return new EntrySource.Page(keys.subList(0, values.size()), values, page.lock());
   }
 
   private List<byte[]> primaryKeys(Batch rows) {
     List<byte[]> keys = new ArrayList<>(rows.size());
     for (int row = 0; row < rows.size(); row++) {
-      @Nullable Object[] values = new @Nullable Object[slots.length];
+      @Nullable Object[] values = new @Nullable Object[layout.table().columns().size()];
       for (KeyPart part : layout.rows().parts()) {
         values[part.ordinal()] = rows.columns().get(part.ordinal()).get(row);
       }
       keys.add(layout.rows().key(values, new @Nullable Object[0]));
     }
     return keys;
-  }
-
-  /// Returns rows as wide as the relation; columns that are not decoded are NULL.
-  private Batch decoded(
-      EntryLayout layoutOf, List<byte[]> keys, List<byte[]> values, int[] wanted) {
-    int size = keys.size();
-    VectorBuilder[] builders = new VectorBuilder[wanted.length];
-    for (int ordinal = 0; ordinal < wanted.length; ordinal++) {
-      if (wanted[ordinal] >= 0) {
-        builders[ordinal] = new VectorBuilder(type(ordinal).carrier(), size);
-      }
-    }
-    for (int row = 0; row < size; row++) {
-      layoutOf.read(keys.get(row), values.get(row), wanted, builders, row);
-    }
-    List<Vector> columns = new ArrayList<>(width);
-    for (int ordinal = 0; ordinal < width; ordinal++) {
-      if (ordinal < wanted.length && wanted[ordinal] >= 0) {
-        columns.add(builders[ordinal].build(size));
-      } else if (ordinal == wanted.length && raw && layoutOf.index().primary()) {
-        columns.add(stored(values));
-      } else {
-        Carrier carrier = ordinal < wanted.length ? type(ordinal).carrier() : Carrier.OBJECT;
-        columns.add(Vector.repeat(carrier, null, size));
-      }
-    }
-    return new Batch(size, columns);
-  }
-
-  private SqlType type(int ordinal) {
-    return layout.table().columns().get(ordinal).sqlType();
-  }
-
-  private static Vector stored(List<byte[]> values) {
-    VectorBuilder builder = new VectorBuilder(Types.BYTEA.carrier(), values.size());
-    values.forEach(value -> builder.add(new Bytes(value)));
-    return builder.build();
   }
 
   /// Locks rows. In a transaction of one snapshot a row that has changed since is a conflict, which
@@ -336,7 +318,7 @@ final class RowSource implements BatchSource {
       }
     }
     Batch left = count == rows.size() ? rows : rows.select(kept, count);
-    Batch now = decoded(layout.rows(), keptKeys, values, slots);
+    Batch now = decoder.decoded(layout.rows(), new EntrySource.Page(keptKeys, values, lock));
     return same(left, now) ? left : checked(now, conditions);
   }
 

@@ -4,6 +4,7 @@ import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.GroupStates;
@@ -35,6 +36,7 @@ final class ShardRows {
   private final List<BoundExpression> left;
   private final @Nullable GroupStates groups;
   private final Deque<Batch> ready = new ArrayDeque<>();
+  private final List<byte[]> passedOver = new ArrayList<>();
   private @Nullable ShardScan scan;
 
   private ShardRows(
@@ -154,13 +156,21 @@ final class ShardRows {
         scan = null;
         return null;
       }
+      ByteSource evaluated = FragmentOutput.open(output, passedOver::add);
       if (groups != null) {
-        FragmentOutput.groups(output, groups);
+        FragmentOutput.groups(evaluated, groups);
       } else {
-        ready.addAll(FragmentOutput.rows(fragment, output));
+        ready.addAll(FragmentOutput.rows(fragment, evaluated));
       }
     }
     return ready.isEmpty() ? null : widened(ready.remove());
+  }
+
+  /// Returns, once, the keys of the rows that shards could not look at, as they have values apart.
+  List<byte[]> passedOver() {
+    List<byte[]> keys = List.copyOf(passedOver);
+    passedOver.clear();
+    return keys;
   }
 
   private Batch widened(Batch rows) {

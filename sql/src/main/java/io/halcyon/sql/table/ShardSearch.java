@@ -55,6 +55,7 @@ final class ShardSearch {
     while (keys.size() < count && (found = shards.next()) != null) {
       keys.addAll(keysOf.apply(found));
     }
+    keys.addAll(shards.passedOver());
     keys.sort(Arrays::compareUnsigned);
     return keys.stream().map(key -> new KeyRange(key, null, null)).toList();
   }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +90,8 @@ final class TableWriter {
       for (int row = 0; row < rows.size(); row++) {
         byte[] key = ofIndex.keys().get(row);
         if (key != null) {
-          writes.put(key, ofIndex.entries().layout().value(rows.row(row), null));
+          EntryLayout index = ofIndex.entries().layout();
+          index.apart().write(key, index.value(rows.row(row), null), null, writes);
         }
       }
     }
@@ -154,7 +156,7 @@ final class TableWriter {
     List<Keys> old = keys(before, true);
     List<Keys> now = keys(after, false);
     for (Keys ofIndex : old) {
-      removeMoved(ofIndex, find(now, ofIndex.entries()));
+      removeMoved(ofIndex, find(now, ofIndex.entries()), before);
     }
     requireAbsent(now, after, old);
     for (Keys ofIndex : now) {
@@ -172,55 +174,54 @@ final class TableWriter {
     return null;
   }
 
-  private void removeMoved(Keys old, @Nullable Keys now) {
+  private void removeMoved(Keys old, @Nullable Keys now, Batch before) {
     for (int row = 0; row < old.keys().size(); row++) {
       byte[] key = old.keys().get(row);
       if (key != null && (now == null || !Arrays.equals(key, now.keys().get(row)))) {
-        remove(old.entries(), key);
+        remove(old.entries(), key, before, row);
       }
     }
   }
 
   private void put(Keys now, @Nullable Keys old, Batch before, Batch after) {
     boolean primary = now.entries().layout().index().primary();
-    int rawColumn = before.columns().size() - 1;
     for (int row = 0; row < after.size(); row++) {
       byte[] key = now.keys().get(row);
       if (key == null) {
         continue;
       }
-      Bytes raw = (Bytes) before.columns().get(rawColumn).get(row);
-      byte[] kept = primary && raw != null ? raw.array() : null;
-      byte[] value = now.entries().layout().value(after.row(row), kept);
+      EntryLayout index = now.entries().layout();
+      byte[] stored = primary ? stored(before, row) : null;
+      byte[] value = index.value(after.row(row), stored);
       boolean same = old != null && Arrays.equals(key, old.keys().get(row));
-      boolean unchanged =
-          same
-              && !primary
-              && Arrays.equals(value, now.entries().layout().value(before.row(row), null));
-      // Another row may be after the same new key of a unique index.
-      if (primary || (!same && now.entries().layout().index().unique())) {
+      if (primary) {
+        index.apart().write(key, value, same ? stored : null, writes);
+      } else if (!same && index.index().unique()) {
+        // Another row may be after the same new key.
         writes.put(key, value);
-      } else if (!unchanged) {
+      } else if (!same || !Arrays.equals(value, index.value(before.row(row), null))) {
         writes.derive(key, value);
       }
     }
   }
 
   /// Removes rows.
+  ///
+  /// @param rows with their stored values
   void delete(Batch rows) {
     for (Keys ofIndex : keys(rows, true)) {
-      for (byte[] key : ofIndex.keys()) {
-        if (key != null) {
-          remove(ofIndex.entries(), key);
-        }
-      }
+      removeMoved(ofIndex, null, rows);
     }
     inverted.forEach(index -> index.delete(rows, writes));
   }
 
-  private void remove(Entries index, byte[] key) {
+  private static byte[] stored(Batch rows, int row) {
+    return ((Bytes) Objects.requireNonNull(rows.columns().getLast().get(row))).array();
+  }
+
+  private void remove(Entries index, byte[] key, Batch rows, int row) {
     if (index.layout().index().primary()) {
-      writes.delete(key);
+      index.layout().apart().remove(key, stored(rows, row), writes);
     } else {
       writes.derive(key, null);
     }

@@ -122,6 +122,11 @@ final class InMemoryStorage implements Storage {
   }
 
   @Override
+  public boolean hasValuesApart() {
+    return true;
+  }
+
+  @Override
   public boolean hasInvertedIndexes() {
     return true;
   }
@@ -346,6 +351,11 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
+    public boolean hasValuesApart() {
+      return true;
+    }
+
+    @Override
     public boolean presumeVacant(List<byte[]> keys) {
       return presumed.addAll(keys);
     }
@@ -354,7 +364,7 @@ final class InMemoryStorage implements Storage {
     public boolean patch(byte[] key, byte @Nullable [] patch) {
       byte[] row = now.get(key);
       byte[] patched = row == null || patch == null ? row : RowPatch.apply(row, patch);
-      if (patched == null) {
+      if (patched == null || !RowPatch.isWhole(patched)) {
         patchFailed = true;
       } else if (patch == null) {
         delete(key);

@@ -179,11 +179,12 @@ class PresumptionsTest {
   }
 
   @Test
-  void aRowThatWouldGrowTooLargeIsRefused() {
+  void aRowThatWouldGrowTooLargeForAShardIsReadAfterAll() {
     sql.run(
         "create table large (id int primary key, a text, b text); insert into large values (1)");
     assertThat(requests("update large set a = repeat('x', 600000) where id = 1")).isZero();
-    assertThat(error("update large set b = repeat('x', 600000) where id = 1")).startsWith("54000");
+    assertThat(requests("update large set b = repeat('x', 600000) where id = 1")).isPositive();
+    assertThat(sql.run("select length(a || b) from large")).containsExactly("1200000");
   }
 
   @SeededTest(runs = 3)

@@ -85,4 +85,38 @@ class LargeMessagesIT {
           .containsExactly("6000");
     }
   }
+
+  /// What the writer has left is newer than the snapshot of who has waited for it.
+  @ParameterizedTest
+  @ValueSource(strings = {"id = 1", "n = 1", "length(v) > 0"})
+  void whoHasWaitedForALargeRowGoesOnFromItsNewValues(String condition) throws Exception {
+    try (Connection first = connect();
+        Connection second = connect();
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Jdbc.run(
+          first,
+          "DROP TABLE IF EXISTS wide",
+          "CREATE TABLE wide (id int PRIMARY KEY, n int UNIQUE, v text)",
+          "INSERT INTO wide VALUES (1, 1, repeat('v', 2000000))",
+          "BEGIN ISOLATION LEVEL READ COMMITTED",
+          "UPDATE wide SET v = v || '1'");
+      Future<?> waiting =
+          threads.submit(() -> {
+            Jdbc.run(
+                second,
+                "BEGIN ISOLATION LEVEL READ COMMITTED",
+                "UPDATE wide SET v = v || '2' WHERE " + condition,
+                "COMMIT");
+            return true;
+          });
+      String blocked = "SELECT FROM pg_stat_activity WHERE pg_blocking_pids(pid) <> '{}'";
+      while (Jdbc.rows(first, blocked).isEmpty()) {
+        assertThat(waiting).isNotDone();
+      }
+      Jdbc.run(first, "COMMIT");
+      waiting.get();
+      assertThat(Jdbc.rows(first, "SELECT length(v), right(v, 3) FROM wide"))
+          .containsExactly("2000002|v12");
+    }
+  }
 }

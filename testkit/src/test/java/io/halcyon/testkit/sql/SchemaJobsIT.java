@@ -167,6 +167,21 @@ class SchemaJobsIT {
   }
 
   @Test
+  void largeValuesThatChangeMeanwhileAreInTheTableThatIsWrittenAnew() throws Exception {
+    run(other, "update t set pad = repeat('a', 1200000) where id in (1, 2, 3, 29000)");
+    Future<?> change = halted("alter table t alter v type bigint using v + " + HALTING);
+    run(other, "update t set pad = repeat('b', 1300000) where id in (1, 4)");
+    run(other, "update t set v = 0 where id = 2");
+    run(other, "delete from t where id = 3");
+    goOn();
+    change.get();
+    assertThat(
+            ask(
+                "select string_agg(id || right(pad, 1) || length(pad), ' ' order by id) from t where length(pad) > 100"))
+        .isEqualTo("1b1300000 2a1200000 4b1300000 29000a1200000");
+  }
+
+  @Test
   void writersGoOnWhileATableIsWrittenAnew() throws Exception {
     run(other, "create unique index t_v on t (v)");
     Future<?> change = halted("alter table t alter v type bigint using v * 2 + " + HALTING);

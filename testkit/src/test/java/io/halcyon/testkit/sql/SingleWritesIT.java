@@ -119,14 +119,12 @@ class SingleWritesIT {
   @Test
   void whatIsTooLargeToBeStoredIsRefusedAtOnce() {
     sql.update("CREATE TABLE large (id int PRIMARY KEY, a text, b text)");
+    sql.update("CREATE INDEX ON large (id) INCLUDE (a)");
     sql.update("INSERT INTO large VALUES (1, repeat('x', 600000))");
     for (String statement :
         List.of(
             "INSERT INTO large VALUES (2, repeat('x', 1100000))",
-            "UPDATE large SET b = repeat('x', 600000) WHERE id = 1",
-            "UPDATE large SET b = a",
-            "ALTER TABLE large ALTER b TYPE text USING a",
-            "CREATE TABLE larger AS SELECT a, a AS b FROM large",
+            "UPDATE large SET a = a || a",
             "COMMENT ON TABLE large IS '" + "x".repeat(1_100_000) + "'")) {
       assertThatThrownBy(() -> sql.update(statement))
           .isInstanceOfSatisfying(

@@ -441,7 +441,7 @@ public final class Coordinator {
                 + config.writesMax()
                 + " keys and "
                 + config.writeBytesMax()
-                + " bytes; split it, or raise the bounds",
+                + " bytes; split it, or raise router.transactions.writes-max and write-bytes-max",
             null));
   }
 

@@ -8,4 +8,9 @@ public interface Patcher {
   /// Returns what a patch makes of a value; null if that is too large, or they do not go together.
   /// Changes nothing.
   @Nullable Value patched(Value stored, Value patch);
+
+  /// Returns whether a value may be removed by one who has not seen it.
+  default boolean goesAlone(Value stored) {
+    return true;
+  }
 }

@@ -40,7 +40,7 @@ record WholeWrites(List<Write> writes, Response.@Nullable WriteConflict unmet) {
     }
     Value patch = write.value();
     if (stored == null || patch == null) {
-      return stored == null ? null : write;
+      return stored != null && patcher.goesAlone(stored) ? write : null;
     }
     Value patched = patcher.patched(stored, patch);
     return patched == null ? null : new Write(write.key(), patched, write.basis());
