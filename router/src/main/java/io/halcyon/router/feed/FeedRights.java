@@ -7,6 +7,8 @@ import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.engine.FedSchema;
 import io.halcyon.sql.engine.StoredEngine;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.KeyRights;
 import io.halcyon.sql.role.KeyUse;
@@ -39,6 +41,12 @@ record FeedRights(Access access, StoredEngine engine, Caller caller) {
             () -> {
               authority.require(Privilege.CONNECT, catalog.databaseOf(catalog.table(table.id())));
               authority.requireOn(Privilege.SELECT, table.id());
+              if (authority.isUnderPoliciesOf(catalog.table(table.id()))) {
+                throw new SqlError(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "a feed would tell of rows that the policies of table \"%s\" hide: it needs BYPASSRLS"
+                        .formatted(table.name()));
+              }
             });
       }
     }

@@ -5,7 +5,9 @@ import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,9 @@ final class BindContext {
   final Coercion coercion;
   final OperatorBinder operators;
   final TypeBinder types;
-  final Expansion expansion = new Expansion();
+  final Expansion expansion;
+  // The tables within whose policies this is.
+  final Set<Long> policed;
   final @Nullable Function<RelationDescriptor, Target> targets;
   // The changes within WITH that were bound so far.
   final List<BoundQuery.Changed> changed = new ArrayList<>();
@@ -40,10 +44,22 @@ final class BindContext {
       List<SqlType> declared,
       boolean fixed,
       @Nullable Function<RelationDescriptor, Target> targets) {
+    this(catalog, session, new ParameterTypes(declared, fixed), targets, new Expansion(), Set.of());
+  }
+
+  private BindContext(
+      Catalog catalog,
+      SessionContext session,
+      ParameterTypes parameters,
+      @Nullable Function<RelationDescriptor, Target> targets,
+      Expansion expansion,
+      Set<Long> policed) {
+    this.expansion = expansion;
+    this.policed = policed;
     this.targets = targets;
     this.catalog = catalog;
     this.session = session;
-    this.parameters = new ParameterTypes(declared, fixed);
+    this.parameters = parameters;
     this.coercion = new Coercion(session, parameters);
     this.operators = new OperatorBinder(catalog, coercion);
     this.types = new TypeBinder(catalog);
@@ -61,5 +77,19 @@ final class BindContext {
     return argument != null
         ? argument
         : new BoundExpression.Parameter(at, parameters.of(number, at), -1, number);
+  }
+
+  /// Returns that of a condition of a table's policy, which means the same whatever the reader's
+  /// settings are.
+  BindContext ofPolicy(Catalog names, long table) {
+    Set<Long> within = new HashSet<>(policed);
+    within.add(table);
+    return new BindContext(
+        names,
+        SessionContext.FOR_TEXTS.with(session.services()),
+        new ParameterTypes(List.of(), true),
+        null,
+        expansion,
+        within);
   }
 }

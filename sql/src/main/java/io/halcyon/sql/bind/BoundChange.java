@@ -16,9 +16,10 @@ public sealed interface BoundChange {
 
   Returning returning();
 
-  /// Returns what it sets and returns, for each row of its source; of a `MERGE`, nothing.
+  /// Returns what it sets, checks and returns, for each row; of a `MERGE`, only what it checks.
   default List<BoundExpression> computed() {
     List<@Nullable BoundExpression> all = new ArrayList<>(returning().expressions());
+    all.addAll(target().checks().conditions());
     switch (this) {
       case Insert insert -> {
         all.addAll(insert.values());
@@ -39,6 +40,9 @@ public sealed interface BoundChange {
     return present;
   }
 
+  /// Returns whether it looks at the columns of its table's rows, which is to read them.
+  boolean reads();
+
   /// The table that is changed.
   ///
   /// @param relation as queries see it
@@ -47,11 +51,17 @@ public sealed interface BoundChange {
   /// @param defaults what each column is given where nothing else is, over no columns; of generated
   ///   columns, over those of the table; null for NULL
   /// @param kinds of its columns
+  /// @param checks what its policies demand of this statement
   record Target(
       RelationDescriptor relation,
       RelationDescriptor stored,
       List<@Nullable BoundExpression> defaults,
-      List<Kind> kinds) {
+      List<Kind> kinds,
+      RowChecks checks) {
+    Target checking(RowChecks others) {
+      return new Target(relation, stored, defaults, kinds, others);
+    }
+
     /// Who decides a column's value.
     public enum Kind {
       /// The statement, or else its default.
@@ -81,7 +91,8 @@ public sealed interface BoundChange {
       BoundQuery source,
       List<@Nullable BoundExpression> values,
       @Nullable Conflict conflict,
-      Returning returning)
+      Returning returning,
+      boolean reads)
       implements BoundChange {}
 
   /// `ON CONFLICT`.
@@ -113,7 +124,8 @@ public sealed interface BoundChange {
       Target target,
       BoundQuery source,
       SortedMap<Integer, BoundExpression> assignments,
-      Returning returning)
+      Returning returning,
+      boolean reads)
       implements BoundChange {}
 
   /// `MERGE`.
@@ -125,6 +137,11 @@ public sealed interface BoundChange {
     @Override
     public Returning returning() {
       return Returning.NONE;
+    }
+
+    @Override
+    public boolean reads() {
+      return true;
     }
 
     /// `WHEN … THEN …`: of the clauses that are for a row the first counts.
@@ -156,5 +173,6 @@ public sealed interface BoundChange {
   /// `DELETE`.
   ///
   /// @param source its first columns are those of `target.stored`
-  record Delete(Target target, BoundQuery source, Returning returning) implements BoundChange {}
+  record Delete(Target target, BoundQuery source, Returning returning, boolean reads)
+      implements BoundChange {}
 }

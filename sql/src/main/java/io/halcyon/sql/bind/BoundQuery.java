@@ -203,6 +203,15 @@ public sealed interface BoundQuery {
     }
   }
 
+  /// All rows of its input, which may have left out some that the reader is not to know of: nothing
+  /// from above may be evaluated within if it could tell of them (docs/adr/0080).
+  record Barrier(BoundQuery input) implements BoundQuery {
+    @Override
+    public List<OutputColumn> columns() {
+      return input.columns();
+    }
+  }
+
   /// Expressions over each row.
   record Project(BoundQuery input, List<OutputColumn> columns, List<BoundExpression> expressions)
       implements BoundQuery {}

@@ -23,6 +23,18 @@ public interface Catalog {
     return relation(name);
   }
 
+  /// Returns whether a view keeps its readers' conditions from the rows that it leaves out.
+  default boolean isBarrier(long view) {
+    return false;
+  }
+
+  /// Returns the policies that decide which rows of a table there are; null if there are all.
+  ///
+  /// @param view whose query names the table; 0 if the statement does
+  default @Nullable Policies policies(RelationDescriptor table, long view) {
+    return null;
+  }
+
   /// Returns a type, or null.
   @Nullable SqlType type(List<String> name);
 

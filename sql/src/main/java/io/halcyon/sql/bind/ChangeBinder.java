@@ -10,12 +10,14 @@ import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundChange.Returning;
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,39 +109,73 @@ public final class ChangeBinder {
   }
 
   private BoundChange update(DataStatement.Update update) {
-    Target target = target(update.table().name());
-    Scope scope = new Scope(null);
-    BoundQuery source = source(target, update.table(), update.from(), update.where(), scope);
+    Source source = new Source(update.table(), update.from(), update.where(), Command.UPDATE);
     SortedMap<Integer, BoundExpression> assignments =
-        assignments(update.assignments(), target, scope, 0);
+        assignments(update.assignments(), source.target, source.scope, 0);
+    Returning returning = returning(update.returning(), source.scope);
+    boolean reads = source.isRead(returning, assignments.values());
     return new BoundChange.Update(
-        target, source, assignments, returning(update.returning(), scope));
+        source.policies.updating(source.target, reads),
+        source.rows(reads),
+        assignments,
+        returning,
+        reads);
   }
 
   private BoundChange delete(DataStatement.Delete delete) {
-    Target target = target(delete.table().name());
-    Scope scope = new Scope(null);
-    BoundQuery source = source(target, delete.table(), delete.using(), delete.where(), scope);
-    return new BoundChange.Delete(target, source, returning(delete.returning(), scope));
+    Source source = new Source(delete.table(), delete.using(), delete.where(), Command.DELETE);
+    Returning returning = returning(delete.returning(), source.scope);
+    boolean reads = source.isRead(returning, List.of());
+    return new BoundChange.Delete(source.target, source.rows(reads), returning, reads);
   }
 
-  private BoundQuery source(
-      Target target,
-      TableRef.Relation table,
-      List<TableRef> from,
-      @Nullable Expression where,
-      Scope scope) {
-    List<OutputColumn> columns = target.stored().outputs();
-    add(scope, target.stored(), table.alias(), columns);
-    BoundQuery source = new BoundQuery.Scan(target.stored(), columns, RowLock.CHANGE);
-    if (!from.isEmpty()) {
-      source = new FromBinder(context, queries, scope, List.of()).bind(source, from);
+  /// The rows that an `UPDATE` or `DELETE` is about. Which policies decide on them is known only
+  /// when the rest of it has been bound.
+  private final class Source {
+    final Scope scope = new Scope(null);
+    final Target target;
+    final PolicyBinder policies;
+    private final Command command;
+    private final @Nullable BoundQuery joined;
+    private final @Nullable BoundExpression condition;
+
+    Source(
+        TableRef.Relation table, List<TableRef> from, @Nullable Expression where, Command command) {
+      this.command = command;
+      target = target(table.name());
+      policies = policies(target);
+      add(scope, target.stored(), table.alias(), target.stored().outputs());
+      joined =
+          from.isEmpty()
+              ? null
+              : new FromBinder(context, queries, scope, List.of()).bind(own(true), from);
+      condition = where == null ? null : expressions(scope, Clause.WHERE).condition(where, "WHERE");
     }
-    if (where == null) {
-      return source;
+
+    private BoundQuery own(boolean reads) {
+      RelationDescriptor table = target.stored();
+      return policies.rows(
+          new BoundQuery.Scan(table, table.outputs(), RowLock.CHANGE), command, reads);
     }
-    BoundExpression condition = expressions(scope, Clause.WHERE).condition(where, "WHERE");
-    return new BoundQuery.Filter(source, ConditionOrder.cheapFirst(condition));
+
+    boolean isRead(Returning returning, Collection<BoundExpression> assigned) {
+      int width = target.stored().columns().size();
+      return joined != null
+          || (condition != null && PolicyBinder.lookAt(List.of(condition), width))
+          || PolicyBinder.lookAt(assigned, width)
+          || PolicyBinder.lookAt(returning.expressions(), width);
+    }
+
+    BoundQuery rows(boolean reads) {
+      BoundQuery all = joined == null ? own(reads) : joined;
+      return condition == null
+          ? all
+          : new BoundQuery.Filter(all, ConditionOrder.cheapFirst(condition));
+    }
+  }
+
+  PolicyBinder policies(Target target) {
+    return new PolicyBinder(context, target.relation());
   }
 
   static void add(

@@ -21,6 +21,7 @@ enum Clause {
   MERGE_WHEN("MERGE WHEN conditions"),
   RETURNING("RETURNING"),
   TRANSFORM("transform expressions"),
+  POLICY("policy expressions"),
   CALL("CALL arguments"),
   FROM("FROM clause of their own query level"),
   FROM_FUNCTION("functions in FROM");
@@ -58,6 +59,7 @@ enum Clause {
           MERGE_WHEN,
           RETURNING,
           TRANSFORM,
+          POLICY,
           CALL,
           FROM,
           FROM_FUNCTION ->

@@ -246,7 +246,9 @@ final class FromBinder {
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
     return switch (found.kind()) {
-      case TABLE, VIRTUAL -> new BoundQuery.Scan(found, named, lock(known));
+      case TABLE ->
+          new PolicyBinder(context, found).read(new BoundQuery.Scan(found, named, lock(known)));
+      case VIRTUAL -> new BoundQuery.Scan(found, named, lock(known));
       case MATERIALIZED, UNPOPULATED, SEQUENCE -> {
         if (lock(known) != null) {
           throw new SqlError(

@@ -26,6 +26,7 @@ final class FunctionalDependence {
   private static boolean holds(BoundQuery query, List<Integer> grouped, int index, int offset) {
     return switch (query) {
       case Filter filter -> holds(filter.input(), grouped, index, offset);
+      case BoundQuery.Barrier(Filter(Scan scan, _)) -> holds(scan, grouped, index, offset);
       case Join join -> {
         int right = offset + join.left().columns().size();
         yield index < right

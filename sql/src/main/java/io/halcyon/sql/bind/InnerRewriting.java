@@ -157,6 +157,7 @@ final class InnerRewriting {
                   .toList(),
               columns);
       case BoundQuery.Distinct(var input) -> new BoundQuery.Distinct(query(input, levels));
+      case BoundQuery.Barrier(var input) -> new BoundQuery.Barrier(query(input, levels));
       case BoundQuery.DistinctOn(var input, var keys) ->
           new BoundQuery.DistinctOn(query(input, levels), keys);
       case BoundQuery.Limit(var input, var count, var offset) ->

@@ -39,13 +39,20 @@ final class InsertBinder {
           insert.columns().get(source.columns().size()).at());
     }
     List<@Nullable BoundExpression> values = values(insert, target, ordinals, source);
-    Scope scope = scope(insert, target);
+    BoundChange.Conflict conflict =
+        insert.onConflict() == null ? null : conflict(insert, insert.onConflict(), target);
+    BoundChange.Returning returning = changes.returning(insert.returning(), scope(insert, target));
+    boolean reads =
+        (conflict != null && (!conflict.elements().isEmpty() || conflict.constraint() != null))
+            || PolicyBinder.lookAt(returning.expressions(), target.stored().columns().size());
+    boolean updates = conflict != null && conflict.update() != null;
     return new BoundChange.Insert(
-        target,
+        changes.policies(target).inserting(target, updates, reads),
         source,
         values,
-        insert.onConflict() == null ? null : conflict(insert, insert.onConflict(), target),
-        changes.returning(insert.returning(), scope));
+        conflict,
+        returning,
+        reads);
   }
 
   private static Scope scope(DataStatement.Insert insert, Target target) {

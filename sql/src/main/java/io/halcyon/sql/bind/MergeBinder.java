@@ -67,18 +67,24 @@ final class MergeBinder {
         merge.whens().stream()
             .anyMatch(
                 when -> when.matched() && !(when.action() instanceof DataStatement.MergeNothing));
+    PolicyBinder policies = changes.policies(target);
     BoundQuery joined =
         BoundQuery.Join.of(
             inserts ? BoundQuery.Join.Kind.LEFT : BoundQuery.Join.Kind.INNER,
             source,
-            new BoundQuery.Scan(target.stored(), columns, changesMatched ? RowLock.CHANGE : null),
+            policies.rows(
+                new BoundQuery.Scan(
+                    target.stored(), columns, changesMatched ? RowLock.CHANGE : null),
+                Policies.Command.SELECT,
+                false),
             on,
             false);
     List<Merge.When> whens = new ArrayList<>();
     for (DataStatement.MergeWhen when : merge.whens()) {
       whens.add(when(when, target, when.matched() ? both : sourceScope));
     }
-    return new Merge(target, joined, source.columns().size(), List.copyOf(whens));
+    return new Merge(
+        policies.merging(target, whens), joined, source.columns().size(), List.copyOf(whens));
   }
 
   private static void requireReachable(DataStatement.Merge merge) {

@@ -167,7 +167,8 @@ public final class QueryBinder {
           new BoundExpression.Column(
               definition.at(), column.type(), column.modifier(), 0, i, "", column.name()));
     }
-    return new BoundQuery.Project(bound, columns, expressions);
+    BoundQuery rows = context.catalog.isBarrier(id) ? new BoundQuery.Barrier(bound) : bound;
+    return new BoundQuery.Project(rows, columns, expressions);
   }
 
   /// Puts `ORDER BY` and `LIMIT` on rows whose columns alone may be named.

@@ -21,6 +21,7 @@ final class QueryParts {
       case BoundQuery.Recursion recursion -> both(recursion.start(), recursion.step());
       case BoundQuery.CommonTable table -> one(table.definition().query());
       case BoundQuery.Filter step -> one(step.input());
+      case BoundQuery.Barrier step -> one(step.input());
       case BoundQuery.Project step -> one(step.input());
       case BoundQuery.Group step -> one(step.input());
       case BoundQuery.GroupingSets step -> one(step.input());
@@ -83,6 +84,7 @@ final class QueryParts {
           BoundQuery.Recursion _,
           BoundQuery.Changed _,
           BoundQuery.Working _,
+          BoundQuery.Barrier _,
           BoundQuery.Distinct _,
           BoundQuery.DistinctOn _ ->
           List.of();

@@ -54,6 +54,18 @@ public final class RowExpressions {
         new BindContext(catalog, session, List.of(), true), scope, Clause.TRANSFORM);
   }
 
+  /// Returns the binder of the conditions of a table's policies.
+  public static RowExpressions ofPolicy(
+      Catalog catalog, SessionContext session, RelationDescriptor table) {
+    return ofPolicy(new BindContext(catalog, session, List.of(), true), table);
+  }
+
+  static RowExpressions ofPolicy(BindContext context, RelationDescriptor table) {
+    Scope scope = new Scope(null);
+    scope.addTable(table.name(), table.schema(), table.outputs(), table.id());
+    return new RowExpressions(context, scope, Clause.POLICY);
+  }
+
   /// Returns the binder of the conditions of a table's triggers: its input is all columns of the
   /// `old` row, then those of the `new` one.
   public RowExpressions ofTriggers(RelationDescriptor relation) {
@@ -79,7 +91,12 @@ public final class RowExpressions {
 
   /// Binds a condition.
   public BoundExpression condition(Expression expression) {
-    return new ExpressionBinder(context, scope, clause, queries).condition(expression, "CHECK");
+    return condition(expression, "CHECK");
+  }
+
+  /// @param construct what messages call it
+  public BoundExpression condition(Expression expression, String construct) {
+    return new ExpressionBinder(context, scope, clause, queries).condition(expression, construct);
   }
 
   /// Binds the conditions of the domain that a type is declared as, if it is: over rows that are

@@ -155,6 +155,7 @@ final class WithBinder {
       case BoundQuery.Windows step -> reads(step.input(), working);
       case BoundQuery.Sort step -> reads(step.input(), working);
       case BoundQuery.Distinct step -> reads(step.input(), working);
+      case BoundQuery.Barrier step -> reads(step.input(), working);
       case BoundQuery.DistinctOn step -> reads(step.input(), working);
       case BoundQuery.Limit step -> reads(step.input(), working);
       case BoundQuery.SingleRow _,

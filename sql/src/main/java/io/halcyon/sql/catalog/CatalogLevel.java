@@ -10,6 +10,11 @@ import java.util.List;
 /// What routers of an earlier level of compatibility could not read of a catalog, or would lose
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
+  /// The newest level that has brought anything to descriptors.
+  static final int NEWEST = 6;
+
+  private static final int INVERTED = 4;
+
   private CatalogLevel() {}
 
   /// Returns whether the cluster works at the level of databases. A router may find that in the
@@ -33,11 +38,14 @@ public final class CatalogLevel {
   /// @throws SqlError 55000
   public static void require(
       Storage storage, CatalogSnapshot before, Collection<Descriptor> objects) {
-    if (!storage.hasInvertedIndexes()
-        && Lists.any(objects, CatalogLevel::needsInvertedIndexes)
-        && !Lists.any(before.whole().all(), CatalogLevel::needsInvertedIndexes)) {
+    int known = storage.hasValuesApart() ? NEWEST : storage.hasInvertedIndexes() ? INVERTED : 0;
+    if (highest(objects) > known && highest(objects) > highest(before.whole().all())) {
       throw tooLow();
     }
+  }
+
+  private static int highest(Collection<Descriptor> objects) {
+    return objects.stream().mapToInt(CatalogLevel::of).max().orElse(0);
   }
 
   private static SqlError tooLow() {
@@ -57,11 +65,18 @@ public final class CatalogLevel {
                     || role.privileges().containsKey(DatabaseDescriptor.FIRST_ID));
   }
 
-  /// Returns whether an object needs the level of inverted indexes.
-  static boolean needsInvertedIndexes(Descriptor object) {
-    return (object instanceof TableDescriptor table
-            && Lists.any(table.indexes(), IndexDescriptor::inverted))
-        || (object instanceof FunctionDescriptor function
-            && (function.procedure() || function.definer() || function.restricted()));
+  /// Returns the level that an object is stored with a mark of; 0 if it needs none.
+  static int of(Descriptor object) {
+    return switch (object) {
+      case TableDescriptor table when !table.security().equals(RowSecurity.NONE) -> NEWEST;
+      case ViewDescriptor view when !view.options().isEmpty() -> NEWEST;
+      case RoleDescriptor role when role.is(RoleDescriptor.Attribute.BYPASS_ROW_SECURITY) -> NEWEST;
+      case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::inverted) ->
+          INVERTED;
+      case FunctionDescriptor function
+          when function.procedure() || function.definer() || function.restricted() ->
+          INVERTED;
+      default -> 0;
+    };
   }
 }

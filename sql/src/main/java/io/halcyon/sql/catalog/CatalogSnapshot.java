@@ -338,6 +338,17 @@ public final class CatalogSnapshot {
     throw new IllegalArgumentException("no table " + id);
   }
 
+  /// Returns the tables that have policies, or have row-level security without any.
+  public List<TableDescriptor> secured() {
+    List<TableDescriptor> secured = new ArrayList<>();
+    for (Descriptor other : all()) {
+      if (other instanceof TableDescriptor table && !table.security().equals(RowSecurity.NONE)) {
+        secured.add(table);
+      }
+    }
+    return secured;
+  }
+
   /// Returns the sequences that belong to columns of a table.
   public List<SequenceDescriptor> sequencesOf(int table) {
     List<SequenceDescriptor> owned = new ArrayList<>();

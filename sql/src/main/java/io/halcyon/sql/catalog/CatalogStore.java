@@ -41,7 +41,6 @@ public final class CatalogStore {
   /// restores a backup.
   private static final String NEEDS_LEVEL = "needs_level_";
 
-  private static final int NEWEST_LEVEL = 4;
   private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
 
   private CatalogStore() {}
@@ -180,8 +179,9 @@ public final class CatalogStore {
   public static byte[] format(Descriptor descriptor) {
     try {
       ObjectWriter writer = JSON.writerFor(Descriptor.class);
-      return CatalogLevel.needsInvertedIndexes(descriptor)
-          ? (NEEDS_LEVEL + NEWEST_LEVEL + " " + writer.writeValueAsString(descriptor))
+      int level = CatalogLevel.of(descriptor);
+      return level > 0
+          ? (NEEDS_LEVEL + level + " " + writer.writeValueAsString(descriptor))
               .getBytes(StandardCharsets.UTF_8)
           : writer.writeValueAsBytes(descriptor);
     } catch (JsonProcessingException e) {
@@ -196,7 +196,7 @@ public final class CatalogStore {
     Matcher mark =
         MARK.matcher(new String(stored, 0, Math.min(stored.length, 32), StandardCharsets.US_ASCII));
     int from = mark.lookingAt() ? mark.end() : 0;
-    if (from > 0 && Integer.parseInt(mark.group(1)) > NEWEST_LEVEL) {
+    if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogLevel.NEWEST) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "an object of the catalog needs level %s of compatibility: install a newer release"

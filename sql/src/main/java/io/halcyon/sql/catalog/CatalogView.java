@@ -55,6 +55,12 @@ public final class CatalogView implements Catalog {
     return inside((Relation) Objects.requireNonNull(snapshot.find((int) view))).relation(name);
   }
 
+  @Override
+  public boolean isBarrier(long view) {
+    return snapshot.find((int) view) instanceof ViewDescriptor found
+        && found.has(ViewDescriptor.BARRIER);
+  }
+
   /// Returns the stored relation that a view has by a name.
   private @Nullable RelationDescriptor used(Relation view, List<String> name) {
     Relation.Found found = view.names().get(Relation.written(name));

@@ -111,6 +111,10 @@ public final class Dependencies {
     }
     if (object instanceof TableDescriptor table) {
       table.triggers().forEach(trigger -> ids.add(trigger.function()));
+      for (Policy policy : table.security().policies()) {
+        ids.addAll(policy.roles());
+        policy.conditions().forEach(each -> ids.addAll(each.asView(table, catalog).uses()));
+      }
     }
     int database = catalog.databaseOf(object);
     for (FunctionDescriptor function : functions) {
@@ -148,6 +152,9 @@ public final class Dependencies {
       table.columns().forEach(column -> texts.add(column.defaultText()));
       table.checks().forEach(check -> texts.add(check.condition()));
       table.triggers().forEach(trigger -> texts.add(trigger.condition()));
+      for (Policy policy : table.security().policies()) {
+        policy.conditions().forEach(condition -> texts.add(condition.text()));
+      }
       for (IndexDescriptor index : table.indexes()) {
         texts.add(index.predicate());
         index.parts().forEach(part -> texts.add(part.expression()));

@@ -98,7 +98,8 @@ public record RoleDescriptor(
     SUPERUSER,
     LOGIN,
     CREATE_ROLE,
-    CREATE_DATABASE
+    CREATE_DATABASE,
+    BYPASS_ROW_SECURITY
   }
 
   /// What a role may do with an object, in PostgreSQL's order.

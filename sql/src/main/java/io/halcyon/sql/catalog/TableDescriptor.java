@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -38,13 +39,16 @@ public record TableDescriptor(
     int nextIndex,
     @Nullable String comment,
     @Nullable Materialized materialized,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers)
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
+    @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = RowSecurity.Unsaid.class)
+        RowSecurity security)
     implements Descriptor, Relation {
   public TableDescriptor {
     columns = List.copyOf(columns);
     indexes = List.copyOf(indexes);
     checks = List.copyOf(checks);
     foreignKeys = List.copyOf(foreignKeys);
+    security = Objects.requireNonNullElse(security, RowSecurity.NONE);
     triggers =
         triggers == null
             ? List.of()
@@ -69,7 +73,8 @@ public record TableDescriptor(
         IndexDescriptor.PRIMARY + 1,
         null,
         null,
-        List.of());
+        List.of(),
+        RowSecurity.NONE);
   }
 
   @Override
@@ -231,6 +236,12 @@ public record TableDescriptor(
     return draft.done();
   }
 
+  public TableDescriptor secured(RowSecurity newSecurity) {
+    Draft draft = new Draft(this);
+    draft.security = newSecurity;
+    return draft.done();
+  }
+
   public TableDescriptor withChecks(List<CheckDescriptor> newChecks) {
     Draft draft = new Draft(this);
     draft.checks = newChecks;
@@ -301,6 +312,7 @@ public record TableDescriptor(
     private @Nullable String comment;
     private @Nullable Materialized materialized;
     private List<TriggerDescriptor> triggers;
+    private RowSecurity security;
 
     Draft(TableDescriptor from) {
       id = from.id;
@@ -317,6 +329,7 @@ public record TableDescriptor(
       comment = from.comment;
       materialized = from.materialized;
       triggers = from.triggers;
+      security = from.security;
     }
 
     TableDescriptor done() {
@@ -334,7 +347,8 @@ public record TableDescriptor(
           nextIndex,
           comment,
           materialized,
-          triggers);
+          triggers,
+          security);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param query its definition, as text
 /// @param uses which relations it reads, by id
 /// @param names the same by what the text calls them, whatever they are called by now
+/// @param options {@link #BARRIER} and {@link #INVOKER}, as far as anything was said of them
 public record ViewDescriptor(
     int id,
     int schema,
@@ -23,15 +25,32 @@ public record ViewDescriptor(
     String query,
     List<Integer> uses,
     Map<String, Relation.Found> names,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Boolean> options,
     @Nullable String comment)
     implements Descriptor, Relation {
+  /// No condition of its reader's gets to see the rows that it leaves out.
+  public static final String BARRIER = "security_barrier";
+
+  /// It reads with the rights and policies of its reader, not of its owner.
+  public static final String INVOKER = "security_invoker";
+
   public ViewDescriptor {
     // Absent in what earlier versions have stored.
     names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
+    options = Map.copyOf(Objects.requireNonNullElse(options, Map.of()));
+  }
+
+  public boolean has(String option) {
+    return options.getOrDefault(option, false);
+  }
+
+  public ViewDescriptor with(Map<String, Boolean> others) {
+    return new ViewDescriptor(
+        id, schema, name, columns, types, modifiers, query, uses, names, others, comment);
   }
 
   ViewDescriptor naming(Map<String, Relation.Found> others) {
     return new ViewDescriptor(
-        id, schema, name, columns, types, modifiers, query, uses, others, comment);
+        id, schema, name, columns, types, modifiers, query, uses, others, options, comment);
   }
 }

@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
@@ -176,5 +177,12 @@ abstract class CatalogServices implements SessionServices {
   @Override
   public @Nullable String triggerDefinition(long oid, boolean brief) {
     return PgTriggers.definition(oid, brief, view());
+  }
+
+  @Override
+  public boolean underPolicies(long table, SessionContext session) {
+    CatalogSnapshot now = view().snapshot();
+    return now.find((int) table) instanceof TableDescriptor found
+        && Authority.of(now, session).isUnderPoliciesOf(found);
   }
 }

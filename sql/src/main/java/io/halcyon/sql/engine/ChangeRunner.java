@@ -4,6 +4,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.OwnRows;
+import io.halcyon.sql.bind.RowChecks;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -91,10 +92,11 @@ final class ChangeRunner {
     for (BoundExpression value : insert.values()) {
       values.add(value == null ? null : compiled(value, sourceWidth));
     }
+    RowChecks checks = insert.target().checks();
     Upsert upsert =
         insert.conflict() == null
             ? null
-            : new Upsert(transaction, layout, insert.conflict(), context);
+            : new Upsert(transaction, layout, insert.conflict(), checks, context);
     triggers().statement(table, Event.INSERT, Set.of());
     if (upsert != null) {
       upsert.begin();
@@ -104,7 +106,8 @@ final class ChangeRunner {
     for (Batch source : gatherOrLoad(insert, whole)) {
       Batch rows = rows(layout, values, source);
       if (upsert == null) {
-        done(insert, withRaw(triggers().insert(table, rows)));
+        PolicyChecks admission = new PolicyChecks(checks.inserted(), context);
+        done(insert, withRaw(triggers().insert(table, rows, admission)));
       } else {
         upsert.insert(rows, changed -> done(insert, withRaw(changed)));
       }
@@ -158,6 +161,7 @@ final class ChangeRunner {
     TableDescriptor table = layout(insert).table();
     boolean plain =
         insert.conflict() == null
+            && insert.target().checks().inserted().isEmpty()
             && !insert.returning().given()
             && !transaction.changes().ofParts()
             && !OwnRows.areSourceOf(insert)
@@ -200,6 +204,7 @@ final class ChangeRunner {
     int sourceWidth = update.source().columns().size();
     Set<Bytes> seen = new HashSet<>();
     Set<Integer> assigned = update.assignments().keySet();
+    PolicyChecks admission = new PolicyChecks(update.target().checks().updated(), context);
     triggers().statement(table, Event.UPDATE, assigned);
     for (Batch all : executor.all(update.source(), context)) {
       Batch source = firstOfEach(table, all, sourceWidth > width + 1, seen);
@@ -213,7 +218,7 @@ final class ChangeRunner {
       }
       Batch before = new Batch(source.size(), source.columns().subList(0, width + 1));
       Triggers.Done changed =
-          triggers().update(table, before, new Batch(source.size(), columns), assigned);
+          triggers().update(table, before, new Batch(source.size(), columns), assigned, admission);
       Batch beside = new Batch(source.size(), source.columns().subList(width, sourceWidth));
       done(update, Batches.beside(changed.rows(), changed.of(beside)));
     }

@@ -113,7 +113,8 @@ record InsertSeries(
             new BoundQuery.Rows(one.columns(), rows),
             insert.values(),
             insert.conflict(),
-            insert.returning());
+            insert.returning(),
+            insert.reads());
     return statement.meaning(new PreparedStatement.OfChange(all, List.of()));
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.RowChecks;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -175,6 +176,7 @@ final class MergeRunner {
   }
 
   private void act(When when, Batch rows) {
+    RowChecks checks = merge.target().checks();
     switch (when.action()) {
       case BoundChange.Merge.Nothing _ -> {}
       case BoundChange.Merge.Add _ -> {
@@ -186,12 +188,16 @@ final class MergeRunner {
                   ? Vector.repeat(table().columns().get(i).sqlType().carrier(), null, rows.size())
                   : value.evaluate(rows, context));
         }
-        count += triggers().insert(table(), new Batch(rows.size(), columns)).size();
+        PolicyChecks admission = new PolicyChecks(checks.inserted(), context);
+        count += triggers().insert(table(), new Batch(rows.size(), columns), admission).size();
       }
-      case BoundChange.Merge.Remove _ ->
-          count += triggers().delete(table(), requireFirst(own(rows))).rows().size();
+      case BoundChange.Merge.Remove _ -> {
+        new PolicyChecks(checks.deleting(), context).accept(own(rows));
+        count += triggers().delete(table(), requireFirst(own(rows))).rows().size();
+      }
       case BoundChange.Merge.Replace(var set) -> {
         Batch before = requireFirst(own(rows));
+        new PolicyChecks(checks.updating(), context).accept(before);
         List<Vector> columns =
             new ArrayList<>(before.columns().subList(0, table().columns().size()));
         for (int i = 0; i < columns.size(); i++) {
@@ -202,7 +208,12 @@ final class MergeRunner {
         }
         count +=
             triggers()
-                .update(table(), before, new Batch(rows.size(), columns), set.keySet())
+                .update(
+                    table(),
+                    before,
+                    new Batch(rows.size(), columns),
+                    set.keySet(),
+                    new PolicyChecks(checks.updated(), context))
                 .rows()
                 .size();
       }

@@ -31,6 +31,7 @@ final class Origins {
       case BoundQuery.Sort sort -> origin(sort.input(), index, catalog);
       case BoundQuery.Limit limit -> origin(limit.input(), index, catalog);
       case BoundQuery.Distinct distinct -> origin(distinct.input(), index, catalog);
+      case BoundQuery.Barrier barrier -> origin(barrier.input(), index, catalog);
       case BoundQuery.Project project ->
           origin(project.input(), project.expressions().get(index), catalog);
       case BoundQuery.Group group when index < group.keys().size() ->

@@ -98,7 +98,9 @@ final class Preparation {
             guard.tables());
       }
       case TableStatement.CreateTableAs as when as.source() instanceof Query query -> {
-        QueryBinder.Bound bound = QueryBinder.prepare(query, guard, targets, context, declared);
+        QueryBinder.Bound bound =
+            QueryBinder.prepare(
+                query, as.withData() ? guard : guard.withoutPolicies(), targets, context, declared);
         guard.require(bound.changes());
         if (as.materializedView() && !bound.parameters().isEmpty()) {
           throw new SqlError(
@@ -132,7 +134,9 @@ final class Preparation {
           RoleStatement _,
           RoutineStatement.CreateFunction _,
           RoutineStatement.AlterFunction _,
-          RoutineStatement.CreateTrigger _ ->
+          RoutineStatement.CreateTrigger _,
+          RoutineStatement.CreatePolicy _,
+          RoutineStatement.AlterPolicy _ ->
           PreparedStatement.ofSchema(statement, declared, within.snapshot());
       case RefusedStatement refused ->
           throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, refused.refusal());
@@ -180,7 +184,9 @@ final class Preparation {
     }
     for (TableRef.Relation table : lock.tables()) {
       String name = QuotedName.joined(table.name().parts());
-      var _ = QueryBinder.bind((Query) Parser.parse("TABLE " + name).getFirst(), guard, context);
+      var _ =
+          QueryBinder.bind(
+              (Query) Parser.parse("TABLE " + name).getFirst(), guard.withoutPolicies(), context);
     }
     guard.require(List.of());
     return withoutRows(lock, List.of(), new PreparedStatement.OfLock());
@@ -189,7 +195,8 @@ final class Preparation {
   private PreparedStatement refresh(TableStatement.RefreshView refresh) {
     TableDescriptor view = Materializer.refreshed(within.view(context), refresh);
     Query query = (Query) Parser.parse(Objects.requireNonNull(view.query())).getFirst();
-    ReadingGuard inside = new ReadingGuard(within.view(context).inside(view), context);
+    ReadingGuard inside =
+        new ReadingGuard(within.view(context).inside(view), context).refreshing(view.id());
     QueryBinder.Bound bound = QueryBinder.prepare(query, inside, targets, context, List.of());
     inside.requireForRefresh(view.id());
     return withoutRows(refresh, List.of(), new PreparedStatement.OfRefresh(refresh, bound.query()));

@@ -16,6 +16,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.TableUse;
 import io.halcyon.sql.schema.Uses;
 import io.halcyon.sql.session.SessionContext;
@@ -39,11 +40,11 @@ record PreparedStatement(
     List<TableUse> uses,
     List<Integer> tables) {
   /// What of a session decides what names mean, and whether they may be used.
-  record Reader(String user, List<String> searchPath) {
-    private static final Reader ANY = new Reader("", List.of());
+  record Reader(String user, List<String> searchPath, boolean wantsPolicies) {
+    private static final Reader ANY = new Reader("", List.of(), true);
 
     static Reader of(SessionContext context) {
-      return new Reader(context.user(), context.searchPath());
+      return new Reader(context.user(), context.searchPath(), Authority.wantsPolicies(context));
     }
   }
 

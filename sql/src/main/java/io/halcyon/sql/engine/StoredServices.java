@@ -345,6 +345,9 @@ final class StoredServices extends CatalogServices {
   SqlError discreet(SqlError error) {
     SqlError.Subject subject = error.subject();
     CatalogView view = catalog.get();
+    if (view != null && authority != null && HiddenRows.mayBeIn(error, view, authority)) {
+      return error.withDetail(null);
+    }
     if (subject == null
         || subject.schema() == null
         || subject.table() == null

@@ -130,7 +130,7 @@ final class TableSink implements RowSink {
     }
     Batch wide = new Batch(rows.size(), columns);
     if (load == null) {
-      count += transaction.changes().triggered().insert(table, wide).size();
+      count += transaction.changes().triggered().insert(table, wide, _ -> {}).size();
     } else {
       load.add(Generated.fill(layout, wide, context));
       count += rows.size();

@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.bind.RowChecks;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.TableLayout;
@@ -14,7 +15,7 @@ final class Targets {
   static Target of(RelationDescriptor relation, EngineTransaction within) {
     TableLayout layout = within.layout(relation.id());
     List<Target.Kind> kinds = layout.table().columns().stream().map(Targets::kind).toList();
-    return new Target(relation, Changes.stored(relation), layout.defaults(), kinds);
+    return new Target(relation, Changes.stored(relation), layout.defaults(), kinds, RowChecks.NONE);
   }
 
   private static Target.Kind kind(ColumnDescriptor column) {

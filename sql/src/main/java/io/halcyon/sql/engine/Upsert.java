@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.RowChecks;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -34,6 +35,7 @@ final class Upsert {
   private final TableLayout layout;
   private final TableDescriptor table;
   private final BoundChange.@Nullable ConflictUpdate update;
+  private final RowChecks checks;
   private final EvaluationContext context;
   private final List<IndexDescriptor> arbiters;
   private final Set<Bytes> seen = new HashSet<>();
@@ -42,7 +44,9 @@ final class Upsert {
       EngineTransaction transaction,
       TableLayout layout,
       BoundChange.Conflict conflict,
+      RowChecks checks,
       EvaluationContext context) {
+    this.checks = checks;
     this.transaction = transaction;
     this.layout = layout;
     this.table = layout.table();
@@ -108,6 +112,7 @@ final class Upsert {
 
   private void place(Batch rows, Consumer<Batch> changed) {
     // A row that may not be there is an error even where another is in its place.
+    new PolicyChecks(checks.inserted(), context).accept(rows);
     transaction.changes().requireValid(table, rows);
     boolean[] conflicts = new boolean[rows.size()];
     Map<Integer, byte[]> keyOf = new HashMap<>();
@@ -130,6 +135,8 @@ final class Upsert {
       if (!keys.isEmpty()) {
         Batch before = transaction.changes().rowsAt(table, first.number(), keys, context);
         requireUnchanged(before);
+        // Unlike in PostgreSQL before WHERE, which could tell what is in them.
+        new PolicyChecks(checks.updating(), context).accept(before);
         Batch after = update(update, before, excluded);
         if (after.size() > 0) {
           changed.accept(after);
@@ -224,7 +231,12 @@ final class Upsert {
     }
     Batch before = new Batch(both.size(), both.columns().subList(0, own + 1));
     return triggers()
-        .update(table, before, new Batch(both.size(), columns), assignments.keySet())
+        .update(
+            table,
+            before,
+            new Batch(both.size(), columns),
+            assignments.keySet(),
+            new PolicyChecks(checks.updated(), context))
         .rows();
   }
 

@@ -58,6 +58,7 @@ final class Descriptions {
       case BoundQuery.Recursion _ -> to.describe("Recursive Union", rows);
       case BoundQuery.Working _ -> to.describe("WorkTable Scan", rows);
       case BoundQuery.Filter _,
+          BoundQuery.Barrier _,
           BoundQuery.Project _,
           BoundQuery.Scan _,
           BoundQuery.Join _,

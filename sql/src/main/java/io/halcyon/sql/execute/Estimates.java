@@ -44,6 +44,7 @@ final class Estimates {
           size(filter.input(), with(conditions, filter.condition()), tables);
       case BoundQuery.Sort sort -> size(sort.input(), conditions, tables);
       case BoundQuery.Distinct distinct -> size(distinct.input(), conditions, tables);
+      case BoundQuery.Barrier barrier -> size(barrier.input(), conditions, tables);
       case BoundQuery.Project project ->
           size(
               project.input(),

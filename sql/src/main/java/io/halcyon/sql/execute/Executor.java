@@ -208,6 +208,7 @@ public final class Executor implements EvaluationContext.Subqueries {
       case BoundQuery.Scan scan -> new TableScans(this).open(scan, request, null, context);
       case BoundQuery.Join join -> new Joins(this, context).open(join, request);
       case BoundQuery.Filter filter -> new Filters(this, context).open(filter, request);
+      case BoundQuery.Barrier barrier -> new Barriers(this, context).open(barrier, request);
       case BoundQuery.Project project -> new Projections(this, context).open(project, request);
       case BoundQuery.Group group -> group(group, request, context);
       case BoundQuery.GroupingSets group -> groupingSets(group, request, context);
@@ -269,7 +270,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     }
     Ranking first = kept.isEmpty() ? request.ranking() : null;
     moved = new FirstGroups(this, context).narrowed(group.input(), moved, first, group.keys());
-    GroupedScan scan = GroupedScan.of(group, moved);
+    GroupedScan scan = GroupedScan.of(group, moved, Leakproof.in(context));
     BatchSource rows =
         scan == null
             ? GroupSource.of(

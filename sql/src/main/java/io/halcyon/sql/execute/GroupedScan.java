@@ -3,6 +3,7 @@ package io.halcyon.sql.execute;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.evaluate.GroupStates;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,7 +22,8 @@ record GroupedScan(
   /// kept.
   ///
   /// @param conditions on the group's input
-  static @Nullable GroupedScan of(BoundQuery.Group group, List<BoundExpression> conditions) {
+  static @Nullable GroupedScan of(
+      BoundQuery.Group group, List<BoundExpression> conditions, Leakproof leakproof) {
     if (!GroupStates.streams(group)) {
       return null;
     }
@@ -35,6 +37,17 @@ record GroupedScan(
         more.addAll(all);
         all = more;
         input = filter.input();
+      } else if (input instanceof BoundQuery.Barrier barrier) {
+        List<BoundExpression> safe = new ArrayList<>();
+        for (BoundExpression condition : all) {
+          BoundExpression within = leakproof.within(barrier, condition);
+          if (within == null) {
+            return null;
+          }
+          safe.add(within);
+        }
+        all = safe;
+        input = barrier.input();
       } else if (input instanceof BoundQuery.Project project
           && project.expressions().stream().allMatch(Conjuncts::movable)
           && Stream.of(all, keys, aggregates)

@@ -85,6 +85,7 @@ record Lookups(Executor executor, EvaluationContext context) {
       case BoundQuery.Filter step ->
           Conjuncts.movable(step.condition()) && isOfOneTable(step.input());
       case BoundQuery.Project step -> isOfOneTable(step.input());
+      case BoundQuery.Barrier step -> isOfOneTable(step.input());
       case BoundQuery.Group step -> isOfOneTable(step.input());
       case BoundQuery.Sort step -> isOfOneTable(step.input());
       case BoundQuery.DistinctOn step -> isOfOneTable(step.input());
@@ -147,6 +148,7 @@ record Lookups(Executor executor, EvaluationContext context) {
       case BoundQuery.Filter step -> source(step.input(), column);
       case BoundQuery.Sort step -> source(step.input(), column);
       case BoundQuery.Distinct step -> source(step.input(), column);
+      case BoundQuery.Barrier step -> source(step.input(), column);
       case BoundQuery.Project step -> source(step.input(), step.expressions().get(column));
       case BoundQuery.Group step when column < step.keys().size() ->
           source(step.input(), step.keys().get(column));

@@ -13,6 +13,7 @@ import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A condition that a query has rows for the row around it, or has none, as a join with that query.
@@ -82,7 +83,7 @@ record SemiJoin(
             keys.stream().map(key -> new OutputColumn("", key.type(), key.modifier())).toList(),
             keys,
             List.of());
-    if (GroupedScan.of(groups, List.of()) == null) {
+    if (GroupedScan.of(groups, List.of(), new Leakproof(UnaryOperator.identity())) == null) {
       return null;
     }
     List<BoundExpression> on = new ArrayList<>();

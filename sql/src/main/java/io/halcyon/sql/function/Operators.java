@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The built-in operators. Immutable.
@@ -16,6 +17,7 @@ public final class Operators {
   private static final Map<Integer, Operator> BY_ID = new HashMap<>();
   private static final Map<String, List<Operator>> BY_SYMBOL = new HashMap<>();
   private static final Map<Integer, Operator> BY_FUNCTION = new HashMap<>();
+  private static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
   static {
     List<String[]> rows = new ArrayList<>(CatalogResource.rows("operators"));
@@ -81,5 +83,14 @@ public final class Operators {
       }
     }
     return null;
+  }
+
+  /// Returns whether a function is what one of the six comparisons calls for two scalars.
+  public static boolean compares(Function function) {
+    Operator operator = BY_FUNCTION.get(function.id());
+    return operator != null
+        && COMPARISONS.contains(operator.symbol())
+        && !function.implementation().startsWith("array")
+        && !function.implementation().startsWith("record");
   }
 }

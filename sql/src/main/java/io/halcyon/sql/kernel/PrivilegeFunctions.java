@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// `has_table_privilege` and its kin: what a role may do.
 final class PrivilegeFunctions {
   private static final int REGPROCEDURE = 2202;
+  private static final int REGCLASS = 2205;
 
   private PrivilegeFunctions() {}
 
@@ -21,6 +22,15 @@ final class PrivilegeFunctions {
     // Nothing is granted on single columns.
     define(table, "has_any_column_privilege", Asked.TABLE);
     define(table, "pg_has_role", Asked.ROLE);
+    table.any(
+        "row_security_active",
+        (a, session) -> session.services().underPolicies((Long) of(a[0]), session));
+    table.any(
+        "row_security_active_name",
+        (a, session) -> {
+          Object oid = TextFormats.read(Types.byOid(REGCLASS), -1, (String) of(a[0]), session);
+          return session.services().underPolicies((Long) oid, session);
+        });
   }
 
   /// Role and object are named or given by OID; without a role it is the session's.

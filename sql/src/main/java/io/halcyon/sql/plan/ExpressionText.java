@@ -189,6 +189,7 @@ final class ExpressionText {
       case BoundQuery.Filter step -> column(step.input(), index);
       case BoundQuery.Sort step -> column(step.input(), index);
       case BoundQuery.Distinct step -> column(step.input(), index);
+      case BoundQuery.Barrier step -> column(step.input(), index);
       case BoundQuery.DistinctOn step -> column(step.input(), index);
       case BoundQuery.Limit step -> column(step.input(), index);
       case BoundQuery.Project step -> of(step.expressions().get(index), step.input());

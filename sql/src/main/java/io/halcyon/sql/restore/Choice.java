@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -52,6 +53,7 @@ final class Choice {
     List<TableDescriptor> tables = names.stream().map(this::find).toList();
     tables.forEach(table -> taken.put(table.id(), table));
     tables.forEach(this::takeAlong);
+    tables.forEach(table -> known.putAll(new PolicyNeeds(saved, target).of(table, taken.keySet())));
     tables.forEach(table -> taken.put(table.id(), referring(table)));
   }
 
@@ -312,6 +314,7 @@ final class Choice {
       ids.addAll(table.indexes().stream().map(IndexDescriptor::id).toList());
       ids.addAll(table.checks().stream().map(CheckDescriptor::id).toList());
       ids.addAll(table.triggers().stream().map(TriggerDescriptor::id).toList());
+      ids.addAll(table.security().policies().stream().map(Policy::id).toList());
       ids.addAll(table.foreignKeys().stream().map(ForeignKeyDescriptor::id).toList());
     }
     return ids;

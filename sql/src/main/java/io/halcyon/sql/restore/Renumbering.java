@@ -116,7 +116,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.nextIndex(),
         old.comment(),
         old.materialized(),
-        old.triggers().stream().map(trigger -> trigger.renumbered(this::id)).toList());
+        old.triggers().stream().map(trigger -> trigger.renumbered(this::id)).toList(),
+        old.security().changing(policy -> policy.renumbered(this::id)));
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
@@ -10,6 +11,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Acting;
@@ -112,6 +114,24 @@ public final class Authority {
   /// Returns whether the user is, or has the rights of, a role.
   public boolean includes(RoleDescriptor other) {
     return everything || rights.stream().anyMatch(each -> each.id() == other.id());
+  }
+
+  /// Returns whether a table has no rows for the user but those that its policies allow.
+  public boolean isUnderPoliciesOf(TableDescriptor table) {
+    return table.security().enabled()
+        && !everything
+        && !(role != null && role.is(Attribute.BYPASS_ROW_SECURITY))
+        && (table.security().forced() || !owns(table.id()));
+  }
+
+  /// Returns false if a session would rather fail than have policies keep rows from it.
+  public static boolean wantsPolicies(SessionContext session) {
+    return !"off".equals(session.services().setting("row_security"));
+  }
+
+  /// Returns whether a policy is for the user.
+  boolean isAmong(List<Integer> roles) {
+    return Lists.any(rights, each -> roles.contains(each.id()));
   }
 
   public boolean mayMakeRoles() {

@@ -2,11 +2,9 @@ package io.halcyon.sql.role;
 
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundChange.Target;
-import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
-import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.Catalog;
-import io.halcyon.sql.bind.OuterReferences;
+import io.halcyon.sql.bind.Policies;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -14,7 +12,9 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.session.Oversight;
 import io.halcyon.sql.session.SessionContext;
@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -32,24 +33,46 @@ import org.jspecify.annotations.Nullable;
 /// Stands between the binder and the catalog, notes which relations a statement reads, and checks
 /// that its user may read them and change what it changes. Serves one statement.
 ///
-/// Who may read a view may read its tables through it, for as long as the view's owner may.
+/// Who may read a view may read its tables through it, for as long as the view's owner may; it is
+/// the owner, too, whom their policies are chosen for.
 public final class ReadingGuard implements Catalog {
   private final CatalogView catalog;
   private final Authority authority;
+  private final SessionContext session;
   private final Oversight log;
   private final List<RelationDescriptor> read = new ArrayList<>();
-  private final Set<ReadByView> readByViews = new LinkedHashSet<>();
+  private final List<Indirect> indirect = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
   private final Map<String, Relation.Found> names = new HashMap<>();
 
-  private record ReadByView(int view, int relation) {}
+  /// Whom policies are chosen for; null if none are applied.
+  private @Nullable Authority subject;
+
+  private boolean policed;
+
+  /// What a view or a policy reads, and who has to be allowed to.
+  private record Indirect(Authority reader, int relation) {}
 
   /// @param session whose user is to be allowed what is done, and whose log is told what is refused
   public ReadingGuard(CatalogView catalog, SessionContext session) {
     this.catalog = catalog;
     this.authority = Authority.of(catalog.snapshot(), session);
+    this.subject = authority;
+    this.session = session;
     this.log = session.services().oversight();
+  }
+
+  /// Says that what is bound will not be run as it is, so that it needs no policies.
+  public ReadingGuard withoutPolicies() {
+    subject = null;
+    return this;
+  }
+
+  /// Says that it is the query of a materialized view, whose rows are for that one's owner.
+  public ReadingGuard refreshing(int view) {
+    subject = Authority.ofOwner(catalog.snapshot(), view);
+    return this;
   }
 
   /// Returns what was checked and allowed.
@@ -81,11 +104,53 @@ public final class ReadingGuard implements Catalog {
 
   @Override
   public @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
-    RelationDescriptor found = noted(catalog.relationOfView(view, name));
+    return readBy(readerOf(view), catalog.relationOfView(view, name));
+  }
+
+  private Authority readerOf(long view) {
+    return catalog.snapshot().find((int) view) instanceof ViewDescriptor found
+            && found.has(ViewDescriptor.INVOKER)
+        ? Objects.requireNonNullElse(subject, authority)
+        : Authority.ofOwner(catalog.snapshot(), (int) view);
+  }
+
+  /// Takes note of what a view or a policy names.
+  @Nullable RelationDescriptor readBy(Authority reader, @Nullable RelationDescriptor found) {
     if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
-      readByViews.add(new ReadByView((int) view, (int) found.id()));
+      indirect.add(new Indirect(reader, (int) found.id()));
     }
-    return found;
+    return noted(found);
+  }
+
+  @Override
+  public boolean isBarrier(long view) {
+    return catalog.isBarrier(view);
+  }
+
+  @Override
+  public @Nullable Policies policies(RelationDescriptor table, long view) {
+    return subject == null ? null : policies(table, view, subject);
+  }
+
+  /// @param otherwise whom they are for unless a view names the table
+  @Nullable Policies policies(RelationDescriptor relation, long view, Authority otherwise) {
+    if (!(catalog.snapshot().find((int) relation.id()) instanceof TableDescriptor table)
+        || !table.security().enabled()) {
+      return null;
+    }
+    Authority reader = view == 0 ? otherwise : readerOf(view);
+    if (!reader.isUnderPoliciesOf(table)) {
+      return null;
+    }
+    PolicyNames.requireWanted(table, reader, session);
+    policed = true;
+    return PolicyNames.policies(table, reader, this, catalog.snapshot());
+  }
+
+  /// Takes note of a user's function that a name means.
+  void called(FunctionDescriptor function) {
+    String schema = catalog.snapshot().schemaName(function.schema());
+    uses.add(new TableUse(Privilege.EXECUTE, schema + "." + function.name()));
   }
 
   private @Nullable RelationDescriptor noted(@Nullable RelationDescriptor found) {
@@ -131,6 +196,11 @@ public final class ReadingGuard implements Catalog {
   /// Checks that rows may be copied into a table, and tells so.
   public void copiesInto(RelationDescriptor table) {
     require(Privilege.INSERT, table);
+    if (policies(table, 0) != null) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED, "COPY FROM not supported with row-level security")
+          .withHint("Use INSERT statements instead.");
+    }
     uses.forEach(use -> log.used(use.privilege().name(), use.relation(), true));
   }
 
@@ -140,17 +210,20 @@ public final class ReadingGuard implements Catalog {
       require(Privilege.SELECT, relation);
     }
     changes.forEach(each -> require(each.change()));
-    readByViews.forEach(each -> requireOfOwner(each.view(), each.relation()));
+    indirect.forEach(each -> each.reader().require(Privilege.SELECT, each.relation()));
   }
 
   /// Checks the bound query of a materialized view, which reads as its owner whoever refreshes it.
   public void requireForRefresh(int view) {
     require(List.of());
-    relations().forEach(relation -> requireOfOwner(view, relation));
-  }
-
-  private void requireOfOwner(int view, int relation) {
-    Authority.ofOwner(catalog.snapshot(), view).require(Privilege.SELECT, relation);
+    Authority owner = Authority.ofOwner(catalog.snapshot(), view);
+    relations().forEach(relation -> owner.require(Privilege.SELECT, relation));
+    // Policies ask who the current user is.
+    if (policed && !Objects.equals(owner.role(), authority.role())) {
+      throw SqlError.unsupported(
+              "to refresh another's materialized view of rows that policies choose")
+          .withHint("SET ROLE to its owner first.");
+    }
   }
 
   /// Checks a bound change.
@@ -161,29 +234,17 @@ public final class ReadingGuard implements Catalog {
 
   private void require(BoundChange change) {
     RelationDescriptor table = change.target().relation();
-    boolean reads = change.returning().given();
     switch (change) {
       case BoundChange.Insert insert -> {
         require(Privilege.INSERT, table);
         BoundChange.Conflict conflict = insert.conflict();
-        if (conflict != null) {
-          reads = true;
-          if (conflict.update() != null) {
-            require(Privilege.UPDATE, table);
-          }
+        if (conflict != null && conflict.update() != null) {
+          require(Privilege.UPDATE, table);
         }
       }
-      case BoundChange.Update update -> {
-        require(Privilege.UPDATE, table);
-        reads |= !(update.source() instanceof BoundQuery.Scan);
-        reads |= update.assignments().values().stream().anyMatch(ReadingGuard::looksAtRow);
-      }
-      case BoundChange.Delete delete -> {
-        require(Privilege.DELETE, table);
-        reads |= !(delete.source() instanceof BoundQuery.Scan);
-      }
+      case BoundChange.Update _ -> require(Privilege.UPDATE, table);
+      case BoundChange.Delete _ -> require(Privilege.DELETE, table);
       case BoundChange.Merge merge -> {
-        reads = true;
         for (BoundChange.Merge.When when : merge.whens()) {
           switch (when.action()) {
             case BoundChange.Merge.Nothing _ -> {
@@ -196,15 +257,9 @@ public final class ReadingGuard implements Catalog {
         }
       }
     }
-    if (reads) {
+    if (change.reads()) {
       require(Privilege.SELECT, table);
     }
-  }
-
-  private static boolean looksAtRow(BoundExpression value) {
-    return value instanceof BoundExpression.Column
-        || (value instanceof BoundExpression.Subquery inner && OuterReferences.in(inner.query()))
-        || BoundTrees.anyChild(value, ReadingGuard::looksAtRow);
   }
 
   @Override
@@ -216,11 +271,8 @@ public final class ReadingGuard implements Catalog {
   public List<io.halcyon.sql.function.Function> functions(List<String> name) {
     List<FunctionDescriptor> own = catalog.ownFunctions(name);
     if (!own.isEmpty()) {
-      int schema = own.getFirst().schema();
-      authority.require(Privilege.USAGE, schema);
-      uses.add(
-          new TableUse(
-              Privilege.EXECUTE, catalog.snapshot().schemaName(schema) + "." + name.getLast()));
+      authority.require(Privilege.USAGE, own.getFirst().schema());
+      called(own.getFirst());
     }
     return catalog.functions(name);
   }

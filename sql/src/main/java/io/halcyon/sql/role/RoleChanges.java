@@ -10,14 +10,17 @@ import io.halcyon.sql.ast.RoleStatement.GrantRole;
 import io.halcyon.sql.ast.RoleStatement.Privilege;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.EngineTransaction;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.Skips;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -39,10 +42,12 @@ public final class RoleChanges {
           "createrole",
           Attribute.CREATE_ROLE,
           "createdb",
-          Attribute.CREATE_DATABASE);
+          Attribute.CREATE_DATABASE,
+          "bypassrls",
+          Attribute.BYPASS_ROW_SECURITY);
 
   /// What all roles lack, so that to deny it is to say nothing new.
-  private static final Set<String> DENIED = Set.of("noreplication", "nobypassrls", "inherit");
+  private static final Set<String> DENIED = Set.of("noreplication", "inherit");
 
   private final EngineTransaction transaction;
   private final SessionContext session;
@@ -85,7 +90,8 @@ public final class RoleChanges {
   }
 
   /// Returns the role that a statement means.
-  static RoleDescriptor role(CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
+  public static RoleDescriptor role(
+      CatalogSnapshot catalog, SessionContext session, RoleSpec spec) {
     String name =
         switch (spec.kind()) {
           case NAMED -> spec.name();
@@ -202,6 +208,10 @@ public final class RoleChanges {
     if (promoted && !authority().isSuperuser()) {
       throw denied("must be superuser to create superusers");
     }
+    if (attributes.contains(Attribute.BYPASS_ROW_SECURITY) != role.is(Attribute.BYPASS_ROW_SECURITY)
+        && !authority().isSuperuser()) {
+      throw denied("must be superuser to change bypassrls attribute");
+    }
     return role.with(attributes, password).limited(connections, requests);
   }
 
@@ -314,10 +324,23 @@ public final class RoleChanges {
         role.owns().stream().anyMatch(object -> catalog().whole().find(object) != null)
             || role.privileges().keySet().stream()
                 .anyMatch(object -> catalog().whole().find(object) != null);
-    if (holds || role.isBuiltIn() || DefaultPrivileges.name(role, catalog())) {
+    List<String> policies = new ArrayList<>();
+    for (TableDescriptor table : catalog().whole().secured()) {
+      for (Policy policy : table.security().policies()) {
+        if (policy.roles().contains(role.id())) {
+          policies.add("target of " + policy.described(table));
+        }
+      }
+    }
+    if (holds
+        || !policies.isEmpty()
+        || role.isBuiltIn()
+        || DefaultPrivileges.name(role, catalog())) {
       throw new SqlError(
-          SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-          "role \"%s\" cannot be dropped because some objects depend on it".formatted(role.name()));
+              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+              "role \"%s\" cannot be dropped because some objects depend on it"
+                  .formatted(role.name()))
+          .withDetail(policies.isEmpty() ? null : String.join("\n", policies));
     }
     for (Descriptor other : List.copyOf(catalog().all())) {
       if (other instanceof RoleDescriptor member && member.memberOf().contains(role.id())) {

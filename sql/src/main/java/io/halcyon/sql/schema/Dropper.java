@@ -59,6 +59,7 @@ final class Dropper {
   String dropOwned(RoleStatement.DropOwned drop) {
     List<Descriptor> owned =
         Owners.dispossess(schema.transaction(), schema.session(), drop.roles());
+    new PolicyMaker(schema).forget(drop.roles());
     removeAll(owned, drop.cascade(), drop.at());
     for (Descriptor object : owned) {
       if (object instanceof SchemaDescriptor place) {
@@ -131,6 +132,7 @@ final class Dropper {
                 each -> each.rowsOf() == relation.id() && !together.contains(each.id()),
                 relation.described(),
                 cascade));
+    dependents.addAll(new PoliciesOf(schema).removeWith(relation, cascade, together));
     for (Descriptor other : List.copyOf(schema.snapshot().all())) {
       switch (other) {
         case Relation view
@@ -231,8 +233,8 @@ final class Dropper {
     requireNone(keysTo(table, key -> key.index() == index.number(), needed, cascade), part);
   }
 
-  /// Removes the foreign keys that refer to a column, and the views and triggers that read it,
-  /// because it goes.
+  /// Removes the foreign keys that refer to a column, and the views, triggers and policies that
+  /// read it, because it goes.
   ///
   /// @throws SqlError 2BP01 if there are any, unless `cascade`
   void removeUsesOf(TableDescriptor table, ColumnDescriptor column, boolean cascade) {
@@ -240,6 +242,9 @@ final class Dropper {
     List<String> dependents =
         keysTo(table, key -> key.referenced().contains(column.id()), part, cascade);
     dependents.addAll(new TriggerMaker(schema).removeWith(table, column, part, cascade));
+    dependents.addAll(
+        new PoliciesOf(schema)
+            .removeWith(schema.snapshot().table(table.id()), column, part, cascade));
     for (Relation view : new ViewsOf(schema, table).reading(column)) {
       if (!cascade) {
         dependents.add(view.described() + " depends on " + part);

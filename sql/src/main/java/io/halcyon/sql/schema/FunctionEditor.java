@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -13,6 +14,7 @@ import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoutineLookup;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -22,6 +24,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.table.TableLayout;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -83,7 +86,11 @@ record FunctionEditor(Schema schema) {
         TableLayout layout = Soundness.layout(table, schema.snapshot());
         List<@Nullable BoundExpression> all = new ArrayList<>(layout.defaults());
         table.triggers().forEach(trigger -> all.add(layout.conditionOf(trigger)));
-        yield UserCalls.in(all);
+        Set<Integer> called = new HashSet<>(UserCalls.in(all));
+        for (BoundQuery condition : new PoliciesOf(schema).bind(table, schema.snapshot())) {
+          called.addAll(UserCalls.in(condition));
+        }
+        yield called;
       }
       default -> Set.of();
     };
@@ -204,6 +211,12 @@ record FunctionEditor(Schema schema) {
       if (trigger.function() == function.id() || calls.test(trigger.condition())) {
         parts.add("trigger %s on table %s".formatted(trigger.name(), table.name()));
         left = left.replacing(trigger, null);
+      }
+    }
+    for (Policy policy : table.security().policies()) {
+      if (Lists.any(policy.conditions(), condition -> calls.test(condition.text()))) {
+        parts.add(policy.described(table));
+        left = left.secured(left.security().replacing(policy, null));
       }
     }
     for (ColumnDescriptor column : table.columns()) {

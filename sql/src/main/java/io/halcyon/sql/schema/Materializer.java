@@ -91,7 +91,7 @@ public final class Materializer {
           SqlState.FEATURE_NOT_SUPPORTED,
           "materialized views must not use data-modifying statements in WITH");
     }
-    ReadingGuard read = new ReadingGuard(schema.view(), session);
+    ReadingGuard read = new ReadingGuard(schema.view(), session).withoutPolicies();
     var _ = QueryBinder.bind(query, read, session);
     if (read.readsTemporary()) {
       throw new SqlError(

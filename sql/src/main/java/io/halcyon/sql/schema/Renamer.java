@@ -66,7 +66,12 @@ final class Renamer {
       return tag;
     }
     requireFree(found.schema(), rename.newName());
-    put(renamed(found, found.schema(), rename.newName()));
+    if (found instanceof TableDescriptor table) {
+      new PoliciesOf(schema)
+          .rename(table.named(table.schema(), rename.newName()), table.name(), rename.newName());
+    } else {
+      put(renamed(found, found.schema(), rename.newName()));
+    }
     return tag;
   }
 
@@ -85,6 +90,7 @@ final class Renamer {
               view.query(),
               view.uses(),
               view.names(),
+              view.options(),
               view.comment());
     };
   }
@@ -160,7 +166,7 @@ final class Renamer {
           throw SqlError.unsupported(
               "to rename a column that a view reads, or would take for another,");
         }
-        put(renamed.next());
+        new PoliciesOf(schema).rename(renamed, column.name(), rename.newName());
       }
       case CONSTRAINT -> put(renamedConstraint(table, part.name(), rename.newName()));
       default -> throw SqlError.unsupported("RENAME of a " + part.kind().words(), rename.at());

@@ -179,6 +179,8 @@ public final class Schema {
           case RoutineStatement.CreateFunction create -> new FunctionMaker(this, create).run();
           case RoutineStatement.AlterFunction alter -> new FunctionEditor(this).alter(alter);
           case RoutineStatement.CreateTrigger create -> new TriggerMaker(this).create(create);
+          case RoutineStatement.CreatePolicy create -> new PolicyMaker(this).create(create);
+          case RoutineStatement.AlterPolicy alter -> new PolicyMaker(this).alter(alter);
           case ObjectStatement.CreateDatabase create ->
               new DatabaseMaker(this).create(create, implicit);
           case ObjectStatement.AlterDatabase alter -> new DatabaseMaker(this).alter(alter);
@@ -224,6 +226,7 @@ public final class Schema {
       case EXTENSION -> new Extensions(this).drop(drop);
       case FUNCTION, PROCEDURE, ROUTINE -> new FunctionEditor(this).drop(drop);
       case TRIGGER -> new TriggerMaker(this).drop(drop);
+      case POLICY -> new PolicyMaker(this).drop(drop);
       default -> new Dropper(this).drop(drop);
     };
   }
@@ -234,6 +237,7 @@ public final class Schema {
       case FUNCTION, PROCEDURE, ROUTINE ->
           new FunctionEditor(this).move(rename.object(), null, rename.newName());
       case TRIGGER -> new TriggerMaker(this).rename(rename);
+      case POLICY -> new PolicyMaker(this).rename(rename);
       default -> new Renamer(this).rename(rename);
     };
   }
@@ -244,6 +248,7 @@ public final class Schema {
       case EXTENSION -> new Extensions(this).comment(comment);
       case FUNCTION, PROCEDURE, ROUTINE -> new FunctionEditor(this).comment(comment);
       case TRIGGER -> new TriggerMaker(this).comment(comment);
+      case POLICY -> new PolicyMaker(this).comment(comment);
       default -> new Renamer(this).comment(comment);
     };
   }

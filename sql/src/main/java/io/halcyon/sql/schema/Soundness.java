@@ -75,6 +75,7 @@ record Soundness(Schema schema) {
     try {
       if (object instanceof TableDescriptor table) {
         var _ = layout(table, catalog);
+        var _ = new PoliciesOf(schema).bind(table, catalog);
       }
       if (object instanceof Relation view && view.query() != null) {
         var _ = bind(view, catalog);
@@ -88,7 +89,7 @@ record Soundness(Schema schema) {
   /// Returns the layout of a table as any router would make it.
   static TableLayout layout(TableDescriptor table, CatalogSnapshot catalog) {
     SessionContext session = SessionContext.FOR_TEXTS;
-    CatalogView names = new CatalogView(catalog, session.searchPath(), SystemTables.byName());
+    CatalogView names = SystemTables.ofTexts(catalog);
     RelationDescriptor relation = table.relation(catalog.schemaName(table.schema()));
     return TableLayout.of(table, RowExpressions.over(names, session, relation), session);
   }

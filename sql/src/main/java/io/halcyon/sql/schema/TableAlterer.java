@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
@@ -57,6 +58,11 @@ final class TableAlterer {
         new OwnerChanger(schema).give(alter.name(), set.owner());
         continue;
       }
+      if (action instanceof AlterAction.Options options
+          && schema.view().find(alter.name().parts()) instanceof ViewDescriptor view) {
+        new ViewMaker(schema).alter(view, options);
+        continue;
+      }
       if (alter.kind() != ObjectKind.TABLE && alter.kind() != ObjectKind.MATERIALIZED_VIEW) {
         throw SqlError.unsupported(tag, alter.at());
       }
@@ -77,6 +83,8 @@ final class TableAlterer {
             schema.put(validated(table, Objects.requireNonNull(name).last()));
         case AlterAction.Simple simple when simple.action().contains(" TRIGGER") ->
             new TriggerSwitch(schema).turn(table, simple);
+        case AlterAction.Simple simple when simple.action().endsWith(" ROW LEVEL SECURITY") ->
+            new PolicyMaker(schema).turn(table, simple.action());
         case AlterAction.AddIdentity add ->
             schema.put(new Identities(schema).add(table, required(table, add.column()), add));
         case AlterAction.AlterIdentity(_, String column, var changes) ->

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -78,6 +79,11 @@ final class Texts {
   /// Returns the text of a trigger's condition, whose columns say whether they are `old` or `new`.
   static String ofTrigger(Expression written, BoundExpression bound, CatalogView view) {
     requireNoSubquery(bound, "trigger WHEN condition");
+    return of(written, bound, view, 2);
+  }
+
+  /// Returns the text of a policy's condition, whose columns may say which table they are of.
+  static String ofPolicy(Expression written, BoundExpression bound, CatalogView view) {
     return of(written, bound, view, 2);
   }
 
@@ -218,15 +224,24 @@ final class Texts {
 
   /// Returns a text with another name for a column.
   static String renamingColumn(String text, String name, String newName) {
+    return respellingColumns(
+        text,
+        parts -> {
+          if (parts.isEmpty() || !parts.getLast().equals(name)) {
+            return parts;
+          }
+          return parts.size() == 1 ? List.of(newName) : List.of(parts.getFirst(), newName);
+        });
+  }
+
+  /// Returns a text with other parts for the names of its columns.
+  static String respellingColumns(String text, UnaryOperator<List<String>> respelled) {
     return print(
         parse(text),
         new Spelling() {
           @Override
           public List<String> column(List<String> parts) {
-            if (parts.isEmpty() || !parts.getLast().equals(name)) {
-              return parts;
-            }
-            return parts.size() == 1 ? List.of(newName) : List.of(parts.getFirst(), newName);
+            return respelled.apply(parts);
           }
         });
   }

@@ -155,6 +155,15 @@ final class TypeChanger {
                     .formatted(column.name(), other.name()));
       }
     }
+    List<PoliciesOf.Held> policies = new PoliciesOf(schema).reading(table, column);
+    if (!policies.isEmpty()) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "cannot alter type of a column used in a policy definition")
+          .withDetail(
+              "%s depends on column \"%s\""
+                  .formatted(policies.getFirst().described(), column.name()));
+    }
     List<Relation> views = new ViewsOf(schema, table).reading(column);
     if (!views.isEmpty()) {
       throw new SqlError(

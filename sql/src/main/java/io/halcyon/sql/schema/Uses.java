@@ -64,6 +64,7 @@ public final class Uses {
         sort.keys().stream().map(SortKey::expression).forEach(key -> collect(key, found));
       }
       case BoundQuery.Distinct distinct -> collect(distinct.input(), found);
+      case BoundQuery.Barrier barrier -> collect(barrier.input(), found);
       case BoundQuery.DistinctOn distinct -> collect(distinct.input(), found);
       case BoundQuery.Limit limit -> collect(limit.input(), found);
       case BoundQuery.SetOperation set -> {

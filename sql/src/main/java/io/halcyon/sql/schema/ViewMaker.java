@@ -1,6 +1,9 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.sql.ast.AlterAction;
+import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.catalog.Relation;
@@ -9,15 +12,18 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.ReadingGuard;
+import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.Types;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// `CREATE VIEW`.
 record ViewMaker(Schema schema) {
   String create(TableStatement.CreateView create) {
-    if (create.recursive()
-        || create.checkOption() != TableStatement.CheckOption.NONE
-        || !create.options().isEmpty()) {
-      throw SqlError.unsupported("CREATE VIEW with options", create.at());
+    if (create.recursive() || create.checkOption() != TableStatement.CheckOption.NONE) {
+      throw SqlError.unsupported("CREATE VIEW with RECURSIVE or CHECK OPTION", create.at());
     }
     if (create.query().changesRows()) {
       throw new SqlError(
@@ -35,7 +41,7 @@ record ViewMaker(Schema schema) {
         replaced == null
             ? schema.place(create.name(), create.persistence(), false)
             : (SchemaDescriptor) schema.snapshot().find(replaced.schema());
-    ReadingGuard read = new ReadingGuard(schema.view(), schema.session());
+    ReadingGuard read = new ReadingGuard(schema.view(), schema.session()).withoutPolicies();
     List<OutputColumn> columns = QueryBinder.bind(create.query(), read, schema.session()).columns();
     List<String> names = Schema.names(columns, create.columns());
     if (read.readsTemporary()) {
@@ -61,7 +67,47 @@ record ViewMaker(Schema schema) {
                 Texts.of(create.query(), schema.view()),
                 read.relations(),
                 read.names(),
+                options(Map.of(), create.options(), false),
                 null));
     return "CREATE VIEW";
+  }
+
+  /// `ALTER VIEW … SET (…)` and `RESET (…)`.
+  void alter(ViewDescriptor view, AlterAction.Options action) {
+    Map<String, Boolean> options = options(view.options(), action.options(), action.reset());
+    schema.transaction().edit().put(view.with(options));
+  }
+
+  private static Map<String, Boolean> options(
+      Map<String, Boolean> before, List<Option> said, boolean reset) {
+    Map<String, Boolean> options = new HashMap<>(before);
+    for (Option option : said) {
+      String name = option.name();
+      if (reset) {
+        options.remove(name);
+      } else if (name.equals(ViewDescriptor.BARRIER) || name.equals(ViewDescriptor.INVOKER)) {
+        options.put(name, truth(option));
+      } else if (name.equals("check_option")) {
+        throw SqlError.unsupported("a view with CHECK OPTION", option.at());
+      } else {
+        throw new SqlError(
+            SqlState.INVALID_PARAMETER_VALUE, "unrecognized parameter \"%s\"".formatted(name));
+      }
+    }
+    return options;
+  }
+
+  private static boolean truth(Option option) {
+    String text =
+        switch (option.value()) {
+          case null -> "true";
+          case Option.Word(String word) -> word;
+          case Option.Reserved(String word) -> word;
+          case Option.Text(String written) -> written;
+          case Option.Numeral(String digits) -> digits;
+          case Option.TypeValue(TypeName word) -> word.name().last();
+          default -> "";
+        };
+    return (Boolean) TextFormats.read(Types.BOOL, -1, text, SessionContext.FOR_TEXTS);
   }
 }

@@ -154,6 +154,11 @@ public interface SessionServices {
     return null;
   }
 
+  /// Returns whether policies decide which rows a table has for the session's user.
+  default boolean underPolicies(long table, SessionContext session) {
+    return false;
+  }
+
   /// Returns a setting's value as text; null if there is none of that name.
   default @Nullable String setting(String name) {
     return null;

@@ -56,7 +56,7 @@ final class DatabaseRows {
   }
 
   /// Returns settings as `name=value` each; null if there are none.
-  static @Nullable SqlArray config(Map<String, String> values) {
+  static @Nullable SqlArray config(Map<String, ?> values) {
     List<String> items =
         values.entrySet().stream()
             .map(each -> each.getKey() + "=" + each.getValue())

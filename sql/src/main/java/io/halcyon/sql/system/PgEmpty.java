@@ -20,8 +20,6 @@ final class PgEmpty {
           "pg_catalog.pg_opfamily",
           "pg_catalog.pg_parameter_acl",
           "pg_catalog.pg_partitioned_table",
-          "pg_catalog.pg_policies",
-          "pg_catalog.pg_policy",
           "pg_catalog.pg_prepared_xacts",
           "pg_catalog.pg_publication",
           "pg_catalog.pg_publication_namespace",

@@ -54,6 +54,7 @@ final class PgRelations {
         case ViewDescriptor view -> {
           relation(rows, view.id(), view.name(), view.schema(), "v", view.columns().size());
           rights(rows, view.id(), "r", catalog, session);
+          var _ = rows.set("reloptions", DatabaseRows.config(view.options()));
         }
         case SequenceDescriptor sequence -> {
           relation(rows, sequence.id(), sequence.name(), sequence.schema(), "S", 3);
@@ -85,6 +86,8 @@ final class PgRelations {
         rows.set("relam", HEAP)
             .set("reltuples", known == null ? -1.0 : (double) (float) known.rows())
             .set("relispopulated", view == null || view.populated())
+            .set("relrowsecurity", table.security().enabled())
+            .set("relforcerowsecurity", table.security().forced())
             .set("relchecks", table.checks().size())
             .set("relhasindex", !SystemTexts.indexesOf(table).isEmpty())
             // What psql takes for the sign that there are foreign keys.

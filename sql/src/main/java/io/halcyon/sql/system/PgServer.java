@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -134,6 +135,9 @@ final class PgServer {
         table
             .triggers()
             .forEach(trigger -> comment(rows, trigger.id(), TRIGGERS, 0, trigger.comment()));
+        for (Policy policy : table.security().policies()) {
+          comment(rows, policy.id(), PgPolicies.CATALOG, 0, policy.comment());
+        }
         for (IndexDescriptor index : table.indexes()) {
           comment(rows, index.id(), catalogOf(table), 0, index.comment());
         }

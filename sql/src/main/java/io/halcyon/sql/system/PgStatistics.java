@@ -51,6 +51,7 @@ final class PgStatistics {
       TableStatistics known = session.services().statistics(descriptor.id());
       if (known != null
           && descriptor instanceof TableDescriptor table
+          && !user.isUnderPoliciesOf(table)
           && user.may(Privilege.USAGE, table.schema())
           && user.may(Privilege.SELECT, table.id())) {
         for (ColumnDescriptor column : SystemTexts.visible(table)) {

@@ -35,7 +35,8 @@ final class PgViews {
                 .set("tableowner", Rights.ownerName(table.id(), catalog, session))
                 .set("hasindexes", !SystemTexts.indexesOf(table).isEmpty())
                 .set("hastriggers", keys || !table.triggers().isEmpty())
-                .all(false, "hasrules", "rowsecurity");
+                .set("rowsecurity", table.security().enabled())
+                .set("hasrules", false);
       }
     }
   }

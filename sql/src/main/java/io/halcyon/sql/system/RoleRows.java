@@ -49,7 +49,8 @@ final class RoleRows {
         .set("rolsuper", everything)
         .set("rolcreaterole", everything || role.is(Attribute.CREATE_ROLE))
         .set("rolcreatedb", everything || role.is(Attribute.CREATE_DATABASE))
-        .all(false, "rolbypassrls", "rolreplication");
+        .set("rolbypassrls", role.is(Attribute.BYPASS_ROW_SECURITY))
+        .set("rolreplication", false);
   }
 
   static void users(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
@@ -65,7 +66,8 @@ final class RoleRows {
                     role.is(Attribute.SUPERUSER) || role.is(Attribute.CREATE_DATABASE))
                 .set("useconfig", DatabaseRows.config(role.settings()))
                 .set("usesuper", role.is(Attribute.SUPERUSER))
-                .all(false, "usebypassrls", "userepl");
+                .set("usebypassrls", role.is(Attribute.BYPASS_ROW_SECURITY))
+                .set("userepl", false);
       }
     }
   }

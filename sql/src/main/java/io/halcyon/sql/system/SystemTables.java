@@ -9,6 +9,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -41,6 +42,7 @@ public final class SystemTables implements Tables {
               PgDefaultAcl.tables(),
               PgExtensions.tables(),
               PgTriggers.tables(),
+              PgPolicies.tables(),
               PgSession.tables(),
               PgStatistics.tables(),
               PgEmpty.tables(),
@@ -172,5 +174,10 @@ public final class SystemTables implements Tables {
     }
     SequencePosition position = session.services().sequencePosition(id);
     return List.<@Nullable Object[]>of(new Object[] {position.last(), 0L, position.called()});
+  }
+
+  /// Returns what names mean in the texts that a catalog keeps, whoever reads them.
+  public static CatalogView ofTexts(CatalogSnapshot catalog) {
+    return new CatalogView(catalog, SessionContext.FOR_TEXTS.searchPath(), byName());
   }
 }

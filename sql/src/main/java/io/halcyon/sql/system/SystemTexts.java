@@ -162,6 +162,9 @@ public final class SystemTexts {
   /// @param part number of a column; 0 for the object
   public static @Nullable String comment(
       int oid, String system, int part, CatalogSnapshot catalog) {
+    if (system.equals("pg_policy")) {
+      return PgPolicies.comment(oid, catalog);
+    }
     if (system.equals("pg_trigger")) {
       return TriggerText.all(catalog).stream()
           .filter(each -> each.trigger().id() == oid)

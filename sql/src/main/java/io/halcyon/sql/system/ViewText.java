@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.session.SessionContext;
@@ -54,6 +55,13 @@ public final class ViewText implements Spelling {
               .formatted(list(names), text, QuotedName.of(view.name()));
     }
     return " " + text + ";";
+  }
+
+  /// Returns an expression that is a part of a view's query, likewise.
+  static String ofPart(
+      String text, Relation view, CatalogSnapshot catalog, SessionContext session) {
+    return Printer.print(
+        new Parser(ParserConfig.DEFAULT).expression(text), new ViewText(view, catalog, session));
   }
 
   /// Returns whether the query by itself has the view's names for its columns.

@@ -374,7 +374,8 @@ public final class Changes {
             ordinal,
             Vector.repeat(table.columns().get(ordinal).sqlType().carrier(), value, before.size())));
     triggers.statement(table, Event.UPDATE, set.keySet());
-    var _ = triggers.update(table, before, new Batch(before.size(), columns), set.keySet());
+    var _ =
+        triggers.update(table, before, new Batch(before.size(), columns), set.keySet(), _ -> {});
   }
 
   @Nullable Object defaultOf(TableDescriptor table, int ordinal) {

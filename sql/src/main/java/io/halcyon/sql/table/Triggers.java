@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,10 +63,13 @@ public final class Triggers {
   }
 
   /// Inserts rows, and returns those that were.
-  public Batch insert(TableDescriptor table, Batch rows) {
+  ///
+  /// @param admission is given them as the triggers leave them, and may refuse
+  public Batch insert(TableDescriptor table, Batch rows, Consumer<Batch> admission) {
     List<Batch> done = new ArrayList<>();
     for (Batch portion : portions(table, rows)) {
       Batch proposed = proposed(table, portion);
+      admission.accept(proposed);
       add(table, proposed);
       done.add(proposed);
     }
@@ -103,7 +107,13 @@ public final class Triggers {
   ///
   /// @param before with their stored values
   /// @param assigned the ordinals of the columns that the statement names
-  public Done update(TableDescriptor table, Batch before, Batch after, Set<Integer> assigned) {
+  /// @param admission as of {@link #insert}
+  public Done update(
+      TableDescriptor table,
+      Batch before,
+      Batch after,
+      Set<Integer> assigned,
+      Consumer<Batch> admission) {
     List<Batch> olds = portions(table, before);
     List<Batch> news = portions(table, after);
     List<Done> done = new ArrayList<>();
@@ -111,6 +121,7 @@ public final class Triggers {
       Done wanted = before(table, Event.UPDATE, assigned, olds.get(i), news.get(i));
       Batch old = wanted.of(olds.get(i));
       Batch now = whole(table, wanted.rows());
+      admission.accept(now);
       changes.update(table, old, now);
       after(table, Event.UPDATE, assigned, old, now);
       done.add(new Done(wanted.places(), now));

@@ -62,6 +62,7 @@ final class AnswerCorpus {
           "procedures",
           "inverted",
           "acting",
+          "policies",
           "cursors",
           "settings",
           "unchecked",

@@ -1,0 +1,71 @@
+package io.halcyon.sql.restore;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Policy;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Finds in a cluster what the policies of a table name that is restored by itself. Without them
+/// the table would show more rows, or fewer, than it did.
+///
+/// @param saved the backup's catalog
+record PolicyNeeds(CatalogSnapshot saved, CatalogSnapshot target) {
+  /// Returns the cluster's ids by those of the backup.
+  ///
+  /// @param taken what is restored along
+  /// @throws SqlError 42704 if the cluster lacks one of them
+  Map<Integer, Integer> of(TableDescriptor table, Set<Integer> taken) {
+    Map<Integer, Integer> ids = new HashMap<>();
+    for (Policy policy : table.security().policies()) {
+      List<Integer> needed = new ArrayList<>(policy.roles());
+      policy.conditions().forEach(each -> needed.addAll(each.asView(table, saved).uses()));
+      for (int id : Lists.filter(needed, each -> !taken.contains(each))) {
+        Descriptor object = Objects.requireNonNull(saved.find(id));
+        Descriptor there = counterpart(object);
+        if (there == null) {
+          throw new SqlError(
+              SqlState.UNDEFINED_OBJECT,
+              "%s needs \"%s\", which the cluster does not have as it was: make it first, or restore it along"
+                  .formatted(policy.described(table), object.name()));
+        }
+        ids.put(id, there.id());
+      }
+    }
+    return ids;
+  }
+
+  private @Nullable Descriptor counterpart(Descriptor object) {
+    if (!(object instanceof Relation relation)) {
+      return target.role(object.name());
+    }
+    SchemaDescriptor schema = target.schema(saved.schemaName(relation.schema()));
+    Relation there = schema == null ? null : target.relation(schema.id(), relation.name());
+    return there != null && columns(there).entrySet().containsAll(columns(relation).entrySet())
+        ? (Descriptor) there
+        : null;
+  }
+
+  /// Returns their names by the numbers that decide whether a policy sees them.
+  private static Map<Integer, String> columns(Relation relation) {
+    Map<Integer, String> names = new HashMap<>();
+    if (relation instanceof TableDescriptor table) {
+      table.columns().forEach(column -> names.put(column.id(), column.name()));
+    } else if (relation instanceof ViewDescriptor view) {
+      view.columns().forEach(name -> names.put(-names.size(), name));
+    }
+    return names;
+  }
+}
