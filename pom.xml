@@ -54,6 +54,8 @@
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <hash4j.version>0.31.0</hash4j.version>
+    <!-- For its Snowball stemmers and stop words. Indexes hold their results: see StemsTest before raising it. -->
+    <lucene.version>10.6.1</lucene.version>
     <micrometer.version>1.17.2</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
@@ -143,6 +145,10 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>${hash4j.version}</version></dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version>
+        <exclusions><exclusion><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml-engine.version}</version></dependency>
       <!-- One HTTP client will do: the JDK's. -->
       <dependency>

@@ -97,3 +97,14 @@ revoke execute on procedure app.count_up from public;
 grant execute on procedure app.count_up to "dump reader";
 create table found (doc jsonb, tags text[], name text);
 create index on found using gin (doc jsonb_path_ops, tags, lower(name) gin_trgm_ops) where name <> '';
+
+create table shares (tenant int, who citext primary key);
+create table guarded (id int primary key, tenant int, body text, words tsvector generated always as (to_tsvector('english', body)) stored, asked tsquery);
+insert into shares values (1, 'Dump Reader');
+insert into guarded values (1, 1, 'fat cats', default, 'cat:* & !dog');
+create index on guarded using gin (words);
+alter table guarded enable row level security, force row level security;
+create policy shared on guarded for select to "dump reader" using (exists (select from shares where shares.tenant = guarded.tenant and who = current_user::citext));
+create policy small on guarded as restrictive using (app.doubled(id) < 10) with check (id > 0);
+comment on policy small on guarded is 'not many';
+create view own_guarded with (security_invoker, security_barrier) as select id from guarded;

@@ -43,6 +43,16 @@ class RecordedFormatIT {
           "CREATE PROCEDURE find(element int, OUT found int) LANGUAGE sql SECURITY DEFINER"
               + " AS 'SELECT id FROM kinds WHERE element = ANY (a)'");
 
+  private static final List<String> OF_LEVEL_SIX =
+      List.of(
+          "CREATE TABLE people (mail citext PRIMARY KEY, words tsvector, asked tsquery)",
+          "CREATE INDEX lexemes ON kinds USING gin (to_tsvector('german', t))",
+          "CREATE POLICY few ON orders USING (customer IN (SELECT 'c' || id FROM kinds))",
+          "ALTER TABLE orders ENABLE ROW LEVEL SECURITY",
+          "CREATE VIEW own WITH (security_invoker) AS TABLE orders",
+          "CREATE ROLE auditor BYPASSRLS",
+          "CREATE TABLE wide AS SELECT repeat('w', 1100000) AS v");
+
   @TempDir Path directory;
 
   private EmbeddedCluster cluster() throws IOException {
@@ -50,7 +60,7 @@ class RecordedFormatIT {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, Levels.DATABASES, Levels.INVERTED_INDEXES})
+  @ValueSource(ints = {1, Levels.DATABASES, Levels.INVERTED_INDEXES, Levels.VALUES_APART})
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
     try (EmbeddedCluster cluster = cluster()) {
@@ -92,10 +102,17 @@ class RecordedFormatIT {
       }
       if (level < Levels.INVERTED_INDEXES) {
         refusedUntilFinalized(sql, INVERTED.getFirst(), INVERTED.getLast());
+      }
+      if (level < Levels.VALUES_APART) {
+        refusedUntilFinalized(sql, OF_LEVEL_SIX.toArray(String[]::new));
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        writeLevelSix(sql);
+      }
+      if (level < Levels.INVERTED_INDEXES) {
         INVERTED.forEach(sql::update);
       }
+      readLevelSix(sql);
       if (level < Levels.DATABASES) {
         writeDatabase(sql);
       }
@@ -110,6 +127,27 @@ class RecordedFormatIT {
           .extracting(row -> row.getString(0))
           .containsExactly("3sx!");
     }
+  }
+
+  private static void writeLevelSix(SqlClient sql) {
+    OF_LEVEL_SIX.forEach(sql::update);
+    sql.update("INSERT INTO people VALUES ('Äda', 'a:1B,2', 'a:* <2> !b')");
+    sql.update("CREATE ROLE clerk; GRANT SELECT ON kinds, orders, own, people, wide TO clerk");
+  }
+
+  private static void readLevelSix(SqlClient sql) {
+    sql.query("SELECT bt_index_check('lexemes'), bt_index_check('people_pkey')");
+    String read =
+        sql.transact(session -> {
+          session.update("SET LOCAL ROLE clerk");
+          return session
+              .query(
+                  "SELECT concat_ws(' ', mail, words, asked, length(v), (SELECT count(*) FROM own))"
+                      + " FROM people, wide WHERE mail = 'äDA'")
+              .getFirst()
+              .getString(0);
+        });
+    assertThat(read).isEqualTo("Äda 'a':1B,2 'a':* <2> !'b' 1100000 20");
   }
 
   private static void databasesWaitForTheirLevel(SqlClient sql) {
@@ -203,6 +241,7 @@ class RecordedFormatIT {
     }
     writeDatabase(sql);
     INVERTED.forEach(sql::update);
+    writeLevelSix(sql);
   }
 
   private void pack(Path archive) throws IOException {

@@ -94,6 +94,10 @@ class TlsIT {
       sql.update("GRANT SELECT ON parcels TO bob");
       try (Feed feed = bob.feed(FeedSpec.tables("parcels"))) {
         assertThat(feed.next()).isPresent();
+        sql.update("CREATE TABLE sealed (id int); GRANT SELECT ON sealed TO bob");
+        sql.update("ALTER TABLE sealed ENABLE ROW LEVEL SECURITY");
+        assertThatThrownBy(() -> bob.feed(FeedSpec.tables("sealed")).next())
+            .hasMessageContaining("BYPASSRLS");
         sql.update("REVOKE SELECT ON parcels FROM bob");
         assertThatThrownBy(
                 () -> {

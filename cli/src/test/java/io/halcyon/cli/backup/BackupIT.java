@@ -10,6 +10,7 @@ import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.ReadOptions;
 import io.halcyon.client.Scan;
+import io.halcyon.client.SqlClient;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.HalcyonTest;
@@ -431,5 +432,34 @@ class BackupIT {
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err()).contains("gc window");
     assertThat(directory.resolve("old/MANIFEST.json")).doesNotExist();
+  }
+
+  @Test
+  void aTableComesBackWithItsLargeValuesAndOnlyWithWhatItsPoliciesNeed() throws IOException {
+    String readers = "CREATE TABLE readers AS SELECT 1 AS paper; GRANT SELECT ON readers TO PUBLIC";
+    SqlClient sql = cluster.client().sql();
+    sql.update("CREATE ROLE clerk; " + readers);
+    sql.update(
+        """
+        CREATE TABLE papers AS SELECT id, repeat('p', 1500000) AS scan FROM generate_series(1, 2) id;
+        ALTER TABLE papers ENABLE ROW LEVEL SECURITY;
+        CREATE POLICY allowed ON papers TO clerk USING (id IN (SELECT paper FROM readers))
+        """);
+    Path backup = backedUp("papers");
+    sql.update("DROP TABLE papers, readers; DROP ROLE clerk");
+    for (String missing : List.of("CREATE ROLE clerk", readers)) {
+      assertThat(restore(cluster, backup, "--table=papers").err())
+          .contains("policy allowed on table papers needs");
+      sql.update(missing);
+    }
+    assertThat(restore(cluster, backup, "--table=papers").err()).isEmpty();
+    sql.update("GRANT SELECT ON papers TO clerk");
+    long seen =
+        sql.transact(session -> {
+          session.update("SET LOCAL ROLE clerk");
+          return session.query("SELECT sum(length(scan)) FROM papers").getFirst().getLong(0);
+        });
+    assertThat(seen).isEqualTo(1_500_000);
+    sql.update("DROP TABLE papers, readers; DROP ROLE clerk");
   }
 }

@@ -54,6 +54,8 @@ class DumpIT {
       assertThat(dump(target))
           .isEqualTo(dump(source))
           .contains(
+              "ALTER TABLE ONLY public.guarded FORCE ROW LEVEL SECURITY;",
+              "COMMENT ON POLICY small ON public.guarded IS 'not many';",
               "ALTER TABLE app.orders OWNER TO dump_owner;",
               "GRANT SELECT,UPDATE ON TABLE public.users TO \"dump reader\";",
               "SELECT pg_catalog.setval('app.\"un''used\"', 42, false);",

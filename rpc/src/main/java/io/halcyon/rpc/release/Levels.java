@@ -38,7 +38,8 @@ public record Levels(int oldest, int newest) {
   /// them for plain ones.
   public static final int UNREAD_KEYS = 5;
 
-  /// From this level on rows may have values apart.
+  /// From this level on rows may have values apart, tables policies, and columns the types of
+  /// full-text search and `citext`.
   public static final int VALUES_APART = 6;
 
   /// What this build can.

@@ -57,7 +57,8 @@ public interface Catalog {
 
         @Override
         public @Nullable SqlType type(List<String> name) {
-          return isBuiltIn(name) ? Types.find(name.getLast()) : null;
+          SqlType found = Types.find(name.getLast());
+          return isBuiltIn(name) || (found != null && Extension.has(found)) ? found : null;
         }
 
         @Override

@@ -2,6 +2,9 @@ package io.halcyon.sql.bytes;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.search.SearchBytes;
+import io.halcyon.sql.search.TsQuery;
+import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.text.JsonText;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
@@ -15,6 +18,7 @@ import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | text and its kin, json | UTF-8 |
 /// | bytea | as they are |
+/// | tsvector, tsquery | as {@link SearchBytes} says |
 /// | inet, cidr | as {@link io.halcyon.sql.value.Network} says |
 /// | uuid | 16 |
 /// | numeric | `00 \| scale \| unscaled value, two's complement`, or 01, 02, 03: Infinity, -Infinity, NaN |
@@ -54,6 +59,9 @@ public final class ValueCodec {
           "interval",
           "timetz",
           "jsonb",
+          "citext",
+          "tsvector",
+          "tsquery",
           "bit",
           "varbit");
 
@@ -87,6 +95,8 @@ public final class ValueCodec {
       }
       case Json json -> out.utf8(JsonText.write(json));
       case BitString(String digits) -> out.utf8(digits);
+      case TsVector vector -> out.bytes(SearchBytes.write(vector));
+      case TsQuery query -> out.bytes(SearchBytes.write(query));
       case SqlArray array -> array(array, out);
       default -> throw SqlError.unsupported("storing values of type " + type);
     }
@@ -146,6 +156,8 @@ public final class ValueCodec {
       case "timetz" -> new TimeWithZone(in.signed(), (int) in.signed());
       case "jsonb" -> JsonText.read(in.utf8());
       case "bit", "varbit" -> new BitString(in.utf8());
+      case "tsvector" -> SearchBytes.readVector(ByteBuffer.wrap(in.rest()));
+      case "tsquery" -> SearchBytes.readQuery(ByteBuffer.wrap(in.rest()));
       default -> in.utf8();
     };
   }

@@ -4,8 +4,11 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.type.Types;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// What routers of an earlier level of compatibility could not read of a catalog, or would lose
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
@@ -48,7 +51,8 @@ public final class CatalogLevel {
     return objects.stream().mapToInt(CatalogLevel::of).max().orElse(0);
   }
 
-  private static SqlError tooLow() {
+  /// Returns the error for what the cluster's level does not allow yet.
+  public static SqlError tooLow() {
     return new SqlError(
         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
         "this needs a higher level of compatibility than the cluster works at: upgrade all"
@@ -69,6 +73,13 @@ public final class CatalogLevel {
   static int of(Descriptor object) {
     return switch (object) {
       case TableDescriptor table when !table.security().equals(RowSecurity.NONE) -> NEWEST;
+      case TableDescriptor table when types(table).anyMatch(CatalogLevel::isNew) -> NEWEST;
+      case DomainDescriptor domain when isNew(domain.type()) -> NEWEST;
+      case ViewDescriptor view when Lists.any(view.types(), CatalogLevel::isNew) -> NEWEST;
+      case FunctionDescriptor function
+          when isNew(function.result())
+              || Lists.any(function.parameters(), each -> isNew(each.type())) ->
+          NEWEST;
       case ViewDescriptor view when !view.options().isEmpty() -> NEWEST;
       case RoleDescriptor role when role.is(RoleDescriptor.Attribute.BYPASS_ROW_SECURITY) -> NEWEST;
       case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::inverted) ->
@@ -78,5 +89,19 @@ public final class CatalogLevel {
           INVERTED;
       default -> 0;
     };
+  }
+
+  private static IntStream types(TableDescriptor table) {
+    return IntStream.concat(
+        table.columns().stream().mapToInt(ColumnDescriptor::type),
+        table.indexes().stream()
+            .flatMap(index -> index.parts().stream())
+            .mapToInt(IndexDescriptor.Part::type));
+  }
+
+  /// Returns whether a type, by OID, is one whose values earlier levels cannot store.
+  private static boolean isNew(int type) {
+    return Stream.of(Types.CITEXT, Types.TSVECTOR, Types.TSQUERY)
+        .anyMatch(each -> each.oid() == type || each.arrayOid() == type);
   }
 }

@@ -16,11 +16,16 @@ public enum OperatorClass {
   ARRAY_OPS,
   /// Trigrams of a text: `LIKE`, `ILIKE`, `=`, `%`.
   GIN_TRGM_OPS,
+  /// Lexemes, and how they begin: `@@`.
+  TSVECTOR_OPS,
   /// The value itself, as with PostgreSQL's `btree_gin`: `=`.
   SCALAR;
 
   /// Returns the one for a type where none is named.
   public static OperatorClass usual(SqlType type) {
+    if (type.equals(Types.TSVECTOR)) {
+      return TSVECTOR_OPS;
+    }
     return type.isArray() ? ARRAY_OPS : type.equals(Types.JSONB) ? JSONB_OPS : SCALAR;
   }
 
@@ -29,6 +34,7 @@ public enum OperatorClass {
     return switch (name) {
       case "jsonb_ops" -> JSONB_OPS;
       case "jsonb_path_ops" -> JSONB_PATH_OPS;
+      case "tsvector_ops" -> TSVECTOR_OPS;
       case "array_ops" -> ARRAY_OPS;
       case "gin_trgm_ops" -> GIN_TRGM_OPS;
       default -> name.equals(type.name() + "_ops") ? SCALAR : null;
@@ -39,7 +45,7 @@ public enum OperatorClass {
     return switch (this) {
       case JSONB_OPS, JSONB_PATH_OPS -> type.equals(Types.JSONB);
       case GIN_TRGM_OPS -> type.equals(Types.TEXT) || type.equals(Types.VARCHAR);
-      case ARRAY_OPS, SCALAR -> usual(type) == this;
+      case ARRAY_OPS, TSVECTOR_OPS, SCALAR -> usual(type) == this;
     };
   }
 

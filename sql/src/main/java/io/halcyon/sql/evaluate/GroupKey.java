@@ -4,8 +4,10 @@ import io.halcyon.core.key.Hashes;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.IntVector;
+import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.LongVector;
 import io.halcyon.sql.value.Order;
+import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
 import java.util.Arrays;
 import java.util.List;
@@ -68,6 +70,15 @@ public final class GroupKey {
     }
     if (value instanceof String text && type.oid() == Types.BPCHAR_OID) {
       return Order.withoutPadding(text);
+    }
+    if (value instanceof String text && type.equals(Types.CITEXT)) {
+      return LetterCase.lower(text);
+    }
+    if (value instanceof SqlArray(SqlType element, int[] lengths, int[] lowerBounds, var elements)
+        && (element.equals(Types.CITEXT) || element.equals(Types.BPCHAR))) {
+      @Nullable Object[] same = elements.clone();
+      Arrays.setAll(same, i -> normalized(element, elements[i]));
+      return new SqlArray(element, lengths, lowerBounds, same);
     }
     return value;
   }

@@ -4,6 +4,8 @@ import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.evaluate.GroupStates;
+import io.halcyon.sql.search.TsQuery;
+import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
@@ -97,6 +99,8 @@ public final class StateCodec {
       case UUID _ -> Types.UUID;
       case Interval _ -> Types.byOid(Types.INTERVAL_OID);
       case TimeWithZone _ -> Types.byOid(Types.TIMETZ_OID);
+      case TsVector _ -> Types.TSVECTOR;
+      case TsQuery _ -> Types.TSQUERY;
       case BitString _ -> Types.byOid(Types.VARBIT_OID);
       default -> throw new IllegalArgumentException("no state: " + value.getClass());
     };

@@ -16,7 +16,7 @@ public final class Casts {
   private static final Map<Long, Cast> BY_TYPES = new HashMap<>();
 
   static {
-    for (String[] row : CatalogResource.rows("casts")) {
+    for (String[] row : CatalogResource.withExtensions("casts")) {
       Cast cast =
           new Cast(
               Integer.parseInt(row[0]),

@@ -1,6 +1,8 @@
 package io.halcyon.sql.function;
 
 import io.halcyon.sql.type.CatalogResource;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
@@ -8,15 +10,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The extensions of PostgreSQL that are built in: always there, in whichever schema they are
-/// looked for (ADR 58). Their functions and operators are in `extension-functions.tsv` and
-/// `extension-operators.tsv`.
+/// looked for (ADR 58). What they add to the catalogs is in `extension-….tsv`.
 public enum Extension {
   AMCHECK("amcheck", "1.3", "functions for verifying relation integrity"),
   PGCRYPTO("pgcrypto", "1.3", "cryptographic functions"),
   PLPGSQL("plpgsql", "1.0", "PL/pgSQL procedural language"),
   UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)"),
   PG_TRGM("pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"),
-  BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN");
+  BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN"),
+  CITEXT("citext", "1.6", "data type for case-insensitive character strings");
 
   /// Below the first OID of what users make, so that `pg_dump` takes them for the system's.
   private static final int OIDS_FROM = 15_000;
@@ -24,7 +26,10 @@ public enum Extension {
   // PostgreSQL has gen_random_uuid both by itself and in pgcrypto.
   private static final Set<String> FUNCTIONS =
       Stream.concat(
-              CatalogResource.rows("extension-functions").stream().map(row -> row[1]),
+              CatalogResource.rows("extension-functions").stream()
+                  // Those of citext have the names of PostgreSQL's own.
+                  .filter(row -> !row[8].contains(Integer.toString(Types.CITEXT.oid())))
+                  .map(row -> row[1]),
               Stream.of("gen_random_uuid"))
           .collect(Collectors.toUnmodifiableSet());
 
@@ -50,6 +55,11 @@ public enum Extension {
   /// Returns whether an operator is of one of them.
   public static boolean has(Operator operator) {
     return operator.id() >= OIDS_FROM;
+  }
+
+  /// Returns whether a built-in type is of one of them.
+  public static boolean has(SqlType type) {
+    return type.oid() >= OIDS_FROM;
   }
 
   @SuppressWarnings("EnumOrdinal") // nothing that is stored names it

@@ -16,10 +16,7 @@ public final class Functions {
   private static final Map<String, List<Function>> BY_NAME = new HashMap<>();
 
   static {
-    List<String[]> rows = new ArrayList<>(CatalogResource.rows("functions"));
-    // Written by hand: what PostgreSQL has in extensions is built in here.
-    rows.addAll(CatalogResource.rows("extension-functions"));
-    for (String[] row : rows) {
+    for (String[] row : CatalogResource.withExtensions("functions")) {
       @Nullable Function function = parse(row);
       if (function != null) {
         BY_ID.put(function.id(), function);

@@ -20,9 +20,7 @@ public final class Operators {
   private static final Set<String> COMPARISONS = Set.of("=", "<>", "<", "<=", ">", ">=");
 
   static {
-    List<String[]> rows = new ArrayList<>(CatalogResource.rows("operators"));
-    rows.addAll(CatalogResource.rows("extension-operators"));
-    for (String[] row : rows) {
+    for (String[] row : CatalogResource.withExtensions("operators")) {
       @Nullable SqlType left = Types.find(Integer.parseInt(row[2]));
       @Nullable SqlType right = Types.find(Integer.parseInt(row[3]));
       @Nullable SqlType result = Types.find(Integer.parseInt(row[4]));

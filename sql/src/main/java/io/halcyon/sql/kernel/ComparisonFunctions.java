@@ -52,6 +52,9 @@ final class ComparisonFunctions {
           Map.entry("interval_", Types.INTERVAL),
           Map.entry("timetz_", Types.TIMETZ),
           Map.entry("bit", Types.BIT),
+          Map.entry("citext_", Types.CITEXT),
+          Map.entry("tsvector_", Types.TSVECTOR),
+          Map.entry("tsquery_", Types.TSQUERY),
           Map.entry("jsonb_", Types.JSONB));
 
   private ComparisonFunctions() {}

@@ -48,6 +48,8 @@ public final class Kernels {
     FormatFunctions.define(TABLE);
     RegexFunctions.define(TABLE);
     TrigramFunctions.define(TABLE);
+    SearchFunctions.define(TABLE);
+    CitextFunctions.define(TABLE);
   }
 
   private Kernels() {}

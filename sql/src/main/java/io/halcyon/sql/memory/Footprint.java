@@ -1,5 +1,7 @@
 package io.halcyon.sql.memory;
 
+import io.halcyon.sql.search.TsQuery;
+import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
@@ -44,6 +46,8 @@ public final class Footprint {
       case BitString(String digits) -> OBJECT_BYTES + digits.length();
       case Numeric number -> OBJECT_BYTES + digits(number);
       case SqlArray array -> OBJECT_BYTES + of(array.elements());
+      case TsVector vector -> OBJECT_BYTES * (1 + 3L * vector.lexemes().size() + vector.words());
+      case TsQuery query -> OBJECT_BYTES * (1 + 2L * query.nodes());
       case Row row -> OBJECT_BYTES + of(row.values());
       case Json json -> of(json);
       default -> OBJECT_BYTES;

@@ -156,7 +156,7 @@ final class IndexMaker {
             SqlState.DATATYPE_MISMATCH,
             "operator class \"%s\" does not accept data type %s".formatted(terms.sqlName(), type));
       }
-      if (terms == null || !type.equals(Types.JSONB)) {
+      if (terms == null || !(type.equals(Types.JSONB) || type.equals(Types.TSVECTOR))) {
         KeyTypes.require(type);
       }
     }

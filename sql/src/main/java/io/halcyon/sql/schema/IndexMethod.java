@@ -3,12 +3,15 @@ package io.halcyon.sql.schema;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.SortItem;
 import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -29,7 +32,8 @@ enum IndexMethod {
           case "gin" -> GIN;
           default -> {
             if (!asked.equals("gist")
-                || !create.elements().stream().allMatch(IndexMethod::isOfTrigrams)) {
+                || !create.elements().stream()
+                    .allMatch(each -> isOfTrigrams(each) || isOfLexemes(each, create, schema))) {
               throw SqlError.unsupported("index method \"" + asked + "\"", create.at())
                   .withHint("There are btree and gin.");
             }
@@ -61,6 +65,15 @@ enum IndexMethod {
   private static boolean isOfTrigrams(IndexElement element) {
     return element.operatorClass() != null
         && element.operatorClass().last().equals("gist_trgm_ops");
+  }
+
+  private static boolean isOfLexemes(
+      IndexElement element, TableStatement.CreateIndex create, Schema schema) {
+    RelationDescriptor table = schema.snapshot().described(schema.stored(create.table().name()));
+    return RowExpressions.over(schema.view(), schema.session(), table)
+        .bind(element.expression())
+        .type()
+        .equals(Types.TSVECTOR);
   }
 
   private void refuseIf(boolean asked, String what) {

@@ -34,7 +34,6 @@ final class PgEmpty {
           "pg_catalog.pg_statistic_ext",
           "pg_catalog.pg_subscription",
           "pg_catalog.pg_transform",
-          "pg_catalog.pg_ts_config",
           "pg_catalog.pg_ts_dict",
           "pg_catalog.pg_ts_parser",
           "pg_catalog.pg_ts_template",

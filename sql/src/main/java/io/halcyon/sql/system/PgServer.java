@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices.Setting;
 import java.util.List;
@@ -41,6 +42,7 @@ final class PgServer {
                     .set("oid", TABLESPACE)
                     .set("spcname", "pg_default")
                     .set("spcowner", OWNER)),
+        SystemTable.of("pg_catalog.pg_ts_config", PgServer::configurations),
         SystemTable.of("pg_catalog.pg_authid", RoleRows::secrets),
         SystemTable.of("pg_catalog.pg_roles", RoleRows::roles),
         SystemTable.of("pg_catalog.pg_user", RoleRows::users),
@@ -120,6 +122,19 @@ final class PgServer {
             .set("collisdeterministic", true)
             .set("collencoding", -1)
             .all(locale, "collcollate", "collctype");
+  }
+
+  private static void configurations(
+      CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    for (Configuration each : Configuration.values()) {
+      var _ =
+          rows.next()
+              .set("oid", each.oid())
+              .set("cfgname", each.sqlName())
+              .set("cfgnamespace", PG_CATALOG)
+              .set("cfgowner", OWNER)
+              .set("cfgparser", 0);
+    }
   }
 
   private static void descriptions(

@@ -10,6 +10,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Interval;
+import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
@@ -45,18 +46,22 @@ final class KeyColumns {
       case "int8", "time", "timestamp", "timestamptz" -> Scalar.INT8;
       case "float4", "float8" -> Scalar.FLOAT8;
       case "numeric" -> Scalar.NUMERIC;
-      case "text", "varchar", "bpchar", "name", "char" -> Scalar.TEXT;
+      case "text", "varchar", "bpchar", "name", "char", "citext" -> Scalar.TEXT;
       case "bytea", "inet", "cidr" -> Scalar.BYTEA;
       case "uuid" -> Scalar.UUID;
       case "timetz" -> Scalar.TIMETZ;
       case "interval" -> Scalar.INTERVAL;
-      case "oid", "regclass", "regtype", "regproc", "regnamespace", "regrole" -> Scalar.INT8;
+      case "oid", "regclass", "regtype", "regproc", "regnamespace", "regrole", "regconfig" ->
+          Scalar.INT8;
       default -> throw SqlError.unsupported("type " + type + " as a column of a key or index");
     };
   }
 
   static boolean exact(SqlType type) {
-    return !type.isArray() && scalar(type).exact() && !type.equals(Types.BPCHAR);
+    return !type.isArray()
+        && scalar(type).exact()
+        && !type.equals(Types.BPCHAR)
+        && !type.equals(Types.CITEXT);
   }
 
   /// Returns the key's form of a value.
@@ -79,6 +84,7 @@ final class KeyColumns {
       case TimeWithZone(long micros, int zoneSeconds) -> new TimeTzKey(micros, zoneSeconds);
       case Interval(int months, int days, long micros) -> new IntervalKey(months, days, micros);
       case String text when type.equals(Types.BPCHAR) -> text.stripTrailing();
+      case String text when type.equals(Types.CITEXT) -> LetterCase.lower(text);
       default -> value;
     };
   }

@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.function.Operators;
+import io.halcyon.sql.search.TsQuery;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.type.Types;
@@ -38,7 +39,8 @@ record TermCondition(
     HAS_ALL_KEYS,
     MATCHES,
     EQUALS,
-    IS_SIMILAR
+    IS_SIMILAR,
+    ANSWERS
   }
 
   /// By the operator's function, with the part to its left.
@@ -53,6 +55,7 @@ record TermCondition(
           Map.entry("jsonb_exists_all", Kind.HAS_ALL_KEYS),
           Map.entry("textlike", Kind.MATCHES),
           Map.entry("texticlike", Kind.MATCHES),
+          Map.entry("ts_match_vq", Kind.ANSWERS),
           Map.entry("similarity_op", Kind.IS_SIMILAR));
 
   /// With the part to its right.
@@ -62,6 +65,7 @@ record TermCondition(
           "arraycontained", Kind.CONTAINS,
           "arraycontains", Kind.IS_CONTAINED,
           "arrayoverlap", Kind.OVERLAPS,
+          "ts_match_qv", Kind.ANSWERS,
           "similarity_op", Kind.IS_SIMILAR);
 
   /// Returns those of some conditions that an index serves.
@@ -137,7 +141,7 @@ record TermCondition(
 
   private static boolean serves(OperatorClass operators, Kind kind) {
     return switch (kind) {
-      case CONTAINS, IS_CONTAINED, OVERLAPS, HAS_ELEMENT -> true;
+      case CONTAINS, IS_CONTAINED, OVERLAPS, HAS_ELEMENT, ANSWERS -> true;
       case HAS_KEY, HAS_ANY_KEY, HAS_ALL_KEYS -> operators == OperatorClass.JSONB_OPS;
       case MATCHES, IS_SIMILAR -> operators == OperatorClass.GIN_TRGM_OPS;
       case EQUALS -> operators == OperatorClass.GIN_TRGM_OPS || operators == OperatorClass.SCALAR;
@@ -163,6 +167,7 @@ record TermCondition(
     }
     add(given, terms);
     return switch (kind) {
+      case ANSWERS -> TermSearch.of((TsQuery) given, part);
       case IS_CONTAINED, OVERLAPS, HAS_ANY_KEY -> TermSearch.anyOf(terms);
       // What two texts share is at least that share of what either has.
       case IS_SIMILAR -> TermSearch.shareOf(terms, threshold.getAsDouble());
@@ -190,6 +195,9 @@ record TermCondition(
               .list().stream()
                   .filter(Objects::nonNull)
                   .forEach(key -> terms.addKey(part, (String) key));
+      case ANSWERS -> {
+        // Its terms are no set, but have a structure.
+      }
       case MATCHES -> terms.addPattern(part, (String) given);
       case EQUALS, IS_SIMILAR -> terms.addOfRow(part, operators, value.type(), given);
     }

@@ -2,7 +2,9 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.search.TsQuery;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -38,10 +40,45 @@ record TermSearch(List<Long> terms, int needed) {
   /// Returns a search that finds at least the rows that meet some conditions; null if there is
   /// none.
   static @Nullable TermSearch of(List<TermCondition> conditions, EvaluationContext context) {
+    List<@Nullable TermSearch> searches = new ArrayList<>();
+    conditions.forEach(condition -> searches.add(condition.search(context)));
+    return both(searches);
+  }
+
+  /// Returns one that finds at least the documents that match a query; null if there is none.
+  static @Nullable TermSearch of(TsQuery query, int part) {
+    return switch (query) {
+      case TsQuery.Empty _ -> anyOf(new Terms());
+      case TsQuery.Not _ -> null;
+      case TsQuery.Term term -> {
+        Terms one = new Terms();
+        if (term.prefix()) {
+          one.addBeginning(part, term.lexeme());
+        } else {
+          one.addLexeme(part, term.lexeme());
+        }
+        yield allOf(one.all());
+      }
+      case TsQuery.Pair pair -> {
+        TermSearch left = of(pair.left(), part);
+        TermSearch right = of(pair.right(), part);
+        if (pair.joint() != TsQuery.Joint.OR) {
+          yield both(Arrays.asList(left, right));
+        }
+        yield left == null || right == null
+            ? null
+            : new TermSearch(
+                Stream.concat(left.terms.stream(), right.terms.stream()).distinct().toList(),
+                Math.min(left.needed, right.needed));
+      }
+    };
+  }
+
+  /// @param searches null for one that finds all rows
+  private static @Nullable TermSearch both(List<@Nullable TermSearch> searches) {
     List<Long> all = new ArrayList<>();
     TermSearch other = null;
-    for (TermCondition condition : conditions) {
-      TermSearch search = condition.search(context);
+    for (TermSearch search : searches) {
       if (search != null && search.needed() == search.terms().size()) {
         all.addAll(search.terms());
       } else if (search != null && (other == null || search.terms().isEmpty())) {

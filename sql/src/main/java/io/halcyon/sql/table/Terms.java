@@ -6,6 +6,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.catalog.OperatorClass;
+import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.text.Trigrams;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Json;
@@ -32,6 +33,11 @@ final class Terms {
   private static final int TRIGRAM = 3;
   private static final int KEY = 4;
   private static final int PATH = 5;
+  private static final int LEXEME = 6;
+  private static final int BEGINNING = 7;
+
+  /// A search for lexemes that begin alike goes by so many characters.
+  private static final int BEGINNING_LENGTH = 3;
 
   private final NavigableSet<Long> terms = new TreeSet<>();
 
@@ -71,6 +77,12 @@ final class Terms {
         }
       }
       case GIN_TRGM_OPS -> addText(part, (String) value);
+      case TSVECTOR_OPS -> {
+        for (TsVector.Lexeme lexeme : ((TsVector) value).lexemes()) {
+          addLexeme(part, lexeme.text());
+          addBeginning(part, lexeme.text());
+        }
+      }
       case SCALAR -> addValue(part, type, value);
     }
   }
@@ -111,6 +123,17 @@ final class Terms {
 
   void addNoElements(int part) {
     add(hash(part, NO_ELEMENTS).getAsLong());
+  }
+
+  void addLexeme(int part, String lexeme) {
+    add(hash(part, LEXEME).putString(lexeme).getAsLong());
+  }
+
+  /// Adds none if there are too few characters.
+  void addBeginning(int part, String lexeme) {
+    if (lexeme.length() >= BEGINNING_LENGTH) {
+      add(hash(part, BEGINNING).putString(lexeme.substring(0, BEGINNING_LENGTH)).getAsLong());
+    }
   }
 
   void addText(int part, String text) {

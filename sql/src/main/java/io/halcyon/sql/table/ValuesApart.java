@@ -6,6 +6,7 @@ import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -85,7 +86,7 @@ public final class ValuesApart {
     }
   }
 
-  static SqlError tooBig(TableDescriptor table, long bytes, long most) {
+  private static SqlError tooBig(TableDescriptor table, long bytes, long most) {
     return new SqlError(
             SqlState.PROGRAM_LIMIT_EXCEEDED,
             "row is too big: size %d, maximum size %d".formatted(bytes, most))
@@ -213,12 +214,14 @@ public final class ValuesApart {
   /// Writes a row, with the values that have come and without those that have gone.
   ///
   /// @param before what is stored under the same key; null for nothing
-  /// @throws SqlError 54000 if it would have values apart while the cluster is at an earlier level
+  /// @throws SqlError 55000 if it would have values apart while the cluster is at an earlier level
   void write(byte[] key, byte[] whole, byte @Nullable [] before, EntryWrites writes) {
     Split now = split(key, whole);
     if (!now.apart().isEmpty() && !writes.mayHaveValuesApart()) {
-      throw tooBig(table, whole.length, StoredKey.VALUE_BYTES_MAX)
-          .withHint("Upgrade all nodes and routers, then run halcyon admin upgrade finalize.");
+      throw CatalogLevel.tooLow()
+          .withDetail(
+              "A row of table \"%s\" has %d bytes; until then it may have %d."
+                  .formatted(table.name(), whole.length, StoredKey.VALUE_BYTES_MAX));
     }
     writes.put(key, now.row());
     List<Pointer> old = before == null ? List.of() : pointers(before);

@@ -3,6 +3,9 @@ package io.halcyon.sql.text;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.jsonpath.JsonPath;
+import io.halcyon.sql.search.SearchBytes;
+import io.halcyon.sql.search.TsQuery;
+import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -74,6 +77,8 @@ public final class BinaryFormats {
       case SqlArray array -> array(array);
       case Row row -> row(row);
       case BitString bits -> bits(bits);
+      case TsVector vector -> SearchBytes.write(vector);
+      case TsQuery query -> SearchBytes.write(query);
       case JsonPath path -> versioned(path.toString());
       default -> throw SqlError.unsupported("type " + type + " in binary format");
     };
@@ -207,9 +212,18 @@ public final class BinaryFormats {
       case "timestamp", "timestamptz" -> BinaryTimes.timestamp(in);
       case "float4" -> (double) in.getFloat();
       case "float8" -> in.getDouble();
-      case "oid", "regclass", "regtype", "regproc", "regprocedure", "regnamespace", "regrole" ->
+      case "oid",
+          "regclass",
+          "regtype",
+          "regproc",
+          "regprocedure",
+          "regnamespace",
+          "regrole",
+          "regconfig" ->
           in.getInt() & 0xFFFF_FFFFL;
-      case "text", "varchar", "bpchar", "unknown" -> utf8(in);
+      case "text", "varchar", "bpchar", "unknown", "citext" -> utf8(in);
+      case "tsvector" -> SearchBytes.readVector(in);
+      case "tsquery" -> SearchBytes.readQuery(in);
       case "name" -> StringText.name(utf8(in));
       case "char" -> readChar(in);
       case "bytea" -> new Bytes(rest(in));

@@ -7,6 +7,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.system.FunctionText;
 import io.halcyon.sql.type.SqlType;
@@ -44,6 +45,7 @@ final class ObjectNames {
           found(session.services().schema(text), SqlState.INVALID_SCHEMA_NAME, "schema", text);
       case "regrole" ->
           found(session.services().role(text, session), SqlState.UNDEFINED_OBJECT, "role", text);
+      case "regconfig" -> Configuration.named(text).oid();
       case "regproc" -> function(text, session);
       case "regprocedure" -> procedure(text, session);
       default -> throw SqlError.unsupported("a name of type " + type);
@@ -145,6 +147,7 @@ final class ObjectNames {
           case "regtype" -> typeName(oid, session);
           case "regnamespace" -> session.services().schemaName(oid);
           case "regrole" -> roleName(oid, session);
+          case "regconfig" -> Configuration.find(oid).map(Configuration::sqlName).orElse(null);
           case "regproc" -> {
             FunctionText own = FunctionText.of(oid, session);
             yield own == null ? functionName(oid) : own.name();

@@ -3,6 +3,9 @@ package io.halcyon.sql.text;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.jsonpath.JsonPath;
+import io.halcyon.sql.search.QueryReader;
+import io.halcyon.sql.search.SearchText;
+import io.halcyon.sql.search.TsQuery;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -39,14 +42,23 @@ public final class TextFormats {
       case "int2" -> (int) IntegerText.read(text, Short.MIN_VALUE, Short.MAX_VALUE, "smallint");
       case "int4" -> (int) IntegerText.read(text, Integer.MIN_VALUE, Integer.MAX_VALUE, "integer");
       case "int8" -> IntegerText.read(text, Long.MIN_VALUE, Long.MAX_VALUE, "bigint");
-      case "oid", "regproc", "regprocedure", "regclass", "regtype", "regnamespace", "regrole" ->
+      case "oid",
+          "regproc",
+          "regprocedure",
+          "regclass",
+          "regtype",
+          "regnamespace",
+          "regrole",
+          "regconfig" ->
           ObjectNames.read(type, text, session);
       case "int2vector" -> vector(Types.INT2, text, session);
       case "oidvector" -> vector(Types.OID, text, session);
       case "float4" -> (double) FloatText.readReal(text);
       case "float8" -> FloatText.readDouble(text);
       case "numeric" -> NumericText.read(text);
-      case "text", "varchar", "bpchar", "unknown" -> text;
+      case "text", "varchar", "bpchar", "unknown", "citext" -> text;
+      case "tsvector" -> SearchText.readVector(text);
+      case "tsquery" -> QueryReader.read(text, null);
       case "name" -> StringText.name(text);
       case "char" -> StringText.singleByte(text);
       case "bytea" -> BytesText.read(text);
@@ -130,6 +142,7 @@ public final class TextFormats {
       case SqlArray vector when Types.isVector(type) ->
           vector.list().stream().map(String::valueOf).collect(Collectors.joining(" "));
       case SqlArray array -> ArrayText.write(array, session);
+      case TsQuery query -> SearchText.write(query);
       case Row row -> RowText.write(row, session);
       default -> value.toString();
     };

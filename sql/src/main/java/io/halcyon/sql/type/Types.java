@@ -31,7 +31,7 @@ public final class Types {
   private static final Map<String, SqlType> BY_NAME = new HashMap<>();
 
   static {
-    for (String[] row : CatalogResource.rows("types")) {
+    for (String[] row : CatalogResource.withExtensions("types")) {
       SqlType type = parse(row);
       BY_OID.put(type.oid(), type);
       BY_NAME.put(type.name(), type);
@@ -67,6 +67,9 @@ public final class Types {
   public static final SqlType UUID = named("uuid");
   public static final SqlType INET = named("inet");
   public static final SqlType CIDR = named("cidr");
+  public static final SqlType TSVECTOR = named("tsvector");
+  public static final SqlType TSQUERY = named("tsquery");
+  public static final SqlType CITEXT = named("citext");
   public static final SqlType RECORD = named("record");
   public static final SqlType VOID = named("void");
   public static final SqlType TRIGGER = named("trigger");

@@ -1,5 +1,7 @@
 package io.halcyon.sql.value;
 
+import io.halcyon.sql.search.TsQuery;
+import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Comparator;
@@ -46,6 +48,11 @@ public final class Order {
           (left, right) -> strings((String) left, (String) right);
       case "bpchar" ->
           (left, right) -> strings(withoutPadding((String) left), withoutPadding((String) right));
+      case "citext" ->
+          (left, right) ->
+              strings(LetterCase.lower((String) left), LetterCase.lower((String) right));
+      case "tsvector" -> (left, right) -> ((TsVector) left).compareTo((TsVector) right);
+      case "tsquery" -> (left, right) -> ((TsQuery) left).compareTo((TsQuery) right);
       case "numeric" -> (left, right) -> ((Numeric) left).compareTo((Numeric) right);
       case "interval" -> (left, right) -> ((Interval) left).compareTo((Interval) right);
       case "timetz" -> (left, right) -> ((TimeWithZone) left).compareTo((TimeWithZone) right);

@@ -63,6 +63,8 @@ final class AnswerCorpus {
           "inverted",
           "acting",
           "policies",
+          "search",
+          "citext",
           "cursors",
           "settings",
           "unchecked",

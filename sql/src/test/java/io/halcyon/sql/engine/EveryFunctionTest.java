@@ -61,6 +61,12 @@ class EveryFunctionTest {
       json       null ; [1, {"a": 2}] ; {"a": [1]}
       jsonb      null ; [1, {"a": 2}] ; {"a": [1]} ; []
       jsonpath   $.a ; $[*] ? (@ > 0)
+      citext     ; Éa
+      regconfig  simple ; english ; 1
+      tsvector   ; a ; a:1A,16383 b:2
+      tsquery    ; !a ; a:* <16384> (b | !a)
+      _float4    {} ; {0,0,0,0} ; {1,-1,nan,1}
+      _char      {} ; {a,NULL}
       _text      {} ; {a,0} ; {NULL} ; {{a,b},{c,d}} ; {2000000000}
       _int4      {} ; {2} ; {1,NULL} ; {2000000000} ; {60000,60000}
       _float8    {} ; {0.5,NULL}

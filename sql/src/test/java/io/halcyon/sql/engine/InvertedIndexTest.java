@@ -33,6 +33,7 @@ class InvertedIndexTest {
         """
             .formatted(ROWS));
     sql.run("create index on t using gin (tags, doc, name gin_trgm_ops)");
+    sql.run("create index on t using gin (to_tsvector('simple', 'any ' || reverse(name)))");
     sql.run("analyze t");
   }
 
@@ -50,6 +51,8 @@ class InvertedIndexTest {
           tags @> '{105}' and doc @> '{"n": 5}'; 1; 8
           doc @> '{"n": 5}' or doc @> '{"n": 6}'; 2; 4
           name like '%5432%'; 1; 40
+          to_tsvector('simple', 'any ' || reverse(name)) @@ '(5n | 6n) & any & !6n'; 1; 600
+          to_tsvector('simple', 'any ' || reverse(name)) @@ '234:*'; 6; 12
           tags @> '{0}'; 6000; 11000
           """)
   void fewRowsAreReadForFewFound(String condition, int found, int readMax) {
@@ -88,7 +91,7 @@ class InvertedIndexTest {
         .hasMessageContaining("needs_level_4");
     assertThatThrownBy(() ->
             CatalogStore.parse(
-                stored.replace("level_4", "level_5").getBytes(StandardCharsets.UTF_8)))
+                stored.replace("level_4", "level_99").getBytes(StandardCharsets.UTF_8)))
         .hasMessageContaining("install a newer release");
   }
 

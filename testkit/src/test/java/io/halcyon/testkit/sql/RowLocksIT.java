@@ -410,4 +410,29 @@ class RowLocksIT {
       assertThat(sql.query("SELECT n FROM named").getFirst().getInt(0)).isEqualTo(8);
     }
   }
+
+  /// Who searches a table loses to all who write to it, at keys of theirs.
+  @Test
+  void aLoserIsNotToldTheKeyOfARowThatPoliciesHide() {
+    sql.update(
+        """
+        CREATE ROLE tenant; CREATE TABLE mails (address text PRIMARY KEY); GRANT ALL ON mails TO tenant;
+        ALTER TABLE mails ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON mails USING (address LIKE 'own%')
+        """);
+    for (String role : List.of("NONE", "tenant")) {
+      try (SqlSession loser = sql.open()) {
+        loser.update("SET ROLE " + role);
+        loser.update("BEGIN; TABLE mails");
+        sql.update("INSERT INTO mails SELECT 'secret' || count(*) FROM mails");
+        assertThatThrownBy(() -> loser.update("INSERT INTO mails VALUES ('own'); COMMIT"))
+            .isInstanceOfSatisfying(
+                SqlException.class,
+                e -> {
+                  assertThat(e.sqlState()).isEqualTo("40001");
+                  assertThat(String.valueOf(e.detail()).contains("secret"))
+                      .isEqualTo(role.equals("NONE"));
+                });
+      }
+    }
+  }
 }

@@ -1,0 +1,232 @@
+package io.halcyon.sql.search;
+
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Cuts a text into words, numbers, addresses and what lies between them, as section 12.5 of
+/// PostgreSQL's manual describes its parser. **Indexes hold what comes of that: it must not
+/// change.** Serves one text.
+final class Tokenizer {
+  /// What a token is.
+  enum Kind {
+    /// Letters.
+    WORD,
+    /// Letters and digits, an address, a path.
+    NAME,
+    NUMBER,
+    /// Words with hyphens, whose parts follow as tokens of their own.
+    COMPOUND,
+    /// The same with digits, or a URL before its host and its path.
+    COMPOUND_NAME,
+    /// Of HTML.
+    TAG,
+    /// An entity of HTML, or the protocol of a URL.
+    MARK,
+    BLANK;
+
+    boolean isIndexed() {
+      return this != TAG && this != MARK && this != BLANK;
+    }
+  }
+
+  record Token(Kind kind, String text) {}
+
+  /// No address or path is looked for beyond so many characters, which bounds the time.
+  private static final int REACH = 256;
+
+  private static final int TAG_REACH = 4_096;
+
+  private static final String LABELS = "[A-Za-z0-9]++(?:[-_.][A-Za-z0-9]++)*";
+  private static final String HOST = LABELS + "\\.[A-Za-z]{2,}+(?![0-9])(?::[0-9]+)?";
+  private static final String FILE = "[A-Za-z0-9_][A-Za-z0-9_-]*+";
+  private static final String BELOW = "/(?:\\.{1,2}/)*+(?:[.~]?" + FILE + "|\\.\\.(?=[\\s/]|$))";
+  private static final String PATH = "(?:\\." + FILE + "|" + BELOW + ")*+";
+  private static final String EXPONENT = "[eE][-+]?[0-9]++";
+
+  private static final Pattern EMAIL = Pattern.compile(LABELS + "@" + HOST);
+  private static final Pattern HOST_NAME = Pattern.compile(HOST);
+  private static final Pattern URL_PATH = Pattern.compile("/[!-~&&[^\"<>\\\\^`{|}]]++");
+  private static final Pattern PROTOCOL = Pattern.compile("[A-Za-z]++://");
+  private static final Pattern RELATIVE_PATH =
+      Pattern.compile("(?:[0-9]++" + BELOW + "|(?![0-9]++\\.)[A-Za-z0-9]++(?=[./]))" + PATH);
+  private static final Pattern ROOTED_PATH =
+      Pattern.compile("(?:(?:~|\\.{1,2})?" + BELOW + "|~" + FILE + "|\\.\\.(?=[\\s/]|$))" + PATH);
+  private static final Pattern SCIENTIFIC = Pattern.compile("[0-9]++" + EXPONENT);
+  private static final Pattern UNSIGNED =
+      Pattern.compile("[0-9]++(?:(?:\\.[0-9]++){2,}+|\\.[0-9]++(?:" + EXPONENT + ")?+)");
+  private static final Pattern SIGNED =
+      Pattern.compile("[-+][0-9]++(?!\\.[0-9]++\\.[0-9])(?:\\.[0-9]++)?+(?:" + EXPONENT + ")?+");
+  private static final Pattern ENTITY =
+      Pattern.compile("&(?:[A-Za-z_:][\\w:.-]*+|#[0-9]++|#[xX]\\p{XDigit}++);");
+  private static final Pattern TAG =
+      Pattern.compile(
+          "<(?:!--(?s:.*?)--|(?:/?[A-Za-z_:][\\p{L}\\w:.-]*+(?=[\\s>]|/>)|![Dd]|\\?x)"
+              + "(?:[\\w\\s=#/:.&?%~-]++|\"[^\"]*+\"|'[^']*+')*+)>");
+  private static final Pattern UNSEEN = Pattern.compile("(?is)<(/?)(?:script|style)[\\s>].*");
+
+  private final String text;
+  private final Consumer<Token> taker;
+  private int at;
+  // Within a script or a style.
+  private boolean unseen;
+
+  private Tokenizer(String text, Consumer<Token> taker) {
+    this.text = text;
+    this.taker = taker;
+  }
+
+  /// Hands out all tokens of a text. Without the compounds they are the text.
+  static void forEach(String text, Consumer<Token> taker) {
+    Tokenizer tokens = new Tokenizer(text, taker);
+    while (tokens.at < text.length()) {
+      tokens.next();
+    }
+  }
+
+  private void next() {
+    int first = text.codePointAt(at);
+    if (first == '<' && tag()) {
+      return;
+    }
+    if (!unseen && Character.isLetterOrDigit(first)) {
+      word();
+    } else if (unseen || !marked(first)) {
+      blank();
+    }
+  }
+
+  private boolean tag() {
+    int from = at;
+    if (!take(Kind.TAG, end(TAG, at, TAG_REACH))) {
+      return false;
+    }
+    Matcher hiding = UNSEEN.matcher(text).region(from, at);
+    unseen = hiding.matches() ? hiding.group(1).isEmpty() : unseen;
+    return true;
+  }
+
+  private boolean marked(int first) {
+    return switch (first) {
+      case '-', '+' -> take(Kind.NUMBER, SIGNED);
+      case '&' -> take(Kind.MARK, ENTITY);
+      case '/', '.', '~' -> take(Kind.NAME, ROOTED_PATH);
+      default -> false;
+    };
+  }
+
+  private void blank() {
+    int end = text.offsetByCodePoints(at, 1);
+    while (end < text.length() && !endsBlank(text.codePointAt(end))) {
+      end = text.offsetByCodePoints(end, 1);
+    }
+    var _ = take(Kind.BLANK, end);
+  }
+
+  private boolean endsBlank(int next) {
+    return next == '<'
+        || (!unseen && (Character.isLetterOrDigit(next) || "-+&/".indexOf(next) >= 0));
+  }
+
+  private void word() {
+    int end = wordEnd(at);
+    Kind kind = kindOf(at, end);
+    boolean goesOn = end < text.length() && ".-_@:/+".indexOf(text.charAt(end)) >= 0;
+    if (Character.isDigit(text.charAt(at)) && take(Kind.NUMBER, SCIENTIFIC)) {
+      return;
+    }
+    if (!goesOn || !(address(end) || (kind != Kind.NUMBER && compound(end)))) {
+      var _ = take(kind, end);
+    }
+  }
+
+  /// Takes what is more than the word that it begins with, if there is such a thing.
+  private boolean address(int wordEnd) {
+    if (take(Kind.NAME, EMAIL)
+        || host()
+        || take(Kind.MARK, PROTOCOL)
+        || take(Kind.NUMBER, UNSIGNED)) {
+      return true;
+    }
+    int end = end(RELATIVE_PATH, at, REACH);
+    return end > wordEnd && take(Kind.NAME, end);
+  }
+
+  private boolean host() {
+    int end = end(HOST_NAME, at, REACH);
+    int pathEnd = end < 0 ? -1 : end(URL_PATH, end, text.length());
+    if (pathEnd < 0) {
+      return take(Kind.NAME, end);
+    }
+    taker.accept(new Token(Kind.COMPOUND_NAME, text.substring(at, pathEnd)));
+    return take(Kind.NAME, end) && take(Kind.NAME, pathEnd);
+  }
+
+  private boolean compound(int firstEnd) {
+    int end = firstEnd;
+    boolean digits = kindOf(at, end) != Kind.WORD;
+    while (isBeforePart(end) && kindOf(end + 1, wordEnd(end + 1)) != Kind.NUMBER) {
+      digits |= kindOf(end + 1, wordEnd(end + 1)) != Kind.WORD;
+      end = wordEnd(end + 1);
+    }
+    if (end == firstEnd) {
+      return false;
+    }
+    taker.accept(new Token(digits ? Kind.COMPOUND_NAME : Kind.COMPOUND, text.substring(at, end)));
+    while (at < end) {
+      var _ = take(kindOf(at, wordEnd(at)), wordEnd(at));
+      // Nor is the hyphen behind it a sign.
+      var _ = isBeforePart(at) && take(Kind.BLANK, at + 1);
+    }
+    return true;
+  }
+
+  private boolean isBeforePart(int hyphen) {
+    return hyphen + 1 < text.length()
+        && text.charAt(hyphen) == '-'
+        && Character.isLetterOrDigit(text.codePointAt(hyphen + 1));
+  }
+
+  private int wordEnd(int from) {
+    int end = from;
+    while (end < text.length() && isOfWord(text.codePointAt(end))) {
+      end += Character.charCount(text.codePointAt(end));
+    }
+    return end;
+  }
+
+  private static boolean isOfWord(int character) {
+    int type = Character.getType(character);
+    return Character.isLetterOrDigit(character)
+        || type == Character.NON_SPACING_MARK
+        || type == Character.COMBINING_SPACING_MARK;
+  }
+
+  private Kind kindOf(int from, int end) {
+    int digits = 0;
+    for (int i = from; i < end; i++) {
+      digits += text.charAt(i) >= '0' && text.charAt(i) <= '9' ? 1 : 0;
+    }
+    return digits == 0 ? Kind.WORD : digits == end - from ? Kind.NUMBER : Kind.NAME;
+  }
+
+  /// Returns where a pattern ends that begins at a place; -1 if it does not.
+  private int end(Pattern pattern, int from, int reach) {
+    Matcher found =
+        pattern.matcher(text).region(from, from + Math.min(reach, text.length() - from));
+    return found.lookingAt() ? found.end() : -1;
+  }
+
+  private boolean take(Kind kind, Pattern pattern) {
+    return take(kind, end(pattern, at, REACH));
+  }
+
+  /// Hands out all up to a place, unless that is -1.
+  private boolean take(Kind kind, int end) {
+    if (end >= 0) {
+      taker.accept(new Token(kind, text.substring(at, end)));
+      at = end;
+    }
+    return end >= 0;
+  }
+}
