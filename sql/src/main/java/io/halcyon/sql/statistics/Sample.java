@@ -1,12 +1,16 @@
 package io.halcyon.sql.statistics;
 
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Order;
+import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -26,8 +30,19 @@ public final class Sample {
   // Longer ones would cost more than they tell.
   private static final int CHARS_MAX = 256;
 
+  /// A value that takes more is not kept, and counts as unlike all others, as in PostgreSQL.
+  private static final int VALUE_BYTES_MAX = 2_048;
+
+  /// Stands for such a one.
+  private static final Object WIDE = new Object();
+
+  /// Fewer rows are kept if they would take more: tables are analyzed without anybody asking.
+  private static final long BYTES_MAX = ValueLimit.BYTES_MAX / 2;
+
   private final RandomGenerator random;
   private final List<@Nullable Object[]> rows = new ArrayList<>();
+  private int rowsMax = ROWS_MAX;
+  private long bytes;
   private long seen;
 
   public Sample(RandomGenerator random) {
@@ -38,15 +53,27 @@ public final class Sample {
   public void add(Batch batch) {
     for (int row = 0; row < batch.size(); row++) {
       seen++;
-      if (rows.size() < ROWS_MAX) {
-        rows.add(batch.row(row));
+      if (rows.size() < rowsMax) {
+        rows.add(kept(batch.row(row)));
       } else {
         long slot = random.nextLong(seen);
-        if (slot < ROWS_MAX) {
-          rows.set((int) slot, batch.row(row));
+        if (slot < rowsMax) {
+          bytes -= Footprint.of(rows.set((int) slot, kept(batch.row(row))));
         }
       }
+      while (bytes > BYTES_MAX && rows.size() > 1) {
+        // What is left of a random sample is one.
+        Collections.swap(rows, random.nextInt(rows.size()), rows.size() - 1);
+        bytes -= Footprint.of(rows.removeLast());
+        rowsMax = rows.size();
+      }
     }
+  }
+
+  private @Nullable Object[] kept(@Nullable Object[] row) {
+    Arrays.setAll(row, i -> Footprint.ofOne(row[i]) > VALUE_BYTES_MAX ? WIDE : row[i]);
+    bytes += Footprint.of(row);
+    return row;
   }
 
   /// Returns how many rows have passed.
@@ -70,9 +97,11 @@ public final class Sample {
     if (!Order.exists(type)) {
       return new ColumnStatistics(type, nullFraction, 0, List.of(), List.of(), List.of());
     }
+    int present = values.size();
+    values.removeIf(WIDE::equals);
     values.sort(Order.of(type));
     List<Run> runs = runs(values, Order.of(type));
-    double distinct = distinct(runs, values.size(), seen * (1 - nullFraction));
+    double distinct = distinct(runs, present - values.size(), present, seen * (1 - nullFraction));
     List<Run> common =
         common(runs, values.size(), distinct).stream()
             .filter(run -> isShort(type, values.get(run.start())))
@@ -104,13 +133,16 @@ public final class Sample {
   }
 
   /// Haas and Stokes, *Estimating the number of classes in a finite population*, 1998: Duj1.
-  private static double distinct(List<Run> runs, int sampled, double all) {
+  ///
+  /// @param wide how many of the sampled values are in no run
+  private static double distinct(List<Run> runs, int wide, int sampled, double all) {
     if (sampled == 0) {
       return 0;
     }
-    double once = runs.stream().filter(run -> run.length() == 1).count();
-    double estimate = sampled * (double) runs.size() / (sampled - once + once * sampled / all);
-    return Math.clamp(estimate, runs.size(), Math.max(runs.size(), all));
+    double once = runs.stream().filter(run -> run.length() == 1).count() + wide;
+    double different = runs.size() + wide;
+    double estimate = sampled * different / (sampled - once + once * sampled / all);
+    return Math.clamp(estimate, different, Math.max(different, all));
   }
 
   /// Returns the values that stand out: all, if they are few, else those with more than their

@@ -6,6 +6,8 @@ import io.halcyon.sql.bytes.ByteSink;
 import io.halcyon.sql.bytes.ByteSource;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
@@ -39,6 +41,9 @@ public final class FragmentRun {
 
   /// Or once what they were made of takes so much memory: keys and states may be as large.
   private static final int GROUPED_BYTES_MAX = 8 << 20;
+
+  /// Of one batch, for its groups: with those of the batches before they fit into a message.
+  private static final int COMPUTED_BYTES_MAX = 6 << 20;
 
   /// A batch ends early once its entries are so large, since a page ends only between batches.
   private static final int BATCH_BYTES_MAX = 256 << 10;
@@ -259,8 +264,14 @@ public final class FragmentRun {
       }
     }
     if (groups != null) {
+      computedBytes = 0;
       groups.take(batch);
-      groupedBytes += Footprint.of(only(batch, needed));
+      groupedBytes += computedBytes + Footprint.of(only(batch, needed));
+      // The router leaves no such groups to shards that it can foresee.
+      if (computedBytes > COMPUTED_BYTES_MAX) {
+        throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the groups of a shard")
+            .withHint("Group by smaller values, or put OFFSET 0 behind a subquery of the rows.");
+      }
       return groups.size() < GROUPS_MAX && (groups.size() <= 1 || groupedBytes < GROUPED_BYTES_MAX);
     }
     if (ranked != null) {

@@ -73,6 +73,8 @@ final class RowDecoder {
   Batch met(Page page, List<BoundExpression> conditions, List<CompiledExpression> compiled) {
     Map<Integer, Pointer> unread = rows.apart().among(page.values().getFirst(), slots);
     Batch row = decoded(rows, page.first(1), slots, (_, _) -> null);
+    // The values of the row before are kept by now, or gone.
+    context.room().evaluating(row);
     for (int i = 0; i < conditions.size(); i++) {
       Set<Integer> looked = new HashSet<>();
       StoredTables.columns(conditions.get(i), looked);

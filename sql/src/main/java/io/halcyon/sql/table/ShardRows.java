@@ -113,7 +113,10 @@ final class ShardRows {
     }
     Ranking folded = ranking.with(key -> Folding.fold(key, context));
     return folded.expressions().stream()
-            .allMatch(key -> StateCodec.writes(key.type()) && ExpressionCodec.writes(key, columns))
+            .allMatch(key ->
+                Partials.isModest(key)
+                    && StateCodec.writes(key.type())
+                    && ExpressionCodec.writes(key, columns))
         ? folded
         : null;
   }
@@ -123,7 +126,9 @@ final class ShardRows {
     List<BoundExpression> keys = new ArrayList<>();
     for (BoundExpression key : states.keys()) {
       BoundExpression folded = Folding.fold(key, context);
-      if (!StateCodec.writes(key.type()) || !ExpressionCodec.writes(folded, Integer.MAX_VALUE)) {
+      if (!Partials.isModest(folded)
+          || !StateCodec.writes(key.type())
+          || !ExpressionCodec.writes(folded, Integer.MAX_VALUE)) {
         return null;
       }
       keys.add(folded);

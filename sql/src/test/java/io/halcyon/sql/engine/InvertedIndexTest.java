@@ -88,10 +88,10 @@ class InvertedIndexTest {
 
     // As the releases before level 4 read it.
     assertThatThrownBy(() -> new ObjectMapper().readTree(stored))
-        .hasMessageContaining("needs_level_4");
+        .hasMessageContaining("needs_level_");
     assertThatThrownBy(() ->
             CatalogStore.parse(
-                stored.replace("level_4", "level_99").getBytes(StandardCharsets.UTF_8)))
+                stored.replaceFirst("level_\\d+", "level_99").getBytes(StandardCharsets.UTF_8)))
         .hasMessageContaining("install a newer release");
   }
 

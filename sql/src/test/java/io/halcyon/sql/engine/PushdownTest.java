@@ -189,4 +189,19 @@ class PushdownTest {
         .containsExactly("100");
     SQL.run("update readings set kind = 'k' || id % 5 where id > 2900");
   }
+
+  /// Three nodes of 256 MB ended of the first.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select count(*) from (select from many group by s || repeat('x', 6000)) g",
+        "select count(*) from (select from many group by lpad(s, 6000)) g",
+        "select count(*) from (select max(rpad(s, 6000)) from many group by s) g"
+      })
+  void groupsThatAreMuchLargerThanTheirRowsAreLeftToTheRouter(String query) {
+    SessionRunner sql = new SessionRunner();
+    sql.run("create table many as select g::text as s from generate_series(1, 2000) g");
+    assertThat(sql.run(query)).containsExactly("2000");
+    assertThat(sql.storage.evaluatedPages).isNotEmpty().allMatch(bytes -> bytes < 100_000);
+  }
 }

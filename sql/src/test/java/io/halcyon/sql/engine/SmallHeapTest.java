@@ -2,13 +2,22 @@ package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.statistics.ColumnStatistics;
+import io.halcyon.sql.statistics.Sample;
+import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Vector;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -59,6 +68,8 @@ public class SmallHeapTest {
     // Nothing has stayed reserved.
     assertThat(sql.run("select length(repeat('x', 25000000) || 'y')")).containsExactly("25000001");
     savepointsThatAreNeverReleasedComeToAnEnd();
+    aSampleOfWideRowsIsBounded(1, 20_000);
+    aSampleOfWideRowsIsBounded(60, 200);
   }
 
   private static void savepointsThatAreNeverReleasedComeToAnEnd() {
@@ -69,6 +80,22 @@ public class SmallHeapTest {
       refused = session.ask("savepoint s").error();
     }
     assertThat(refused.sqlState()).isEqualTo(SqlState.PROGRAM_LIMIT_EXCEEDED);
+  }
+
+  /// Tables are analyzed without being asked, so such a table could end a router at any time.
+  private static void aSampleOfWideRowsIsBounded(int columns, int characters) {
+    Sample sample = new Sample(Randomness.seeded(1));
+    for (int row = 0; row < 30_000; row++) {
+      List<Vector> values = new ArrayList<>();
+      for (int column = 0; column < columns; column++) {
+        values.add(Vector.repeat(Carrier.OBJECT, row + "x".repeat(characters), 1));
+      }
+      sample.add(new Batch(1, values));
+    }
+    ColumnStatistics found =
+        sample.column(0, new RelationDescriptor.Column("", Types.TEXT, -1, false, false));
+    assertThat(found.nullFraction()).isZero();
+    assertThat(Math.round(found.distinct())).isEqualTo(30_000);
   }
 
   private static List<String> statements() throws IOException {

@@ -411,9 +411,9 @@ class RowLocksIT {
     }
   }
 
-  /// Who searches a table loses to all who write to it, at keys of theirs.
+  /// The detail names a key, and the other transaction by the first one that it has written.
   @Test
-  void aLoserIsNotToldTheKeyOfARowThatPoliciesHide() {
+  void aLoserUnderPoliciesIsToldNoKeys() {
     sql.update(
         """
         CREATE ROLE tenant; CREATE TABLE mails (address text PRIMARY KEY); GRANT ALL ON mails TO tenant;
@@ -429,8 +429,7 @@ class RowLocksIT {
                 SqlException.class,
                 e -> {
                   assertThat(e.sqlState()).isEqualTo("40001");
-                  assertThat(String.valueOf(e.detail()).contains("secret"))
-                      .isEqualTo(role.equals("NONE"));
+                  assertThat(e.detail() == null).isEqualTo(role.equals("tenant"));
                 });
       }
     }
