@@ -140,12 +140,13 @@ class RecordedFormatIT {
     String read =
         sql.transact(session -> {
           session.update("SET LOCAL ROLE clerk");
-          return session
-              .query(
-                  "SELECT concat_ws(' ', mail, words, asked, length(v), (SELECT count(*) FROM own))"
-                      + " FROM people, wide WHERE mail = 'äDA'")
-              .getFirst()
-              .getString(0);
+          return Objects.requireNonNull(
+              session
+                  .query(
+                      "SELECT concat_ws(' ', mail, words, asked, length(v), (SELECT count(*) FROM own))"
+                          + " FROM people, wide WHERE mail = 'äDA'")
+                  .getFirst()
+                  .getString(0));
         });
     assertThat(read).isEqualTo("Äda 'a':1B,2 'a':* <2> !'b' 1100000 20");
   }

@@ -7,7 +7,7 @@ import io.halcyon.sql.search.TsQuery.Joint;
 /// @param before how many places are vacant before it; if it is empty, in it
 /// @param after the same behind it
 record Gapped(TsQuery query, int before, int after) {
-  static final Gapped STOP_WORD = of(TsQuery.EMPTY);
+  static final Gapped STOP_WORD = of(new TsQuery.Empty());
 
   static Gapped of(TsQuery query) {
     return new Gapped(query, 0, 0);

@@ -8,6 +8,7 @@ import io.halcyon.sql.search.TsQuery.Term;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Tells whether documents match a query. Serves one call of a function, whose work it bounds.
@@ -81,7 +82,8 @@ public final class Matching {
           switch (pair.joint()) {
             case OR -> holds(pair.left(), document) || holds(pair.right(), document);
             case AND -> holds(pair.left(), document) && holds(pair.right(), document);
-            case PHRASE -> find(pair, document) instanceof Found found && found.anywhere();
+            case PHRASE ->
+                Objects.requireNonNullElse(find(pair, document), Found.NOWHERE).anywhere();
           };
     };
   }
@@ -95,10 +97,12 @@ public final class Matching {
         int[] at = document.positions(term);
         yield at == null ? Found.NOWHERE : at.length == 0 ? null : new Found(at, false, 0);
       }
-      case TsQuery.Not not ->
-          find(not.operand(), document) instanceof Found(int[] ends, boolean negated, int width)
-              ? new Found(ends, !negated, width)
-              : null;
+      case TsQuery.Not not -> {
+        Found operand = find(not.operand(), document);
+        yield operand == null
+            ? null
+            : new Found(operand.ends(), !operand.negated(), operand.width());
+      }
       case Pair pair -> find(pair, find(pair.left(), document), find(pair.right(), document));
     };
   }

@@ -28,7 +28,7 @@ public final class QueryReader {
   public static TsQuery read(String text, @Nullable Configuration configuration) {
     QueryReader reader = new QueryReader(text, configuration);
     if (!reader.in.hasMore()) {
-      return TsQuery.EMPTY;
+      return new TsQuery.Empty();
     }
     Gapped query = reader.alternatives();
     if (reader.in.hasMore()) {
@@ -43,7 +43,7 @@ public final class QueryReader {
   }
 
   private static Gapped words(Term written, Configuration configuration, Joint joint) {
-    TsQuery[] query = {TsQuery.EMPTY};
+    TsQuery[] query = {new TsQuery.Empty()};
     int[] last = {0};
     var _ =
         configuration.lexemes(
@@ -132,8 +132,8 @@ public final class QueryReader {
   /// is malformed.
   public static TsQuery web(String text, Configuration configuration) {
     SearchScanner in = new SearchScanner(text, "tsquery");
-    TsQuery any = TsQuery.EMPTY;
-    TsQuery all = TsQuery.EMPTY;
+    TsQuery any = new TsQuery.Empty();
+    TsQuery all = new TsQuery.Empty();
     while (in.hasMore()) {
       all = all.joined(Joint.AND, 0, webOperand(in, configuration));
       while (in.hasMore() && OPERATORS.indexOf(in.peek()) >= 0) {
@@ -142,7 +142,7 @@ public final class QueryReader {
       if (isOr(in)) {
         in.skip(2);
         any = any.joined(Joint.OR, 0, all);
-        all = TsQuery.EMPTY;
+        all = new TsQuery.Empty();
       }
     }
     return any.joined(Joint.OR, 0, all);

@@ -78,7 +78,7 @@ public final class SearchBytes {
 
   /// @throws java.nio.BufferUnderflowException if it ends too soon
   public static TsQuery readQuery(ByteBuffer in) {
-    return in.getInt() == 0 ? TsQuery.EMPTY : query(in, 0);
+    return in.getInt() == 0 ? new TsQuery.Empty() : query(in, 0);
   }
 
   private static TsQuery query(ByteBuffer in, int depth) {

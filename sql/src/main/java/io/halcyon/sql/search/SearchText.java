@@ -76,16 +76,17 @@ public final class SearchText {
         }
       }
       case TsQuery.Not not -> write(not.operand(), true, out.append('!'));
-      case Pair(Joint joint, int distance, TsQuery left, TsQuery right, _) -> {
+      case Pair pair -> {
+        Joint joint = pair.joint();
         out.append(enclosed ? "( " : "");
-        write(left, isLooser(left, joint), out);
+        write(pair.left(), isLooser(pair.left(), joint), out);
         out.append(
             switch (joint) {
               case OR -> " | ";
               case AND -> " & ";
-              case PHRASE -> distance == 1 ? " <-> " : " <" + distance + "> ";
+              case PHRASE -> pair.distance() == 1 ? " <-> " : " <" + pair.distance() + "> ";
             });
-        write(right, joint == Joint.PHRASE || isLooser(right, joint), out);
+        write(pair.right(), isLooser(pair.right(), joint) || joint == Joint.PHRASE, out);
         out.append(enclosed ? " )" : "");
       }
     }

@@ -10,9 +10,6 @@ import java.util.List;
 
 /// A `tsquery`. Immutable.
 public sealed interface TsQuery extends Comparable<TsQuery> {
-  /// Asks for nothing, and nothing matches it. It is never a part of another.
-  TsQuery EMPTY = new Empty();
-
   /// So that no walk over one runs out of stack.
   int NODES_MAX = 2_048;
 
@@ -22,7 +19,7 @@ public sealed interface TsQuery extends Comparable<TsQuery> {
   /// Returns how many terms and operators it has.
   int nodes();
 
-  /// See {@link #EMPTY}.
+  /// Asks for nothing, and nothing matches it. It is never a part of another.
   record Empty() implements TsQuery {
     @Override
     public int nodes() {

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Order;
+import io.halcyon.sql.value.ValueLimit;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,6 +63,7 @@ public record TsVector(List<Lexeme> lexemes) implements Comparable<TsVector> {
       for (Place place : places) {
         bytes += put(known, new Place(Math.min(place.position(), POSITION_MAX), place.weight()));
       }
+      ValueLimit.requireParts(4L * lexemes.size() + bytes / 4);
       if (bytes > BYTES_MAX) {
         throw new SqlError(
             SqlState.PROGRAM_LIMIT_EXCEEDED,

@@ -41,7 +41,10 @@ class HostileSearchTest {
       assertThat(QueryReader.read(SearchText.write(query), null)).isEqualTo(query);
       assertThat(
               Headline.of(
-                  Configuration.SIMPLE, text, TsQuery.EMPTY, HeadlineOptions.of("HighlightAll=1")))
+                  Configuration.SIMPLE,
+                  text,
+                  new TsQuery.Empty(),
+                  HeadlineOptions.of("HighlightAll=1")))
           .isEqualTo(text);
       assertThat(catchThrowable(() -> QueryReader.read(text, null)))
           .satisfiesAnyOf(

@@ -417,7 +417,7 @@ class RowLocksIT {
     sql.update(
         """
         CREATE ROLE tenant; CREATE TABLE mails (address text PRIMARY KEY); GRANT ALL ON mails TO tenant;
-        ALTER TABLE mails ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON mails USING (address LIKE 'own%')
+        ALTER TABLE mails ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON mails USING (length(address) = 3)
         """);
     for (String role : List.of("NONE", "tenant")) {
       try (SqlSession loser = sql.open()) {
