@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.FirstRows;
 import io.halcyon.sql.evaluate.RowOrder;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
@@ -20,7 +21,10 @@ final class SortSource implements BatchSource {
   /// What the order of rows takes for each, besides the row.
   private static final int PLACE_BYTES = 32;
 
-  private final BatchSource input;
+  /// The first rows are sorted like any others if they take more.
+  private static final long FIRST_BYTES_MAX = 4 << 20;
+
+  private BatchSource input;
   private final List<OutputColumn> columns;
   private final List<SortKey> keys;
   private final int width;
@@ -69,14 +73,17 @@ final class SortSource implements BatchSource {
   /// are none.
   private @Nullable Batch begin() {
     if (rowsMax < Batch.ROWS) {
-      return first((int) rowsMax);
+      Batch first = first((int) rowsMax);
+      if (first != null) {
+        return first;
+      }
     }
     List<SqlType> types = columns.stream().map(OutputColumn::type).toList();
     boolean canSpill = memory.canSpill(types);
     List<Batch> kept = new ArrayList<>();
     SortedRuns runs = null;
-    try (input) {
-      for (Batch rows = input.next(); rows != null; rows = input.next()) {
+    try (BatchSource all = input) {
+      for (Batch rows = all.next(); rows != null; rows = all.next()) {
         if (!memory.offer(rows, PLACE_BYTES)) {
           if (canSpill) {
             runs = runs == null ? new SortedRuns(types, keys, memory) : runs;
@@ -104,14 +111,24 @@ final class SortSource implements BatchSource {
     return null;
   }
 
-  private Batch first(int most) {
-    try (input) {
-      FirstRows first = new FirstRows(columns, keys, most);
-      for (Batch rows = input.next(); rows != null; rows = input.next()) {
-        first.add(rows);
+  /// Returns null if they turn out too large; those so far are put back into the input then.
+  private @Nullable Batch first(int most) {
+    FirstRows first = new FirstRows(columns, keys, most);
+    long unchecked = 0;
+    for (Batch rows = input.next(); rows != null; rows = input.next()) {
+      first.add(rows);
+      unchecked += Footprint.of(rows);
+      if (unchecked > FIRST_BYTES_MAX) {
+        unchecked = 0;
+        Batch kept = first.rows();
+        if (Footprint.of(kept) > FIRST_BYTES_MAX) {
+          input = Sources.concat(List.of(kept), input);
+          return null;
+        }
       }
-      return first.rows();
     }
+    input.close();
+    return first.rows();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.RowOrder;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.SpillFile;
 import io.halcyon.sql.type.SqlType;
@@ -24,12 +25,16 @@ final class SortedRuns {
   /// How many runs are merged at a time: each has a page in memory.
   static final int FAN_IN = 32;
 
+  /// A page has a row at least: of large ones fewer are in memory, so that they take about so much.
+  private static final long PAGES_BYTES = 8 << 20;
+
   private final List<SqlType> types;
   private final List<SortKey> keys;
   private final OperatorMemory memory;
   private final Comparator<Place> order;
   private SpillFile file;
   private List<Run> runs = new ArrayList<>();
+  private int fanIn = FAN_IN;
 
   /// Where a run is in the file.
   private record Run(long from, long to) {}
@@ -79,6 +84,7 @@ final class SortedRuns {
     Place[] places = new Place[count];
     int at = 0;
     for (Batch rows : batches) {
+      fanIn = Math.clamp(PAGES_BYTES * Math.max(1, rows.size()) / Footprint.of(rows), 2, fanIn);
       for (int row = 0; row < rows.size(); row++) {
         places[at++] = new Place(rows, row);
       }
@@ -109,12 +115,12 @@ final class SortedRuns {
 
   /// Returns all rows in their order.
   BatchSource merged() {
-    while (runs.size() > FAN_IN) {
+    while (runs.size() > fanIn) {
       SpillFile next = memory.file(types);
       List<Run> longer = new ArrayList<>();
-      for (int first = 0; first < runs.size(); first += FAN_IN) {
+      for (int first = 0; first < runs.size(); first += fanIn) {
         long from = next.position();
-        BatchSource some = new Merge(runs.subList(first, Math.min(runs.size(), first + FAN_IN)));
+        BatchSource some = new Merge(runs.subList(first, Math.min(runs.size(), first + fanIn)));
         for (Batch rows = some.next(); rows != null; rows = some.next()) {
           next.write(rows);
         }
@@ -149,7 +155,7 @@ final class SortedRuns {
       List<Place> places = new ArrayList<>();
       // Rows hold the batch that they are in: not too many of these, where rows are large.
       int finished = 0;
-      while (places.size() < Batch.ROWS && finished < FAN_IN) {
+      while (places.size() < Batch.ROWS && finished < fanIn) {
         Head head = heads.poll();
         if (head == null) {
           break;

@@ -36,6 +36,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   // The rows that expressions were evaluated for last, and the bytes of what these made.
   private @Nullable Batch evaluated;
   private long passing;
+  private long heldByAStep;
 
   MemoryBudget(ProcessMemory process, BooleanSupplier cancelled) {
     this.process = process;
@@ -81,6 +82,13 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
     if (!closed) {
       process.pass(bytes);
       passing += bytes;
+    }
+  }
+
+  @Override
+  public void holding(long bytes) {
+    if (bytes > heldByAStep) {
+      heldByAStep += reserve(bytes - heldByAStep);
     }
   }
 

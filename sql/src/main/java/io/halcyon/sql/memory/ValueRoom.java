@@ -17,6 +17,12 @@ public interface ValueRoom {
   /// An expression is about to be evaluated: what was made of other rows is kept by now, or gone.
   default void evaluating(Batch rows) {}
 
+  /// A step of the statement holds rows of so many bytes by now. Room for the most that any has
+  /// held is kept until the statement ends.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 53200 if there is none
+  default void holding(long bytes) {}
+
   /// Fails if nobody wants the values any more. Cheap: asked before each row that may be costly.
   default void requireGoing() {}
 }

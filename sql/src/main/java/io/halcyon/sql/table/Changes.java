@@ -99,7 +99,7 @@ public final class Changes {
   /// what may not be there twice is looked for among all. What foreign keys do comes at the end.
   public void statementOfParts(EvaluationContext newContext) {
     statement(newContext);
-    writes.hold();
+    writes.hold(newContext.room());
   }
 
   /// Returns whether a row was changed by another part of the statement under way.
@@ -406,15 +406,10 @@ public final class Changes {
     List<KeyRange> points = KeyRange.points(keys);
     EntrySource entries =
         new EntrySource(transaction, points, Manner.ALL, tables.ofKeys(keys.size()));
-    List<Batch> found = new ArrayList<>();
-    try (RowSource rows =
+    RowSource rows =
         new RowSource(
-            transaction, layout, layout.indexNumbered(index).entries(), entries, access, with)) {
-      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        found.add(batch);
-      }
-    }
-    return Batches.concat(found, relation.outputs());
+            transaction, layout, layout.indexNumbered(index).entries(), entries, access, with);
+    return Batches.concat(Gathered.from(rows, Long.MAX_VALUE, with.room()), relation.outputs());
   }
 
   /// Returns the statement's writer of a table, another one if the table has changed since.

@@ -466,18 +466,13 @@ final class ForeignKeys {
   /// may be younger than the snapshot, and who inserts one does not always lock its parent.
   private List<Batch> read(TableAccess access) {
     AccessPath path = changes.tables().paths(access).getFirst().inAnyOrder();
-    List<Batch> found = new ArrayList<>();
     boolean validated = changes.transaction().validateReads(true);
-    try (BatchSource rows = changes.tables().open(access, path, changes.context())) {
-      for (Batch batch = rows.next();
-          batch != null;
-          batch = access.rowsMax() == 1 ? null : rows.next()) {
-        found.add(batch);
-      }
+    try {
+      BatchSource rows = changes.tables().open(access, path, changes.context());
+      return Gathered.from(rows, access.rowsMax(), changes.context().room());
     } finally {
       var _ = changes.transaction().validateReads(validated);
     }
-    return found;
   }
 
   /// Returns the conditions that rows meet which refer to parents.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +17,8 @@ final class HeldWrites implements EntryWrites {
   private final StoredTables tables;
   private final Presumed presumed;
   private @Nullable NavigableMap<byte[], Held> held;
+  private ValueRoom room = ValueRoom.ANY;
+  private long heldBytes;
 
   /// @param value null for a removal
   private record Held(byte @Nullable [] value, boolean derived) {}
@@ -31,7 +34,11 @@ final class HeldWrites implements EntryWrites {
   }
 
   /// From now on writes are held back.
-  void hold() {
+  ///
+  /// @param statement answers for their memory
+  void hold(ValueRoom statement) {
+    room = statement;
+    heldBytes = 0;
     held = new TreeMap<>(Arrays::compareUnsigned);
   }
 
@@ -51,6 +58,8 @@ final class HeldWrites implements EntryWrites {
   private void write(byte[] key, Held write) {
     byte[] value = write.value();
     if (held != null) {
+      heldBytes += key.length + (value == null ? 0 : value.length);
+      room.holding(heldBytes);
       held.merge(key, write, (before, now) -> new Held(value, before.derived() && now.derived()));
     } else if (write.derived()) {
       transaction.derive(key, value);
@@ -64,8 +73,14 @@ final class HeldWrites implements EntryWrites {
   /// Holds nothing back until the result is run, and then as before.
   Runnable setAside() {
     NavigableMap<byte[], Held> outer = held;
+    ValueRoom outerRoom = room;
+    long outerBytes = heldBytes;
     held = null;
-    return () -> held = outer;
+    return () -> {
+      held = outer;
+      room = outerRoom;
+      heldBytes = outerBytes;
+    };
   }
 
   /// Forgets what was held back.
