@@ -101,7 +101,12 @@ public final class SpillFile implements AutoCloseable {
     }
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + page.length());
     bytes.putInt(page.length()).put(page.toBytes()).flip();
-    page.reset();
+    if (page.length() > 4 * PAGE_BYTES) {
+      // A join writes to dozens of files at once: none may keep the room of a large row.
+      page = new ByteSink();
+    } else {
+      page.reset();
+    }
     int count = bytes.remaining();
     space.take(count);
     taken += count;
