@@ -121,7 +121,8 @@ class RolesTest {
     owner.run("grant insert on orders to alice");
     alice.run("insert into orders values (3, 'c')");
     denied("insert into orders values (4, 'd') returning id");
-    denied("insert into orders values (3, 'c') on conflict do nothing");
+    alice.run("insert into orders values (3, 'c') on conflict do nothing");
+    denied("insert into orders values (3, 'c') on conflict (id) do nothing");
     denied("update orders set note = 'x' where id = 1");
 
     owner.run("grant select, update on table orders to alice");
