@@ -43,6 +43,7 @@ create index of_sad on users (n) where m = 'sad'::mood;
 
 create view starred as select * from pairs;
 alter table pairs add column late int;
+create view checked with (security_barrier) as select id from users where id > 0 with local check option;
 create view a_named (who, mail) as with users as (select id, email from users) select * from users;
 create view a_over as select who from a_named where who > 1;
 create view grouped as select u.id, u.email, count(*) n from users u join app.orders o on o.user_id = u.id group by u.id;

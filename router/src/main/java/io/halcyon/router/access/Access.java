@@ -210,15 +210,15 @@ public final class Access {
         user, INVALID_PASSWORD, "password authentication failed for user \"%s\"".formatted(user));
   }
 
-  /// Returns what a user's password is checked with now; if he has none, something that no password
-  /// fits, so that nobody learns who there is.
+  /// Returns what a user's password is checked with now; if he has none, or it has expired,
+  /// something that no password fits, so that nobody learns who there is.
   public ScramVerifier verifier(String user) {
     return verifier(user, now().catalog());
   }
 
   private ScramVerifier verifier(String user, CatalogSnapshot catalog) {
     RoleDescriptor role = catalog.role(user);
-    String stored = role == null ? null : role.password();
+    String stored = role == null ? null : role.passwordAt(clock.millis());
     return stored == null ? nobodys : ScramVerifier.parse(stored).orElse(nobodys);
   }
 

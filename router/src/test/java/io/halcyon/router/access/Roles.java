@@ -6,7 +6,10 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Attribute;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.role.ScramVerifier;
+import io.halcyon.sql.text.Calendar;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,7 @@ public final class Roles {
           20_000,
           "alice",
           Set.of(Attribute.LOGIN),
+          null,
           null,
           RoleDescriptor.UNLIMITED,
           0,
@@ -59,6 +63,14 @@ public final class Roles {
   /// Lets alice make so many requests a second.
   Roles limit(int requests) {
     return become(alice.limited(RoleDescriptor.UNLIMITED, requests));
+  }
+
+  /// Gives alice a password that works for so long.
+  Roles password(String password, Duration valid) {
+    return become(
+        alice
+            .with(alice.attributes(), ScramVerifier.of(password).text())
+            .expiring(Calendar.ofUnixMillis(clock.millis() + valid.toMillis())));
   }
 
   private Roles become(RoleDescriptor changed) {

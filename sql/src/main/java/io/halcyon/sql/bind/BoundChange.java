@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ public sealed interface BoundChange {
   default List<BoundExpression> computed() {
     List<@Nullable BoundExpression> all = new ArrayList<>(returning().expressions());
     all.addAll(target().checks().conditions());
+    target().views().forEach(view -> all.add(view.check()));
     switch (this) {
       case Insert insert -> {
         all.addAll(insert.values());
@@ -52,14 +54,30 @@ public sealed interface BoundChange {
   ///   columns, over those of the table; null for NULL
   /// @param kinds of its columns
   /// @param checks what its policies demand of this statement
+  /// @param views that the statement changes it through, the outermost first
   record Target(
       RelationDescriptor relation,
       RelationDescriptor stored,
       List<@Nullable BoundExpression> defaults,
       List<Kind> kinds,
-      RowChecks checks) {
+      RowChecks checks,
+      List<View> views) {
+    /// A view that the table is changed through.
+    ///
+    /// @param check what has to be true of rows once they are written; null for nothing
+    public record View(RelationDescriptor relation, @Nullable BoundExpression check) {}
+
+    /// Returns whether a view demands anything of the rows that are written.
+    public boolean checksViews() {
+      return Lists.any(views, view -> view.check() != null);
+    }
+
+    Target through(List<View> others) {
+      return new Target(relation, stored, defaults, kinds, checks, others);
+    }
+
     Target checking(RowChecks others) {
-      return new Target(relation, stored, defaults, kinds, others);
+      return new Target(relation, stored, defaults, kinds, others, views);
     }
 
     /// Who decides a column's value.

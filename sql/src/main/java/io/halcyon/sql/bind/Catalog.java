@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
@@ -21,6 +22,23 @@ public interface Catalog {
   /// Returns what a name in the query of a view stands for: what it did when the view was made.
   default @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
     return relation(name);
+  }
+
+  /// Returns a relation that is named to be changed, which is not to read it.
+  ///
+  /// @param view whose query names it; 0 if the statement does
+  default @Nullable RelationDescriptor changed(long view, List<String> name) {
+    return view == 0 ? relation(name) : relationOfView(view, name);
+  }
+
+  /// Is told of a relation whose rows a query locks.
+  ///
+  /// @param view whose query names it; 0 if the statement does
+  default void locked(RelationDescriptor relation, long view) {}
+
+  /// Returns what a view demands of rows that are written through it.
+  default CheckOption checkOption(long view) {
+    return CheckOption.NONE;
   }
 
   /// Returns whether a view keeps its readers' conditions from the rows that it leaves out.

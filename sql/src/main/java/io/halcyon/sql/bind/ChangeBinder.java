@@ -18,11 +18,8 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -81,9 +78,19 @@ public final class ChangeBinder {
     };
   }
 
-  /// Finds the table that a statement names.
-  Target target(QualifiedName name) {
-    RelationDescriptor found = context.catalog.relation(name.parts());
+  /// What a statement changes: as it names it, and as the table that this is.
+  record Aim(Destination named, Target target) {}
+
+  /// Finds what a statement changes.
+  ///
+  /// @param command null for `MERGE`
+  Aim aim(QualifiedName name, @Nullable Command command) {
+    Destination found = destination(name, command);
+    return new Aim(found, targets.apply(found.table()).through(found.passed()));
+  }
+
+  private Destination destination(QualifiedName name, @Nullable Command command) {
+    RelationDescriptor found = context.catalog.changed(0, name.parts());
     if (found == null) {
       throw new SqlError(
           SqlState.UNDEFINED_TABLE,
@@ -91,8 +98,8 @@ public final class ChangeBinder {
           name.at());
     }
     return switch (found.kind()) {
-      case TABLE -> targets.apply(found);
-      case VIEW -> throw SqlError.unsupported("changing rows through a view", name.at());
+      case TABLE -> Destination.of(found);
+      case VIEW -> view(found, command);
       case MATERIALIZED, UNPOPULATED ->
           throw new SqlError(
               SqlState.WRONG_OBJECT_TYPE,
@@ -108,10 +115,24 @@ public final class ChangeBinder {
     };
   }
 
+  private Destination view(RelationDescriptor view, @Nullable Command command) {
+    UpdatableViews views = new UpdatableViews(context, queries);
+    return switch (command) {
+      case INSERT -> views.require(view, "insert into", true);
+      case UPDATE -> views.require(view, "update", true);
+      case DELETE -> views.require(view, "delete from", false);
+      case null, default ->
+          throw new SqlError(
+                  SqlState.FEATURE_NOT_SUPPORTED,
+                  "cannot execute MERGE on relation \"%s\"".formatted(view.name()))
+              .withDetail("This operation is not supported for views.");
+    };
+  }
+
   private BoundChange update(DataStatement.Update update) {
     Source source = new Source(update.table(), update.from(), update.where(), Command.UPDATE);
     SortedMap<Integer, BoundExpression> assignments =
-        assignments(update.assignments(), source.target, source.scope, 0);
+        assignments(update.assignments(), source.aim, source.scope, 0);
     Returning returning = returning(update.returning(), source.scope);
     boolean reads = source.isRead(returning, assignments.values());
     return new BoundChange.Update(
@@ -133,6 +154,7 @@ public final class ChangeBinder {
   /// when the rest of it has been bound.
   private final class Source {
     final Scope scope = new Scope(null);
+    final Aim aim;
     final Target target;
     final PolicyBinder policies;
     private final Command command;
@@ -142,9 +164,10 @@ public final class ChangeBinder {
     Source(
         TableRef.Relation table, List<TableRef> from, @Nullable Expression where, Command command) {
       this.command = command;
-      target = target(table.name());
-      policies = policies(target);
-      add(scope, target.stored(), table.alias(), target.stored().outputs());
+      aim = aim(table.name(), command);
+      target = aim.target();
+      policies = policies(aim);
+      aim.named().addTo(scope, FromBinder.aliasName(table.alias()), target.stored());
       joined =
           from.isEmpty()
               ? null
@@ -154,8 +177,8 @@ public final class ChangeBinder {
 
     private BoundQuery own(boolean reads) {
       RelationDescriptor table = target.stored();
-      return policies.rows(
-          new BoundQuery.Scan(table, table.outputs(), RowLock.CHANGE), command, reads);
+      BoundQuery.Scan all = new BoundQuery.Scan(table, table.outputs(), RowLock.CHANGE);
+      return aim.named().shown(policies.rows(all, command, reads));
     }
 
     boolean isRead(Returning returning, Collection<BoundExpression> assigned) {
@@ -174,18 +197,8 @@ public final class ChangeBinder {
     }
   }
 
-  PolicyBinder policies(Target target) {
-    return new PolicyBinder(context, target.relation());
-  }
-
-  static void add(
-      Scope scope,
-      RelationDescriptor relation,
-      TableRef.@Nullable Alias alias,
-      List<OutputColumn> columns) {
-    String name = alias == null ? null : alias.name();
-    scope.add(
-        name == null ? relation.name() : name, name == null ? relation.schema() : null, columns);
+  PolicyBinder policies(Aim aim) {
+    return new PolicyBinder(context, aim.target().relation(), aim.named().innermost());
   }
 
   ExpressionBinder expressions(Scope scope, Clause clause) {
@@ -196,128 +209,8 @@ public final class ChangeBinder {
   ///
   /// @param first where the target's columns begin in the scope
   SortedMap<Integer, BoundExpression> assignments(
-      List<DataStatement.Assignment> assignments, Target target, Scope scope, int first) {
-    SortedMap<Integer, BoundExpression> bound = new TreeMap<>();
-    for (DataStatement.Assignment assignment : assignments) {
-      List<DataStatement.Target> columns = assignment.targets();
-      if (!assignment.row()) {
-        assign(columns.getFirst(), assignment.value(), target, scope, first, bound);
-      } else if (assignment.value() instanceof Expression.Row row) {
-        requireWidth(assignment, row.fields().size());
-        for (int i = 0; i < columns.size(); i++) {
-          assign(columns.get(i), row.fields().get(i), target, scope, first, bound);
-        }
-      } else if (assignment.value() instanceof Expression.ScalarQuery(Position at, var query)) {
-        List<BoundExpression> fields =
-            RowFields.ofOnlyRow(expressions(scope, Clause.UPDATE).rows(query), at);
-        requireWidth(assignment, fields.size());
-        for (int i = 0; i < columns.size(); i++) {
-          assignWhole(columns.get(i), fields.get(i), target, bound);
-        }
-      } else {
-        throw new SqlError(
-            SqlState.FEATURE_NOT_SUPPORTED,
-            "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression",
-            assignment.value().at());
-      }
-    }
-    requireOnce(assignments);
-    return bound;
-  }
-
-  private static void requireWidth(DataStatement.Assignment assignment, int values) {
-    if (values != assignment.targets().size()) {
-      throw new SqlError(
-          SqlState.SYNTAX_ERROR,
-          "number of columns does not match number of values",
-          assignment.value().at());
-    }
-  }
-
-  private void assignWhole(
-      DataStatement.Target column,
-      BoundExpression value,
-      Target target,
-      SortedMap<Integer, BoundExpression> bound) {
-    if (!column.path().isEmpty()) {
-      throw SqlError.unsupported("assigning a subquery's column to a part of one", column.at());
-    }
-    int ordinal = ordinal(column, target);
-    requirePlain(target, ordinal);
-    bound.put(ordinal, assigned(value, target.relation(), ordinal));
-  }
-
-  private void assign(
-      DataStatement.Target column,
-      Expression value,
-      Target target,
-      Scope scope,
-      int first,
-      SortedMap<Integer, BoundExpression> bound) {
-    int ordinal = ordinal(column, target);
-    boolean whole = column.path().isEmpty();
-    BoundExpression assigned;
-    if (whole && value instanceof Expression.Default) {
-      assigned = orNull(target.defaults().get(ordinal), target, ordinal, column.at());
-    } else {
-      requirePlain(target, ordinal);
-      ExpressionBinder expressions = expressions(scope, Clause.UPDATE);
-      // Several parts of one column may be assigned to, one after the other.
-      BoundExpression given =
-          whole
-              ? expressions.bind(value)
-              : new PartAssignment(context, expressions)
-                  .bind(
-                      bound.getOrDefault(
-                          ordinal, stored(target.relation(), ordinal, first, column.at())),
-                      column,
-                      value);
-      assigned = assigned(given, target.relation(), ordinal);
-    }
-    if (target.kinds().get(ordinal) == Target.Kind.GENERATED) {
-      return;
-    }
-    bound.put(ordinal, assigned);
-  }
-
-  /// Only parts of a column may be assigned to more than once.
-  private static void requireOnce(List<DataStatement.Assignment> assignments) {
-    Map<String, DataStatement.Target> named = new HashMap<>();
-    for (DataStatement.Assignment assignment : assignments) {
-      for (DataStatement.Target column : assignment.targets()) {
-        DataStatement.Target before = named.put(column.column(), column);
-        if (before != null && (before.path().isEmpty() || column.path().isEmpty())) {
-          throw new SqlError(
-              SqlState.SYNTAX_ERROR,
-              "multiple assignments to same column \"%s\"".formatted(column.column()));
-        }
-      }
-    }
-  }
-
-  private static BoundExpression stored(
-      RelationDescriptor relation, int ordinal, int first, Position at) {
-    RelationDescriptor.Column column = relation.columns().get(ordinal);
-    return new BoundExpression.Column(
-        at, column.type(), column.modifier(), 0, first + ordinal, relation.name(), column.name());
-  }
-
-  private static void requirePlain(Target target, int ordinal) {
-    String name = target.relation().columns().get(ordinal).name();
-    SqlError error =
-        new SqlError(
-            SqlState.GENERATED_ALWAYS,
-            "column \"%s\" can only be updated to DEFAULT".formatted(name));
-    switch (target.kinds().get(ordinal)) {
-      case PLAIN -> {
-        // Anything may be assigned.
-      }
-      case GENERATED ->
-          throw error.withDetail("Column \"%s\" is a generated column.".formatted(name));
-      case IDENTITY_ALWAYS ->
-          throw error.withDetail(
-              "Column \"%s\" is an identity column defined as GENERATED ALWAYS.".formatted(name));
-    }
+      List<DataStatement.Assignment> assignments, Aim aim, Scope scope, int first) {
+    return new SetClause(this, context, aim, scope, first).bind(assignments);
   }
 
   static BoundExpression orNull(
@@ -326,28 +219,14 @@ public final class ChangeBinder {
     return value == null ? new BoundExpression.Constant(at, column.type(), -1, null) : value;
   }
 
-  BoundExpression assigned(BoundExpression value, RelationDescriptor relation, int ordinal) {
-    RelationDescriptor.Column column = relation.columns().get(ordinal);
+  BoundExpression assigned(BoundExpression value, Aim aim, int ordinal) {
+    RelationDescriptor.Column column = aim.named().column(ordinal);
     return RowExpressions.assigned(
         value, column.name(), column.type(), column.modifier(), context.coercion);
   }
 
   BoundExpression text(BoundExpression unknown) {
     return context.coercion.implicit(unknown, Types.TEXT);
-  }
-
-  static int ordinal(DataStatement.Target column, Target target) {
-    List<RelationDescriptor.Column> columns = target.relation().columns();
-    for (int i = 0; i < columns.size(); i++) {
-      if (columns.get(i).name().equals(column.column()) && !columns.get(i).hidden()) {
-        return i;
-      }
-    }
-    throw new SqlError(
-        SqlState.UNDEFINED_COLUMN,
-        "column \"%s\" of relation \"%s\" does not exist"
-            .formatted(column.column(), target.relation().name()),
-        column.at());
   }
 
   /// Binds `RETURNING`.

@@ -1,22 +1,20 @@
 package io.halcyon.sql.bind;
 
-import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
-import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
-import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,29 +23,19 @@ final class FromBinder {
   private final BindContext context;
   private final QueryBinder queries;
   private final Scope scope;
-  private final List<Query.Locking> locking;
+  private final LockingClauses locking;
 
   /// @param locking clauses of the query, for the tables that are among the items
   FromBinder(BindContext context, QueryBinder queries, Scope scope, List<Query.Locking> locking) {
     this.context = context;
     this.queries = queries;
     this.scope = scope;
-    this.locking = locking;
+    this.locking = new LockingClauses(locking);
   }
 
   BoundQuery bind(List<TableRef> items) {
     BoundQuery input = bind(null, items);
-    for (Query.Locking lock : locking) {
-      for (QualifiedName table : lock.tables()) {
-        if (!scope.hasSource(table.last())) {
-          throw new SqlError(
-              SqlState.UNDEFINED_TABLE,
-              "relation \"%s\" in %s clause not found in FROM clause"
-                  .formatted(table.last(), words(lock)),
-              table.at());
-        }
-      }
-    }
+    locking.requireItemsOf(scope);
     return input;
   }
 
@@ -93,7 +81,7 @@ final class FromBinder {
 
   private BoundQuery join(TableRef.Join join) {
     Scope inner = new Scope(scope.outer());
-    FromBinder sides = new FromBinder(context, queries, inner, locking);
+    FromBinder sides = new FromBinder(context, queries, inner, locking.clauses());
     BoundQuery first = sides.bind(join.left());
     // What looks at the rows around it finds them a level further out, as in the list of FROM.
     BoundQuery left =
@@ -145,8 +133,7 @@ final class FromBinder {
   }
 
   private static List<Scope.Named> shown(Scope scope) {
-    return new ArrayList<>(
-        java.util.Objects.requireNonNull(scope.star(null, new io.halcyon.sql.ast.Position(0))));
+    return new ArrayList<>(Objects.requireNonNull(scope.star(null, new Position(0))));
   }
 
   private @Nullable BoundExpression using(
@@ -222,6 +209,7 @@ final class FromBinder {
     if (name.size() == 1) {
       BoundQuery common = queries.commonTable(name.getFirst(), relation.at(), scope);
       if (common != null) {
+        locking.refuse(known, "a WITH query");
         context.expansion.make(1 + common.columns().size(), relation.at());
         if (common instanceof BoundQuery.CommonTable table) {
           context.expansion.read(table.definition());
@@ -245,12 +233,16 @@ final class FromBinder {
     List<OutputColumn> named = named(columns, relation.alias(), found.name());
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
+    if (locking.of(known) != null) {
+      context.catalog.locked(found, context.view);
+    }
     return switch (found.kind()) {
       case TABLE ->
-          new PolicyBinder(context, found).read(new BoundQuery.Scan(found, named, lock(known)));
-      case VIRTUAL -> new BoundQuery.Scan(found, named, lock(known));
+          new PolicyBinder(context, found, context.view)
+              .read(new BoundQuery.Scan(found, named, locking.of(known)));
+      case VIRTUAL -> new BoundQuery.Scan(found, named, locking.of(known));
       case MATERIALIZED, UNPOPULATED, SEQUENCE -> {
-        if (lock(known) != null) {
+        if (locking.of(known) != null) {
           throw new SqlError(
               SqlState.WRONG_OBJECT_TYPE,
               "cannot lock rows in %s \"%s\""
@@ -260,40 +252,9 @@ final class FromBinder {
         yield new BoundQuery.Scan(found, named, null);
       }
       case VIEW ->
-          queries.view(found.id(), java.util.Objects.requireNonNull(found.definition()), named);
+          queries.view(
+              found.id(), locking.within(Objects.requireNonNull(found.definition()), known), named);
     };
-  }
-
-  private @Nullable RowLock lock(String known) {
-    RowLock found = null;
-    for (Query.Locking lock : locking) {
-      boolean meant =
-          lock.tables().isEmpty()
-              || lock.tables().stream().anyMatch(table -> table.last().equals(known));
-      if (meant && (found == null || found.strength() == LockStrength.SHARE)) {
-        found = rowLock(lock);
-      }
-    }
-    return found;
-  }
-
-  private static RowLock rowLock(Query.Locking lock) {
-    LockStrength strength =
-        switch (lock.strength()) {
-          case UPDATE, NO_KEY_UPDATE -> LockStrength.UPDATE;
-          case SHARE, KEY_SHARE -> LockStrength.SHARE;
-        };
-    LockWait policy =
-        switch (lock.waiting()) {
-          case BLOCK -> LockWait.WAIT;
-          case NOWAIT -> LockWait.NOWAIT;
-          case SKIP_LOCKED -> LockWait.SKIP;
-        };
-    return new RowLock(strength, policy, false);
-  }
-
-  private static String words(Query.Locking lock) {
-    return "FOR " + lock.strength().name().replace('_', ' ');
   }
 
   private BoundQuery subquery(TableRef.Subquery subquery) {
@@ -309,10 +270,11 @@ final class FromBinder {
                   ? "For example, FROM (VALUES ...) [AS] foo."
                   : "For example, FROM (SELECT ...) [AS] foo.");
     }
+    Query query = locking.within(subquery.query(), alias.name());
     BoundQuery bound =
         subquery.lateral()
-            ? scope.within(Clause.FROM, () -> queries.query(subquery.query(), scope))
-            : queries.query(subquery.query(), scope.outer());
+            ? scope.within(Clause.FROM, () -> queries.query(query, scope))
+            : queries.query(query, scope.outer());
     List<OutputColumn> named = named(bound.columns(), alias, alias.name());
     scope.add(alias.name(), null, named);
     return bound;
@@ -353,6 +315,7 @@ final class FromBinder {
       columns.add(new OutputColumn("ordinality", Types.INT8, -1));
     }
     String known = alias == null || alias.name() == null ? name : alias.name();
+    locking.refuse(known, "a function");
     List<OutputColumn> named = named(columns, alias, known);
     boolean value =
         named.size() == 1 && !(calls.getFirst().type().details() instanceof TypeDetails.Fields);
@@ -404,12 +367,12 @@ final class FromBinder {
     return List.of(new OutputColumn(name, call.type(), call.modifier()));
   }
 
-  private static @Nullable String aliasName(TableRef.@Nullable Alias alias) {
+  static @Nullable String aliasName(TableRef.@Nullable Alias alias) {
     return alias == null ? null : alias.name();
   }
 
   /// Gives columns the names of an alias.
-  private static List<OutputColumn> named(
+  static List<OutputColumn> named(
       List<OutputColumn> columns, TableRef.@Nullable Alias alias, String table) {
     if (alias == null || alias.columns().isEmpty()) {
       return columns;

@@ -7,6 +7,8 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.ChangeBinder.Aim;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
@@ -25,9 +27,10 @@ final class InsertBinder {
   }
 
   BoundChange bind(DataStatement.Insert insert) {
-    Target target = changes.target(insert.table());
-    List<Integer> ordinals = ordinals(insert.columns(), target);
-    BoundQuery source = source(insert, target, ordinals);
+    Aim aim = changes.aim(insert.table(), Command.INSERT);
+    Target target = aim.target();
+    InsertedColumns ordinals = InsertedColumns.of(insert.columns(), aim.named());
+    BoundQuery source = source(insert, aim, ordinals);
     if (source.columns().size() > ordinals.size()) {
       throw new SqlError(
           SqlState.SYNTAX_ERROR, "INSERT has more expressions than target columns", insert.at());
@@ -38,16 +41,16 @@ final class InsertBinder {
           "INSERT has more target columns than expressions",
           insert.columns().get(source.columns().size()).at());
     }
-    List<@Nullable BoundExpression> values = values(insert, target, ordinals, source);
+    List<@Nullable BoundExpression> values = values(insert, aim, ordinals, source);
     BoundChange.Conflict conflict =
-        insert.onConflict() == null ? null : conflict(insert, insert.onConflict(), target);
-    BoundChange.Returning returning = changes.returning(insert.returning(), scope(insert, target));
+        insert.onConflict() == null ? null : conflict(insert, insert.onConflict(), aim);
+    BoundChange.Returning returning = changes.returning(insert.returning(), scope(insert, aim));
     boolean reads =
         (conflict != null && (!conflict.elements().isEmpty() || conflict.constraint() != null))
             || PolicyBinder.lookAt(returning.expressions(), target.stored().columns().size());
     boolean updates = conflict != null && conflict.update() != null;
     return new BoundChange.Insert(
-        changes.policies(target).inserting(target, updates, reads),
+        changes.policies(aim).inserting(target, updates, reads),
         source,
         values,
         conflict,
@@ -55,46 +58,13 @@ final class InsertBinder {
         reads);
   }
 
-  private static Scope scope(DataStatement.Insert insert, Target target) {
+  private static Scope scope(DataStatement.Insert insert, Aim aim) {
     Scope scope = new Scope(null);
-    String alias = insert.alias();
-    RelationDescriptor relation = target.stored();
-    scope.add(
-        alias == null ? relation.name() : alias,
-        alias == null ? relation.schema() : null,
-        relation.outputs());
+    aim.named().addTo(scope, insert.alias(), aim.target().stored());
     return scope;
   }
 
-  /// Returns the columns that are given values, in the order of the values.
-  private static List<Integer> ordinals(List<DataStatement.Target> given, Target target) {
-    List<Integer> ordinals = new ArrayList<>();
-    if (given.isEmpty()) {
-      List<RelationDescriptor.Column> columns = target.relation().columns();
-      for (int i = 0; i < columns.size(); i++) {
-        if (!columns.get(i).hidden()) {
-          ordinals.add(i);
-        }
-      }
-      return ordinals;
-    }
-    for (DataStatement.Target column : given) {
-      if (!column.path().isEmpty()) {
-        throw SqlError.unsupported("inserting a part of a column", column.at());
-      }
-      int ordinal = ChangeBinder.ordinal(column, target);
-      if (ordinals.contains(ordinal)) {
-        throw new SqlError(
-            SqlState.DUPLICATE_COLUMN,
-            "column \"%s\" specified more than once".formatted(column.column()),
-            column.at());
-      }
-      ordinals.add(ordinal);
-    }
-    return ordinals;
-  }
-
-  private BoundQuery source(DataStatement.Insert insert, Target target, List<Integer> ordinals) {
+  private BoundQuery source(DataStatement.Insert insert, Aim aim, InsertedColumns ordinals) {
     Query query = insert.source();
     if (query == null) {
       return new BoundQuery.SingleRow();
@@ -105,19 +75,19 @@ final class InsertBinder {
             && query.orderBy().isEmpty()
             && query.limit() == null;
     return plain
-        ? rows((Query.Values) query.body(), insert, target, ordinals)
+        ? rows((Query.Values) query.body(), insert, aim, ordinals)
         : queries.typed(
             query,
             null,
             (column, unknown) ->
                 column < ordinals.size()
-                    ? changes.assigned(unknown, target.relation(), ordinals.get(column))
+                    ? changes.assigned(unknown, aim, ordinals.get(column))
                     : changes.text(unknown));
   }
 
   /// Binds `VALUES` whose cells are brought to the columns' types one by one, and may be `DEFAULT`.
   private BoundQuery rows(
-      Query.Values values, DataStatement.Insert insert, Target target, List<Integer> ordinals) {
+      Query.Values values, DataStatement.Insert insert, Aim aim, InsertedColumns ordinals) {
     ExpressionBinder expressions = changes.expressions(new Scope(null), Clause.VALUES);
     List<List<Expression>> written = expressions.spread(values);
     int width = written.getFirst().size();
@@ -129,7 +99,7 @@ final class InsertBinder {
     }
     List<OutputColumn> columns = new ArrayList<>();
     for (int i = 0; i < width; i++) {
-      RelationDescriptor.Column column = target.relation().columns().get(ordinals.get(i));
+      RelationDescriptor.Column column = aim.named().column(ordinals.get(i));
       columns.add(new OutputColumn(column.name(), column.type(), column.modifier()));
     }
     List<List<BoundExpression>> rows = new ArrayList<>();
@@ -140,7 +110,7 @@ final class InsertBinder {
       }
       List<BoundExpression> cells = new ArrayList<>(width);
       for (int i = 0; i < width; i++) {
-        cells.add(cell(row.get(i), expressions, insert.overriding(), target, ordinals.get(i)));
+        cells.add(cell(row.get(i), expressions, insert.overriding(), aim, ordinals.get(i)));
       }
       rows.add(cells);
     }
@@ -151,15 +121,16 @@ final class InsertBinder {
       Expression cell,
       ExpressionBinder expressions,
       DataStatement.Overriding overriding,
-      Target target,
+      Aim aim,
       int ordinal) {
+    Target target = aim.target();
     if (cell instanceof Expression.Default) {
       boolean generated = target.kinds().get(ordinal) == Target.Kind.GENERATED;
       return ChangeBinder.orNull(
           generated ? null : target.defaults().get(ordinal), target, ordinal, cell.at());
     }
     requireAllowed(overriding, target, ordinal, cell.at());
-    return changes.assigned(expressions.bind(cell), target.relation(), ordinal);
+    return changes.assigned(expressions.bind(cell), aim, ordinal);
   }
 
   /// Refuses a value for a column that the system gives one.
@@ -193,9 +164,10 @@ final class InsertBinder {
   ///
   /// @param scope what they may look at
   /// @return what each column of the table is given; null for what the system makes
-  List<@Nullable BoundExpression> values(
-      DataStatement.MergeInsert insert, Target target, Scope scope) {
-    List<Integer> ordinals = ordinals(insert.columns(), target);
+  List<@Nullable BoundExpression> values(DataStatement.MergeInsert insert, Aim aim, Scope scope) {
+    Target target = aim.target();
+    InsertedColumns named = InsertedColumns.of(insert.columns(), aim.named());
+    List<Integer> ordinals = named.first(named.size());
     List<Expression> given = insert.values();
     if (given.size() > ordinals.size()) {
       throw new SqlError(
@@ -217,7 +189,7 @@ final class InsertBinder {
       Target.Kind kind = target.kinds().get(ordinal);
       BoundExpression value =
           at >= 0 && at < given.size()
-              ? cell(given.get(at), expressions, insert.overriding(), target, ordinal)
+              ? cell(given.get(at), expressions, insert.overriding(), aim, ordinal)
               : target.defaults().get(ordinal);
       if (user && kind == Target.Kind.IDENTITY_ALWAYS) {
         value = target.defaults().get(ordinal);
@@ -228,14 +200,16 @@ final class InsertBinder {
   }
 
   private List<@Nullable BoundExpression> values(
-      DataStatement.Insert insert, Target target, List<Integer> ordinals, BoundQuery source) {
+      DataStatement.Insert insert, Aim aim, InsertedColumns named, BoundQuery source) {
+    Target target = aim.target();
+    List<Integer> ordinals = named.first(source.columns().size());
     int width = target.relation().columns().size();
     List<@Nullable BoundExpression> values = new ArrayList<>(width);
     boolean user = insert.overriding() == DataStatement.Overriding.USER;
     boolean bound = source instanceof BoundQuery.Rows;
     for (int ordinal = 0; ordinal < width; ordinal++) {
       int at = ordinals.indexOf(ordinal);
-      boolean given = at >= 0 && at < source.columns().size();
+      boolean given = at >= 0;
       if (user && target.kinds().get(ordinal) == Target.Kind.IDENTITY_ALWAYS) {
         given = false;
       }
@@ -251,7 +225,7 @@ final class InsertBinder {
                 insert.at(), column.type(), column.modifier(), 0, at, "", column.name());
         if (!bound) {
           requireAllowed(insert.overriding(), target, ordinal, insert.at());
-          value = changes.assigned(value, target.relation(), ordinal);
+          value = changes.assigned(value, aim, ordinal);
         }
         values.add(value);
       } else {
@@ -262,9 +236,9 @@ final class InsertBinder {
   }
 
   private BoundChange.Conflict conflict(
-      DataStatement.Insert insert, DataStatement.OnConflict conflict, Target target) {
+      DataStatement.Insert insert, DataStatement.OnConflict conflict, Aim aim) {
     Scope own = new Scope(null);
-    ChangeBinder.add(own, target.relation(), null, target.relation().outputs());
+    aim.named().addTo(own, null, aim.target().relation());
     ExpressionBinder ofTable = changes.expressions(own, Clause.WHERE);
     List<BoundExpression> elements = new ArrayList<>();
     for (IndexElement element : conflict.elements()) {
@@ -280,7 +254,7 @@ final class InsertBinder {
                 conflict.at())
             .withHint("For example, ON CONFLICT (column_name).");
       }
-      update = update(insert, conflict, target);
+      update = update(insert, conflict, aim);
     }
     return new BoundChange.Conflict(
         conflict.at(),
@@ -291,12 +265,12 @@ final class InsertBinder {
   }
 
   private BoundChange.ConflictUpdate update(
-      DataStatement.Insert insert, DataStatement.OnConflict conflict, Target target) {
-    Scope scope = scope(insert, target);
-    scope.add("excluded", null, target.relation().outputs());
+      DataStatement.Insert insert, DataStatement.OnConflict conflict, Aim aim) {
+    Scope scope = scope(insert, aim);
+    aim.named().addTo(scope, "excluded", aim.target().relation());
     Expression where = conflict.where();
     return new BoundChange.ConflictUpdate(
-        changes.assignments(conflict.assignments(), target, scope, 0),
+        changes.assignments(conflict.assignments(), aim, scope, 0),
         where == null ? null : changes.expressions(scope, Clause.WHERE).condition(where, "WHERE"));
   }
 }

@@ -7,6 +7,7 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundChange.Merge;
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.ChangeBinder.Aim;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
@@ -38,7 +39,8 @@ final class MergeBinder {
 
   BoundChange bind(DataStatement.Merge merge) {
     requireReachable(merge);
-    Target target = changes.target(merge.table().name());
+    Aim aim = changes.aim(merge.table().name(), null);
+    Target target = aim.target();
     // What is not matched knows the source only, whose columns are the first of the join's.
     Scope sourceScope = new Scope(null);
     BoundQuery source =
@@ -57,7 +59,7 @@ final class MergeBinder {
     Scope both = new Scope(null);
     both.addAll(sourceScope);
     List<OutputColumn> columns = target.stored().outputs();
-    ChangeBinder.add(both, target.stored(), merge.table().alias(), columns);
+    aim.named().addTo(both, FromBinder.aliasName(merge.table().alias()), target.stored());
     sourceScope.hide(name);
     BoundExpression on =
         new ExpressionBinder(context, both, Clause.ON, queries).condition(merge.on(), "JOIN/ON");
@@ -67,7 +69,7 @@ final class MergeBinder {
         merge.whens().stream()
             .anyMatch(
                 when -> when.matched() && !(when.action() instanceof DataStatement.MergeNothing));
-    PolicyBinder policies = changes.policies(target);
+    PolicyBinder policies = changes.policies(aim);
     BoundQuery joined =
         BoundQuery.Join.of(
             inserts ? BoundQuery.Join.Kind.LEFT : BoundQuery.Join.Kind.INNER,
@@ -81,7 +83,7 @@ final class MergeBinder {
             false);
     List<Merge.When> whens = new ArrayList<>();
     for (DataStatement.MergeWhen when : merge.whens()) {
-      whens.add(when(when, target, when.matched() ? both : sourceScope));
+      whens.add(when(when, aim, when.matched() ? both : sourceScope));
     }
     return new Merge(
         policies.merging(target, whens), joined, source.columns().size(), List.copyOf(whens));
@@ -101,7 +103,7 @@ final class MergeBinder {
     }
   }
 
-  private Merge.When when(DataStatement.MergeWhen when, Target target, Scope scope) {
+  private Merge.When when(DataStatement.MergeWhen when, Aim aim, Scope scope) {
     Expression condition = when.condition();
     BoundExpression bound =
         condition == null
@@ -116,11 +118,11 @@ final class MergeBinder {
               new Merge.Replace(
                   changes.assignments(
                       assignments,
-                      target,
+                      aim,
                       scope,
-                      scope.width() - target.stored().columns().size()));
+                      scope.width() - aim.target().stored().columns().size()));
           case DataStatement.MergeInsert insert ->
-              new Merge.Add(new InsertBinder(changes, queries).values(insert, target, scope));
+              new Merge.Add(new InsertBinder(changes, queries).values(insert, aim, scope));
         };
     return new Merge.When(when.matched(), bound, action);
   }

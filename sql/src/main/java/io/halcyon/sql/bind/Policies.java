@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The policies of a table that are for one role; if there are none, it has no rows.
 ///
+/// @param table with all its columns, of which a view may know fewer
 /// @param rules in the order of their names
-public record Policies(List<Rule> rules) {
+public record Policies(RelationDescriptor table, List<Rule> rules) {
   /// What a policy is about.
   public enum Command {
     ALL,

@@ -32,10 +32,11 @@ final class PolicyBinder {
   /// @param policy its name if it is restrictive; null for all permissive ones together
   private record Demand(BoundExpression condition, @Nullable String policy) {}
 
-  PolicyBinder(BindContext context, RelationDescriptor table) {
+  /// @param view whose query names the table; 0 if the statement does
+  PolicyBinder(BindContext context, RelationDescriptor table, long view) {
     this.context = context;
-    this.table = table;
-    this.policies = context.catalog.policies(table, context.view);
+    this.policies = context.catalog.policies(table, view);
+    this.table = policies == null ? table : policies.table();
   }
 
   /// Returns the rows that a query sees.

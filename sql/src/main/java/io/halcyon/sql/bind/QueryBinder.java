@@ -114,11 +114,14 @@ public final class QueryBinder {
   }
 
   private BoundQuery body(Query query, @Nullable Scope outer) {
-    if (!query.locking().isEmpty() && !(query.body() instanceof Query.Select)) {
+    boolean listed = query.body() instanceof Query.Values;
+    if (!query.locking().isEmpty() && (listed || query.body() instanceof Query.SetOperation)) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
-          "FOR UPDATE is not allowed with UNION/INTERSECT/EXCEPT",
-          query.locking().getFirst().at());
+          LockingClauses.words(query.locking().getFirst())
+              + (listed
+                  ? " cannot be applied to VALUES"
+                  : " is not allowed with UNION/INTERSECT/EXCEPT"));
     }
     return switch (query.body()) {
       case Query.Select select ->
@@ -156,10 +159,7 @@ public final class QueryBinder {
 
   /// Binds a view's query in its place: it knows nothing of what surrounds it.
   BoundQuery view(long id, Query definition, List<OutputColumn> columns) {
-    long around = context.view;
-    context.view = id;
-    BoundQuery bound = bodyWith(definition, CommonTables.NONE, null);
-    context.view = around;
+    BoundQuery bound = withinView(id, () -> query(definition, null));
     List<BoundExpression> expressions = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       OutputColumn column = bound.columns().get(i);
@@ -169,6 +169,15 @@ public final class QueryBinder {
     }
     BoundQuery rows = context.catalog.isBarrier(id) ? new BoundQuery.Barrier(bound) : bound;
     return new BoundQuery.Project(rows, columns, expressions);
+  }
+
+  /// Binds a part of a view's query.
+  <T> T withinView(long id, Supplier<T> part) {
+    long around = context.view;
+    context.view = id;
+    T bound = knowing(CommonTables.NONE, part);
+    context.view = around;
+    return bound;
   }
 
   /// Puts `ORDER BY` and `LIMIT` on rows whose columns alone may be named.

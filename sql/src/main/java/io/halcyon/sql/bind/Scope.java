@@ -35,15 +35,21 @@ public final class Scope {
   /// @param schema null if it is known by an alias
   /// @param first index of its first column among all of the query's input
   /// @param table its OID, if it is a table; else 0
+  /// @param computed what its columns are, over those from `first` on; null if they are these
   private record Source(
       String name,
       @Nullable String schema,
       List<OutputColumn> columns,
       int first,
       Shape shape,
-      long table) {
+      long table,
+      @Nullable List<BoundExpression> computed) {
+    Source optional() {
+      return new Source(name, schema, columns, first, Shape.OPTIONAL_ROW, table, computed);
+    }
+
     Source shifted(int offset) {
-      return new Source(name, schema, columns, first + offset, shape, table);
+      return new Source(name, schema, columns, first + offset, shape, table, computed);
     }
   }
 
@@ -101,15 +107,27 @@ public final class Scope {
   }
 
   void add(String name, @Nullable String schema, List<OutputColumn> columns, Shape shape) {
-    add(new Source(name, schema, List.copyOf(columns), width, shape, 0));
+    add(new Source(name, schema, List.copyOf(columns), width, shape, 0, null), columns.size());
   }
 
   /// Adds an item that is a table, and so has a `tableoid`.
   void addTable(String name, @Nullable String schema, List<OutputColumn> columns, long oid) {
-    add(new Source(name, schema, List.copyOf(columns), width, Shape.ROW, oid));
+    add(
+        new Source(name, schema, List.copyOf(columns), width, Shape.ROW, oid, null),
+        columns.size());
   }
 
-  private void add(Source source) {
+  /// Adds an item whose columns are expressions over `added` columns that have no names.
+  void addComputed(
+      String name,
+      @Nullable String schema,
+      List<OutputColumn> columns,
+      List<BoundExpression> computed,
+      int added) {
+    add(new Source(name, schema, columns, width, Shape.ROW, 0, computed), added);
+  }
+
+  private void add(Source source, int added) {
     String name = source.name();
     List<OutputColumn> columns = source.columns();
     requireNew(name);
@@ -119,7 +137,7 @@ public final class Scope {
         shown.add(new Named(columns.get(i).name(), reference(source, i, 0, NOWHERE), name));
       }
     }
-    width += columns.size();
+    width += added;
   }
 
   private void requireNew(String name) {
@@ -177,13 +195,7 @@ public final class Scope {
   void makeOptional(int from, int to) {
     sources.replaceAll(source ->
         source.first() >= from && source.first() < to && source.shape() == Shape.ROW
-            ? new Source(
-                source.name(),
-                source.schema(),
-                source.columns(),
-                source.first(),
-                Shape.OPTIONAL_ROW,
-                source.table())
+            ? source.optional()
             : source);
   }
 
@@ -251,10 +263,9 @@ public final class Scope {
     return found;
   }
 
-  private BoundExpression.@Nullable Column findQualified(
-      List<String> parts, int levels, Position at) {
+  private @Nullable BoundExpression findQualified(List<String> parts, int levels, Position at) {
     String name = parts.getLast();
-    BoundExpression.@Nullable Column found = null;
+    @Nullable BoundExpression found = null;
     for (Source source : sources) {
       if (!qualifies(source, parts) || name.isEmpty()) {
         continue;
@@ -276,8 +287,11 @@ public final class Scope {
         SqlState.AMBIGUOUS_COLUMN, "column reference \"" + name + "\" is ambiguous", at);
   }
 
-  private static BoundExpression.Column reference(
-      Source source, int index, int levels, Position at) {
+  private static BoundExpression reference(Source source, int index, int levels, Position at) {
+    if (source.computed() != null) {
+      BoundExpression value = BoundTrees.placed(source.computed().get(index), at);
+      return BoundTrees.raise(BoundTrees.shift(value, source.first()), levels);
+    }
     OutputColumn column = source.columns().get(index);
     return new BoundExpression.Column(
         at,

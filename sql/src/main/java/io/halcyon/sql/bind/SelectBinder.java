@@ -92,6 +92,23 @@ final class SelectBinder {
     return query.limit() == null ? projected : queries.limit(projected, query.limit(), scope);
   }
 
+  /// What a query makes of each row of its input.
+  ///
+  /// @param columns its select list, and behind it what it orders by
+  record Parts(List<BoundExpression> columns, @Nullable BoundExpression condition) {}
+
+  /// Binds a query without groups over what the scope has already, not over its `FROM`.
+  Parts parts(Query query, Query.Select select) {
+    Outputs outputs = new Outputs();
+    select.items().forEach(item -> item(item, outputs));
+    var _ = outputs.place(order(query.orderBy(), outputs));
+    outputs.resolveUnknowns(unknowns);
+    Expression where = select.where();
+    return new Parts(
+        List.copyOf(outputs.expressions),
+        where == null ? null : expressions(Clause.WHERE).condition(where, "WHERE"));
+  }
+
   /// Binds `DISTINCT ON`: of rows that agree in some expressions the first in the order.
   private BoundQuery distinctOn(
       Query query,

@@ -63,6 +63,11 @@ final class SetCalls {
     return isSet(rewritten) ? results.getOrDefault(rewritten, rewritten) : rewritten;
   }
 
+  /// Returns whether an expression calls a function that returns a set.
+  static boolean occurIn(BoundExpression expression) {
+    return isSet(expression) || BoundTrees.anyChild(expression, SetCalls::occurIn);
+  }
+
   private static boolean isSet(BoundExpression expression) {
     return expression instanceof BoundExpression.Call call && call.function().returnsSet();
   }

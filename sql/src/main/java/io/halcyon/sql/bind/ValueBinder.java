@@ -275,19 +275,7 @@ final class ValueBinder {
 
   BoundExpression collate(Expression.Collate collate) {
     BoundExpression operand = expressions.bind(collate.operand());
-    if (!operand.type().collatable() && !operand.type().equals(Types.UNKNOWN)) {
-      throw new SqlError(
-          SqlState.DATATYPE_MISMATCH,
-          "collations are not supported by type " + operand.type(),
-          collate.at());
-    }
-    String name = collate.collation().last();
-    if (!name.equals("C") && !name.equals("POSIX") && !name.equals("default")) {
-      throw new SqlError(
-          SqlState.UNDEFINED_OBJECT,
-          "collation \"" + name + "\" for encoding \"UTF8\" does not exist",
-          collate.at());
-    }
+    Collations.require(collate.collation(), operand.type(), collate.at());
     return operand;
   }
 

@@ -80,8 +80,12 @@ public final class CatalogLevel {
           when isNew(function.result())
               || Lists.any(function.parameters(), each -> isNew(each.type())) ->
           NEWEST;
-      case ViewDescriptor view when !view.options().isEmpty() -> NEWEST;
-      case RoleDescriptor role when role.is(RoleDescriptor.Attribute.BYPASS_ROW_SECURITY) -> NEWEST;
+      case ViewDescriptor view when !view.written().isEmpty() -> NEWEST;
+      case RoleDescriptor role
+          when role.is(RoleDescriptor.Attribute.BYPASS_ROW_SECURITY)
+              || role.is(RoleDescriptor.Attribute.NO_INHERIT)
+              || role.validUntil() != null ->
+          NEWEST;
       case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::inverted) ->
           INVERTED;
       case FunctionDescriptor function

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bind.Catalog;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -53,6 +54,13 @@ public final class CatalogView implements Catalog {
   @Override
   public @Nullable RelationDescriptor relationOfView(long view, List<String> name) {
     return inside((Relation) Objects.requireNonNull(snapshot.find((int) view))).relation(name);
+  }
+
+  @Override
+  public CheckOption checkOption(long view) {
+    return snapshot.find((int) view) instanceof ViewDescriptor found && found.check() != null
+        ? found.check()
+        : CheckOption.NONE;
   }
 
   @Override

@@ -48,6 +48,8 @@ public final class Concerned {
       RoleDescriptor old, @Nullable Descriptor changed, CatalogSnapshot after) {
     if (!(changed instanceof RoleDescriptor now)
         || !now.attributes().containsAll(old.attributes())
+        || now.is(RoleDescriptor.Attribute.NO_INHERIT)
+            != old.is(RoleDescriptor.Attribute.NO_INHERIT)
         || !now.memberOf().containsAll(old.memberOf())) {
       return ids(after);
     }

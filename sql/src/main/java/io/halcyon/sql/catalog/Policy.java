@@ -59,6 +59,7 @@ public record Policy(
           found.values().stream().map(Relation.Found::id).distinct().toList(),
           found,
           Map.of(),
+          null,
           null);
     }
 

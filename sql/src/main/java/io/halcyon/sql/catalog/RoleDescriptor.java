@@ -1,5 +1,7 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.sql.text.Calendar;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param requests how many it may make in a second at each router; 0 for any
 /// @param memberOf ids of roles whose rights it has
 /// @param privileges on objects that it does not own
+/// @param validUntil when its password stops working, as a `timestamptz`; null for never
 /// @param owns objects; those that nobody owns are the first role's
 /// @param keys rights on the keys of the key-value interface, by what the keys begin with, in
 ///   hexadecimal digits
@@ -27,6 +30,7 @@ public record RoleDescriptor(
     String name,
     Set<Attribute> attributes,
     @Nullable String password,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long validUntil,
     int connections,
     int requests,
     Set<Integer> memberOf,
@@ -49,6 +53,7 @@ public record RoleDescriptor(
           "public",
           Set.of(),
           null,
+          null,
           UNLIMITED,
           0,
           Set.of(),
@@ -65,6 +70,7 @@ public record RoleDescriptor(
           10,
           "halcyon",
           Set.of(Attribute.SUPERUSER, Attribute.LOGIN, Attribute.CREATE_ROLE),
+          null,
           null,
           UNLIMITED,
           0,
@@ -83,6 +89,7 @@ public record RoleDescriptor(
           "halcyon_kv",
           Set.of(),
           null,
+          null,
           UNLIMITED,
           0,
           Set.of(),
@@ -99,7 +106,9 @@ public record RoleDescriptor(
     LOGIN,
     CREATE_ROLE,
     CREATE_DATABASE,
-    BYPASS_ROW_SECURITY
+    BYPASS_ROW_SECURITY,
+    /// It has the rights of the roles that it is a member of only after `SET ROLE`.
+    NO_INHERIT
   }
 
   /// What a role may do with an object, in PostgreSQL's order.
@@ -169,6 +178,17 @@ public record RoleDescriptor(
     draft.attributes = others;
     draft.password = verifier;
     return draft.done();
+  }
+
+  public RoleDescriptor expiring(@Nullable Long at) {
+    Draft draft = new Draft(this);
+    draft.validUntil = at;
+    return draft.done();
+  }
+
+  /// Returns what its password is checked with at a time; null if it has none then.
+  public @Nullable String passwordAt(long epochMillis) {
+    return validUntil != null && validUntil < Calendar.ofUnixMillis(epochMillis) ? null : password;
   }
 
   public RoleDescriptor limited(int connectionsMax, int requestsMax) {
@@ -272,6 +292,7 @@ public record RoleDescriptor(
     private String name;
     private Set<Attribute> attributes;
     private @Nullable String password;
+    private @Nullable Long validUntil;
     private int connections;
     private int requests;
     private Set<Integer> memberOf;
@@ -287,6 +308,7 @@ public record RoleDescriptor(
       name = from.name;
       attributes = from.attributes;
       password = from.password;
+      validUntil = from.validUntil;
       connections = from.connections;
       requests = from.requests;
       memberOf = from.memberOf;
@@ -304,6 +326,7 @@ public record RoleDescriptor(
           name,
           attributes,
           password,
+          validUntil,
           connections,
           requests,
           memberOf,

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
@@ -19,6 +20,7 @@ import io.halcyon.sql.system.PgTriggers;
 import io.halcyon.sql.system.Rights;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.system.Updatable;
 import io.halcyon.sql.system.ViewText;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
@@ -151,6 +153,20 @@ abstract class CatalogServices implements SessionServices {
     return now.find((int) oid) instanceof Relation found && found.query() != null
         ? ViewText.of(found, now, session)
         : null;
+  }
+
+  @Override
+  public int updatable(long oid, SessionContext session) {
+    return Updatable.of(oid, view().snapshot(), session).commands();
+  }
+
+  @Override
+  public boolean updatable(long oid, int column, SessionContext session) {
+    CatalogSnapshot now = view().snapshot();
+    Updatable found = Updatable.of(oid, now, session);
+    // A table's numbers have gaps where columns were dropped.
+    return found.takes(
+        now.find((int) oid) instanceof ViewDescriptor || column < 1 ? column - 1 : 0);
   }
 
   @Override

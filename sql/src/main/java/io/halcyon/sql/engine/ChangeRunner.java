@@ -162,6 +162,7 @@ final class ChangeRunner {
     boolean plain =
         insert.conflict() == null
             && insert.target().checks().inserted().isEmpty()
+            && !insert.target().checksViews()
             && !insert.returning().given()
             && !transaction.changes().ofParts()
             && !OwnRows.areSourceOf(insert)
@@ -196,7 +197,7 @@ final class ChangeRunner {
 
   private void update(BoundChange.Update update) {
     TableDescriptor table = layout(update).table();
-    if (transaction.changes().unread(update, table)) {
+    if (!update.target().checksViews() && transaction.changes().unread(update, table)) {
       count = 1;
       return;
     }
@@ -267,6 +268,9 @@ final class ChangeRunner {
   /// @param rows what `RETURNING` is over
   private void done(BoundChange change, Batch rows) {
     count += rows.size();
+    if (change.target().checksViews() && !(change instanceof BoundChange.Delete)) {
+      new ViewChecks(change.target(), layout(change).table(), context).require(rows);
+    }
     if (!change.returning().given() || rows.size() == 0) {
       return;
     }

@@ -23,8 +23,8 @@ final class Presumptions {
   static final int WARY_STATEMENTS = 64;
 
   /// Classes of SQLSTATE that a statement may have come to only since it went on, or that its
-  /// commit has: features, cardinality, data, constraints, conflicts, limits, functions.
-  private static final Set<String> LATER = Set.of("0A", "21", "22", "23", "40", "54", "P0");
+  /// commit has: features, cardinality, data, constraints, conflicts, views, limits, functions.
+  private static final Set<String> LATER = Set.of("0A", "21", "22", "23", "40", "44", "54", "P0");
 
   private final Storage storage;
   private int wary;

@@ -15,7 +15,8 @@ final class Targets {
   static Target of(RelationDescriptor relation, EngineTransaction within) {
     TableLayout layout = within.layout(relation.id());
     List<Target.Kind> kinds = layout.table().columns().stream().map(Targets::kind).toList();
-    return new Target(relation, Changes.stored(relation), layout.defaults(), kinds, RowChecks.NONE);
+    return new Target(
+        relation, Changes.stored(relation), layout.defaults(), kinds, RowChecks.NONE, List.of());
   }
 
   private static Target.Kind kind(ColumnDescriptor column) {

@@ -114,6 +114,7 @@ public final class SqlState {
   public static final String INVALID_CURSOR_NAME = "34000";
   public static final String INVALID_CURSOR_DEFINITION = "42P11";
   public static final String DUPLICATE_CURSOR = "42P03";
+  public static final String WITH_CHECK_OPTION_VIOLATION = "44000";
   public static final String BAD_COPY_FILE_FORMAT = "22P04";
   public static final String INVALID_BINARY_REPRESENTATION = "22P03";
   public static final String TOO_MANY_CONNECTIONS = "53300";

@@ -72,6 +72,12 @@ final class SessionFunctions {
     for (String name : List.of("pg_get_viewdef", "pg_get_viewdef_ext", "pg_get_viewdef_wrap")) {
       table.any(name, (a, session) -> session.services().viewDefinition((Long) of(a[0]), session));
     }
+    table.any(
+        "pg_relation_is_updatable",
+        (a, session) -> session.services().updatable((Long) of(a[0]), session));
+    table.any(
+        "pg_column_is_updatable",
+        (a, session) -> session.services().updatable((Long) of(a[0]), (Integer) of(a[1]), session));
     table.oneIn("pg_sleep", (Double seconds, SessionContext session) -> sleep(seconds, session));
     table.oneIn(
         "pg_sleep_for(interval)",

@@ -33,7 +33,7 @@ public final class Authority {
     this.catalog = catalog;
     this.role = role;
     this.everything = everything;
-    this.rights = everything ? List.of() : closure(catalog, role);
+    this.rights = everything ? List.of() : closure(catalog, role, true);
   }
 
   /// Returns the authority of a session. Where nobody was asked who he is, a name that is no role's
@@ -70,8 +70,10 @@ public final class Authority {
   }
 
   /// Returns a role, all that it is a member of, and everybody.
+  ///
+  /// @param inherited whether only those whose rights it has without `SET ROLE`
   private static List<RoleDescriptor> closure(
-      CatalogSnapshot catalog, @Nullable RoleDescriptor role) {
+      CatalogSnapshot catalog, @Nullable RoleDescriptor role, boolean inherited) {
     List<RoleDescriptor> found = new ArrayList<>();
     Deque<RoleDescriptor> next = new ArrayDeque<>();
     next.add(catalog.everybody());
@@ -82,6 +84,9 @@ public final class Authority {
       RoleDescriptor each = next.remove();
       if (!found.contains(each)) {
         found.add(each);
+        if (inherited && each.is(Attribute.NO_INHERIT)) {
+          continue;
+        }
         for (int group : each.memberOf()) {
           if (catalog.find(group) instanceof RoleDescriptor other) {
             next.add(other);
@@ -98,7 +103,8 @@ public final class Authority {
 
   /// Returns whether the user is a superuser, or can act as one by `SET ROLE`.
   boolean mayBeSuperuser() {
-    return everything || rights.stream().anyMatch(each -> each.is(Attribute.SUPERUSER));
+    return everything
+        || Lists.any(closure(catalog, role, false), each -> each.is(Attribute.SUPERUSER));
   }
 
   /// Returns that of another role.
@@ -114,6 +120,11 @@ public final class Authority {
   /// Returns whether the user is, or has the rights of, a role.
   public boolean includes(RoleDescriptor other) {
     return everything || rights.stream().anyMatch(each -> each.id() == other.id());
+  }
+
+  /// Returns whether the user may act as a role.
+  boolean isMemberOf(RoleDescriptor other) {
+    return everything || Lists.any(closure(catalog, role, false), each -> each.id() == other.id());
   }
 
   /// Returns whether a table has no rows for the user but those that its policies allow.

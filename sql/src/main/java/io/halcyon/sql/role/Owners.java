@@ -76,7 +76,7 @@ public final class Owners {
     if (role.id() == RoleDescriptor.PUBLIC.id()) {
       throw new SqlError(SqlState.UNDEFINED_OBJECT, "role \"public\" does not exist", spec.at());
     }
-    if (!authority.includes(role)) {
+    if (!authority.isMemberOf(role)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
           "must be member of role \"%s\"".formatted(role.name()),

@@ -53,7 +53,7 @@ record PolicyNames(ReadingGuard guard, CatalogView names, Authority reader) impl
                 parts.isEmpty() ? null : parts.getLast()));
       }
     }
-    return new Policies(rules);
+    return new Policies(catalog.described(table), rules);
   }
 
   /// Who makes a dump wants all rows or an error.

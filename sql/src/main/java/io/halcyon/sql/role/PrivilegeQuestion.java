@@ -26,7 +26,9 @@ public record PrivilegeQuestion(
   public boolean may(@Nullable Object role, Asked kind, Object object, String privileges) {
     Authority authority = role == null ? own : Authority.of(catalog, role(role).name());
     if (kind == Asked.ROLE) {
-      return authority.includes(role(object));
+      return privileges.toUpperCase(Locale.ROOT).contains("MEMBER")
+          ? authority.isMemberOf(role(object))
+          : authority.includes(role(object));
     }
     int id = id(kind, object);
     for (String each : privileges.toUpperCase(Locale.ROOT).split(",")) {

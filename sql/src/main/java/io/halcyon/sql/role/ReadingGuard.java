@@ -1,5 +1,6 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.BoundQuery;
@@ -41,6 +42,7 @@ public final class ReadingGuard implements Catalog {
   private final SessionContext session;
   private final Oversight log;
   private final List<RelationDescriptor> read = new ArrayList<>();
+  private final List<RelationDescriptor> locked = new ArrayList<>();
   private final List<Indirect> indirect = new ArrayList<>();
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
@@ -52,7 +54,7 @@ public final class ReadingGuard implements Catalog {
   private boolean policed;
 
   /// What a view or a policy reads, and who has to be allowed to.
-  private record Indirect(Authority reader, int relation) {}
+  private record Indirect(Authority reader, Privilege privilege, int relation) {}
 
   /// @param session whose user is to be allowed what is done, and whose log is told what is refused
   public ReadingGuard(CatalogView catalog, SessionContext session) {
@@ -107,6 +109,28 @@ public final class ReadingGuard implements Catalog {
     return readBy(readerOf(view), catalog.relationOfView(view, name));
   }
 
+  @Override
+  public @Nullable RelationDescriptor changed(long view, List<String> name) {
+    return noted(catalog.changed(view, name));
+  }
+
+  @Override
+  public void locked(RelationDescriptor relation, long view) {
+    if (relation.kind() == RelationDescriptor.Kind.VIRTUAL) {
+      return;
+    }
+    if (view == 0) {
+      locked.add(relation);
+    } else {
+      indirect.add(new Indirect(readerOf(view), Privilege.UPDATE, (int) relation.id()));
+    }
+  }
+
+  @Override
+  public CheckOption checkOption(long view) {
+    return catalog.checkOption(view);
+  }
+
   private Authority readerOf(long view) {
     return catalog.snapshot().find((int) view) instanceof ViewDescriptor found
             && found.has(ViewDescriptor.INVOKER)
@@ -117,7 +141,7 @@ public final class ReadingGuard implements Catalog {
   /// Takes note of what a view or a policy names.
   @Nullable RelationDescriptor readBy(Authority reader, @Nullable RelationDescriptor found) {
     if (found != null && found.kind() != RelationDescriptor.Kind.VIRTUAL) {
-      indirect.add(new Indirect(reader, (int) found.id()));
+      indirect.add(new Indirect(reader, Privilege.SELECT, (int) found.id()));
     }
     return noted(found);
   }
@@ -183,10 +207,9 @@ public final class ReadingGuard implements Catalog {
         .anyMatch(id -> SchemaDescriptor.isTemporary(catalog.snapshot().find(id)));
   }
 
-  /// Returns what finds the targets of changes, which are not read by being named as such.
+  /// Returns what finds the targets of changes, and takes note of the tables that these reach.
   public Function<RelationDescriptor, Target> targets(Function<RelationDescriptor, Target> made) {
     return relation -> {
-      read.removeLast(); // the binder has just looked it up
       Target target = made.apply(relation);
       tables.addAll(catalog.snapshot().reachedFrom((int) relation.id()));
       return target;
@@ -210,7 +233,8 @@ public final class ReadingGuard implements Catalog {
       require(Privilege.SELECT, relation);
     }
     changes.forEach(each -> require(each.change()));
-    indirect.forEach(each -> each.reader().require(Privilege.SELECT, each.relation()));
+    locked.forEach(relation -> require(Privilege.UPDATE, relation));
+    indirect.forEach(each -> each.reader().require(each.privilege(), each.relation()));
   }
 
   /// Checks the bound query of a materialized view, which reads as its owner whoever refreshes it.
@@ -232,8 +256,20 @@ public final class ReadingGuard implements Catalog {
     require(beside);
   }
 
+  /// Through views, each one's owner needs on the next what the user needs on the first.
+  private void require(Privilege privilege, Target target) {
+    List<Target.View> views = target.views();
+    require(privilege, views.isEmpty() ? target.relation() : views.getFirst().relation());
+    for (int i = 0; i < views.size(); i++) {
+      RelationDescriptor next =
+          i + 1 < views.size() ? views.get(i + 1).relation() : target.relation();
+      indirect.add(
+          new Indirect(readerOf(views.get(i).relation().id()), privilege, (int) next.id()));
+    }
+  }
+
   private void require(BoundChange change) {
-    RelationDescriptor table = change.target().relation();
+    Target table = change.target();
     switch (change) {
       case BoundChange.Insert insert -> {
         require(Privilege.INSERT, table);

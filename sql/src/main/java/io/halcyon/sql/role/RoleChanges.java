@@ -20,6 +20,8 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.Skips;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -45,9 +47,6 @@ public final class RoleChanges {
           Attribute.CREATE_DATABASE,
           "bypassrls",
           Attribute.BYPASS_ROW_SECURITY);
-
-  /// What all roles lack, so that to deny it is to say nothing new.
-  private static final Set<String> DENIED = Set.of("noreplication", "inherit");
 
   private final EngineTransaction transaction;
   private final SessionContext session;
@@ -135,6 +134,7 @@ public final class RoleChanges {
             name,
             attributes,
             null,
+            null,
             RoleDescriptor.UNLIMITED,
             0,
             Set.of(),
@@ -182,6 +182,7 @@ public final class RoleChanges {
     EnumSet<Attribute> attributes = EnumSet.noneOf(Attribute.class);
     attributes.addAll(role.attributes());
     String password = role.password();
+    Long validUntil = role.validUntil();
     int connections = role.connections();
     int requests = role.requests();
     for (Option option : options) {
@@ -192,6 +193,12 @@ public final class RoleChanges {
         attributes.add(given);
       } else if (taken != null) {
         attributes.remove(taken);
+      } else if (name.equals("noinherit")) {
+        attributes.add(Attribute.NO_INHERIT);
+      } else if (name.equals("inherit")) {
+        attributes.remove(Attribute.NO_INHERIT);
+      } else if (option.value() instanceof Option.Text(String time) && name.equals("valid until")) {
+        validUntil = (Long) TextFormats.read(Types.TIMESTAMPTZ, -1, time, session);
       } else if (name.equals("password")) {
         password = verifier(option.value());
       } else if (option.value() instanceof Option.Numeral(String limit)
@@ -200,7 +207,7 @@ public final class RoleChanges {
       } else if (option.value() instanceof Option.Numeral(String limit)
           && name.equals("request limit")) {
         requests = Math.max(0, limit(limit, "request"));
-      } else if (!isOfMembers(name) && !DENIED.contains(name)) {
+      } else if (!isOfMembers(name) && !name.equals("noreplication")) {
         throw SqlError.unsupported("the role option " + name.toUpperCase(java.util.Locale.ROOT));
       }
     }
@@ -212,7 +219,7 @@ public final class RoleChanges {
         && !authority().isSuperuser()) {
       throw denied("must be superuser to change bypassrls attribute");
     }
-    return role.with(attributes, password).limited(connections, requests);
+    return role.with(attributes, password).expiring(validUntil).limited(connections, requests);
   }
 
   private static boolean isOfMembers(String name) {
@@ -255,6 +262,10 @@ public final class RoleChanges {
     if (grant.adminOption()) {
       throw SqlError.unsupported("ADMIN OPTION", grant.at());
     }
+    // `pg_dumpall` names who has granted; that is not kept.
+    if (grant.grantedBy() != null) {
+      var _ = role(catalog(), session, grant.grantedBy());
+    }
     for (Privilege named : grant.roles()) {
       RoleSpec spec = new RoleSpec(named.at(), RoleSpec.Kind.NAMED, named.name());
       for (RoleSpec grantee : grant.grantees()) {
@@ -279,7 +290,7 @@ public final class RoleChanges {
         (RoleDescriptor) java.util.Objects.requireNonNull(catalog().find(given.id()));
     boolean circle =
         group.id() == role.id()
-            || (!ofGroup.isSuperuser() && ofGroup.includes(role))
+            || (!ofGroup.isSuperuser() && ofGroup.isMemberOf(role))
             || group.memberOf().contains(role.id());
     if (member && circle) {
       throw new SqlError(

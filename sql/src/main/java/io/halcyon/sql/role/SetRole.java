@@ -35,7 +35,7 @@ public final class SetRole {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE, "role \"%s\" does not exist".formatted(name));
     }
-    if (!Authority.of(catalog, user, session.services().authenticated()).includes(role)) {
+    if (!Authority.of(catalog, user, session.services().authenticated()).isMemberOf(role)) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE, "permission denied to set role \"%s\"".formatted(name));
     }

@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.catalog.CatalogView;
@@ -94,8 +95,7 @@ final class DomainMaker {
           }
           made = withDefault(made, value);
         }
-        case Constraint.Collation(var collation) ->
-            TableMaker.requireCollation(collation, constraint.at());
+        case Constraint.Collation(var collation) -> Collations.require(collation, constraint.at());
         default -> made = withCheck(made, constraint);
       }
     }

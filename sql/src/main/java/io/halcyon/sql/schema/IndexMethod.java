@@ -1,8 +1,10 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.IndexElement;
 import io.halcyon.sql.ast.SortItem;
 import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -86,6 +88,14 @@ enum IndexMethod {
   /// Returns a part with its operator class.
   IndexDescriptor.Part classed(
       IndexDescriptor.Part part, IndexElement element, TableDescriptor table) {
+    SqlType type = part.typeIn(table);
+    if (element.collation() != null) {
+      Collations.require(element.collation(), type, element.collation().at());
+    }
+    // The length of signatures is about pages, too.
+    if (Lists.any(element.classOptions(), option -> !option.name().equals("siglen"))) {
+      throw SqlError.unsupported("an option of an operator class", element.at());
+    }
     String name = element.operatorClass() == null ? null : element.operatorClass().last();
     if (this == BTREE) {
       // All that order do so by code points here.
@@ -96,7 +106,6 @@ enum IndexMethod {
     }
     refuseIf(element.direction() != SortItem.Direction.DEFAULT, "ASC/DESC options");
     refuseIf(element.nulls() != SortItem.NullsOrder.DEFAULT, "NULLS FIRST/LAST options");
-    SqlType type = part.typeIn(table);
     if (name == null) {
       return part.inverted(OperatorClass.usual(type));
     }

@@ -91,6 +91,7 @@ final class Renamer {
               view.uses(),
               view.names(),
               view.options(),
+              view.check(),
               view.comment());
     };
   }
@@ -235,7 +236,8 @@ final class Renamer {
     }
     Relation found = schema.view().find(name.parts());
     if (found == null) {
-      throw Schema.missing(name);
+      schema.skipIf(move.ifExists(), Schema.missing(name));
+      return "ALTER " + kind.words();
     }
     requireKind(found, kind);
     requirePermanent(found.schema());

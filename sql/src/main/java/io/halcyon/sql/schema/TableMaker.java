@@ -7,6 +7,7 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
@@ -188,7 +189,7 @@ final class TableMaker {
         case Constraint.Check _ -> ofTable.add(constraint);
         case Constraint.Exclusion _ ->
             throw SqlError.unsupported("EXCLUDE constraints", constraint.at());
-        case Constraint.Collation(var name) -> requireCollation(name, constraint.at());
+        case Constraint.Collation(var name) -> Collations.require(name, constraint.at());
       }
     }
     return new Made(
@@ -204,16 +205,6 @@ final class TableMaker {
             null,
             null),
         ofTable);
-  }
-
-  /// @throws SqlError if there is no such collation
-  static void requireCollation(QualifiedName name, Position at) {
-    if (!List.of("C", "POSIX", "default", "ucs_basic").contains(name.last())) {
-      throw new SqlError(
-          SqlState.UNDEFINED_OBJECT,
-          "collation \"%s\" for encoding \"UTF8\" does not exist".formatted(name.last()),
-          at);
-    }
   }
 
   private static Constraint named(Constraint constraint, Constraint.Body body) {

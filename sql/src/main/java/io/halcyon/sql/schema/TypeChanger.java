@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
@@ -60,7 +61,9 @@ final class TypeChanger {
 
   /// Changes the type.
   void change() {
-    requireCollation();
+    if (set.collation() != null) {
+      Collations.require(set.collation(), type, set.collation().at());
+    }
     if (column.generated() == ColumnDescriptor.Generated.STORED && set.using() != null) {
       throw new SqlError(
               SqlState.INVALID_COLUMN_DEFINITION,
@@ -90,19 +93,6 @@ final class TypeChanger {
       }
       plan.rewrite();
     }
-  }
-
-  private void requireCollation() {
-    if (set.collation() == null) {
-      return;
-    }
-    if (type.category() != 'S') {
-      throw new SqlError(
-          SqlState.DATATYPE_MISMATCH,
-          "collations are not supported by type %s".formatted(type),
-          set.collation().at());
-    }
-    TableMaker.requireCollation(set.collation(), set.collation().at());
   }
 
   private RelationDescriptor relation(TableDescriptor of) {

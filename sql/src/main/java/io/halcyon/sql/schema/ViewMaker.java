@@ -1,11 +1,14 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.QueryBinder;
+import io.halcyon.sql.bind.UpdatableViews;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -17,13 +20,14 @@ import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Types;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /// `CREATE VIEW`.
 record ViewMaker(Schema schema) {
   String create(TableStatement.CreateView create) {
-    if (create.recursive() || create.checkOption() != TableStatement.CheckOption.NONE) {
-      throw SqlError.unsupported("CREATE VIEW with RECURSIVE or CHECK OPTION", create.at());
+    if (create.recursive()) {
+      throw SqlError.unsupported("CREATE RECURSIVE VIEW", create.at());
     }
     if (create.query().changesRows()) {
       throw new SqlError(
@@ -53,61 +57,91 @@ record ViewMaker(Schema schema) {
     if (replaced != null) {
       new Soundness(schema).requireReplaceable(replaced, names, columns, read.relations());
     }
-    schema
-        .transaction()
-        .edit()
-        .put(
-            new ViewDescriptor(
-                replaced == null ? schema.newId() : replaced.id(),
-                place.id(),
-                create.name().last(),
-                names,
-                columns.stream().map(column -> column.type().declaredOid()).toList(),
-                columns.stream().map(OutputColumn::modifier).toList(),
-                Texts.of(create.query(), schema.view()),
-                read.relations(),
-                read.names(),
-                options(Map.of(), create.options(), false),
-                null));
+    boolean checks = create.checkOption() != CheckOption.NONE;
+    if (checks && Lists.any(create.options(), each -> each.name().equals(ViewDescriptor.CHECK))) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "parameter \"check_option\" specified more than once");
+    }
+    ViewDescriptor made =
+        new ViewDescriptor(
+            replaced == null ? schema.newId() : replaced.id(),
+            place.id(),
+            create.name().last(),
+            names,
+            columns.stream().map(column -> column.type().declaredOid()).toList(),
+            columns.stream().map(OutputColumn::modifier).toList(),
+            Texts.of(create.query(), schema.view()),
+            read.relations(),
+            read.names(),
+            Map.of(),
+            checks ? create.checkOption() : null,
+            null);
+    put(with(made, create.options(), false));
     return "CREATE VIEW";
   }
 
   /// `ALTER VIEW … SET (…)` and `RESET (…)`.
   void alter(ViewDescriptor view, AlterAction.Options action) {
-    Map<String, Boolean> options = options(view.options(), action.options(), action.reset());
-    schema.transaction().edit().put(view.with(options));
+    put(with(view, action.options(), action.reset()));
   }
 
-  private static Map<String, Boolean> options(
-      Map<String, Boolean> before, List<Option> said, boolean reset) {
-    Map<String, Boolean> options = new HashMap<>(before);
+  private void put(ViewDescriptor view) {
+    schema.transaction().edit().put(view);
+    String unfit =
+        view.check() == null
+            ? null
+            : UpdatableViews.unfitForChecks(
+                schema.snapshot().described(view), schema.view(), schema.session());
+    if (unfit != null) {
+      throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "WITH CHECK OPTION is supported only on automatically updatable views")
+          .withHint(unfit);
+    }
+  }
+
+  private static ViewDescriptor with(ViewDescriptor view, List<Option> said, boolean reset) {
+    Map<String, Boolean> options = new HashMap<>(view.options());
+    CheckOption check = view.check();
     for (Option option : said) {
       String name = option.name();
-      if (reset) {
+      if (name.equals(ViewDescriptor.CHECK)) {
+        check = reset ? null : check(text(option));
+      } else if (reset) {
         options.remove(name);
       } else if (name.equals(ViewDescriptor.BARRIER) || name.equals(ViewDescriptor.INVOKER)) {
-        options.put(name, truth(option));
-      } else if (name.equals("check_option")) {
-        throw SqlError.unsupported("a view with CHECK OPTION", option.at());
+        options.put(
+            name,
+            (Boolean) TextFormats.read(Types.BOOL, -1, text(option), SessionContext.FOR_TEXTS));
       } else {
         throw new SqlError(
             SqlState.INVALID_PARAMETER_VALUE, "unrecognized parameter \"%s\"".formatted(name));
       }
     }
-    return options;
+    return view.with(options, check);
   }
 
-  private static boolean truth(Option option) {
-    String text =
-        switch (option.value()) {
-          case null -> "true";
-          case Option.Word(String word) -> word;
-          case Option.Reserved(String word) -> word;
-          case Option.Text(String written) -> written;
-          case Option.Numeral(String digits) -> digits;
-          case Option.TypeValue(TypeName word) -> word.name().last();
-          default -> "";
-        };
-    return (Boolean) TextFormats.read(Types.BOOL, -1, text, SessionContext.FOR_TEXTS);
+  private static CheckOption check(String text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "local" -> CheckOption.LOCAL;
+      case "cascaded" -> CheckOption.CASCADED;
+      default ->
+          throw new SqlError(
+                  SqlState.INVALID_PARAMETER_VALUE,
+                  "invalid value for enum option \"check_option\": " + text)
+              .withDetail("Valid values are \"local\" and \"cascaded\".");
+    };
+  }
+
+  private static String text(Option option) {
+    return switch (option.value()) {
+      case null -> "true";
+      case Option.Word(String word) -> word;
+      case Option.Reserved(String word) -> word;
+      case Option.Text(String written) -> written;
+      case Option.Numeral(String digits) -> digits;
+      case Option.TypeValue(TypeName word) -> word.name().last();
+      default -> "";
+    };
   }
 }

@@ -131,6 +131,16 @@ public interface SessionServices {
     return null;
   }
 
+  /// Returns which commands can change a relation, as `pg_relation_is_updatable` does.
+  default int updatable(long oid, SessionContext session) {
+    return 0;
+  }
+
+  /// Returns whether a column, by its number, can be given values.
+  default boolean updatable(long oid, int column, SessionContext session) {
+    return false;
+  }
+
   /// Returns the name of a role; null if there is none of that OID.
   default @Nullable String roleName(long oid, SessionContext session) {
     return null;

@@ -61,9 +61,11 @@ final class InformationColumns {
       }
       if (descriptor instanceof ViewDescriptor view) {
         String schema = catalog.schemaName(view.schema());
+        Updatable updatable = Updatable.of(view.id(), catalog, session);
         for (int i = 0; i < view.columns().size(); i++) {
           SqlType type = catalog.type(view.types().get(i));
           column(schema, view.name(), view.columns().get(i), i + 1, type, view.modifiers().get(i));
+          var _ = rows.set("is_updatable", updatable.takes(i) ? "YES" : "NO");
         }
       }
     }

@@ -58,8 +58,10 @@ final class InformationSchema {
             var _ = rows.set("table_type", "LOCAL TEMPORARY");
           }
         }
-        case ViewDescriptor view ->
-            relation(rows, session, catalog.schemaName(view.schema()), view.name(), true);
+        case ViewDescriptor view -> {
+          relation(rows, session, catalog.schemaName(view.schema()), view.name(), true);
+          var _ = rows.set("is_insertable_into", updatable(view, catalog, session));
+        }
         default -> {
           // Not a table.
         }
@@ -88,11 +90,20 @@ final class InformationSchema {
                 .set("table_schema", catalog.schemaName(view.schema()))
                 .set("table_name", view.name())
                 .set("view_definition", ViewText.of(view, catalog, session))
-                .set("check_option", "NONE")
-                .all("NO", "is_updatable", "is_insertable_into", "is_trigger_updatable")
-                .all("NO", "is_trigger_deletable", "is_trigger_insertable_into");
+                .set("check_option", view.check() == null ? "NONE" : view.check().name())
+                .all(updatable(view, catalog, session), "is_updatable", "is_insertable_into")
+                .all(
+                    "NO",
+                    "is_trigger_updatable",
+                    "is_trigger_deletable",
+                    "is_trigger_insertable_into");
       }
     }
+  }
+
+  private static String updatable(
+      ViewDescriptor view, CatalogSnapshot catalog, SessionContext session) {
+    return Updatable.of(view.id(), catalog, session).takesValues() ? "YES" : "NO";
   }
 
   private static void sequences(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {

@@ -54,7 +54,7 @@ final class PgRelations {
         case ViewDescriptor view -> {
           relation(rows, view.id(), view.name(), view.schema(), "v", view.columns().size());
           rights(rows, view.id(), "r", catalog, session);
-          var _ = rows.set("reloptions", DatabaseRows.config(view.options()));
+          var _ = rows.set("reloptions", DatabaseRows.config(view.written()));
         }
         case SequenceDescriptor sequence -> {
           relation(rows, sequence.id(), sequence.name(), sequence.schema(), "S", 3);

@@ -44,7 +44,8 @@ final class RoleRows {
         .set("oid", role.id())
         .set("rolname", name)
         .set("rolconnlimit", role.connections())
-        .set("rolinherit", true)
+        .set("rolvaliduntil", role.validUntil())
+        .set("rolinherit", !role.is(Attribute.NO_INHERIT))
         .set("rolcanlogin", role.is(Attribute.LOGIN))
         .set("rolsuper", everything)
         .set("rolcreaterole", everything || role.is(Attribute.CREATE_ROLE))
@@ -61,6 +62,7 @@ final class RoleRows {
                 .set("usename", Rights.name(role, catalog, session))
                 .set("usesysid", role.id())
                 .set("passwd", HIDDEN)
+                .set("valuntil", role.validUntil())
                 .set(
                     "usecreatedb",
                     role.is(Attribute.SUPERUSER) || role.is(Attribute.CREATE_DATABASE))

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What each row of a table must meet by itself: its columns' domains, `NOT NULL`, and `CHECK`.
 /// Owned by one thread.
-final class RowConditions {
+public final class RowConditions {
   private final TableDescriptor table;
   private final String schema;
   private final EvaluationContext context;
@@ -79,7 +79,7 @@ final class RowConditions {
         flaw.ofCheck()
             ? "new row for relation \"%2$s\" violates check constraint \"%1$s\""
             : "null value in column \"%s\" of relation \"%s\" violates not-null constraint";
-    throw error(flaw, message).withDetail(failing(rows, flaw.row()));
+    throw error(flaw, message).withDetail(failing(table, rows, flaw.row(), context));
   }
 
   /// Requires them of rows that were there before a change of the schema.
@@ -133,7 +133,9 @@ final class RowConditions {
             .about(new SqlError.Subject(schema, table.name(), flaw.name(), null, null));
   }
 
-  private String failing(Batch rows, int row) {
+  /// Returns the detail of an error about a row.
+  public static String failing(
+      TableDescriptor table, Batch rows, int row, EvaluationContext context) {
     StringBuilder text = new StringBuilder("Failing row contains (");
     String separator = "";
     for (int i = 0; i < table.columns().size(); i++) {

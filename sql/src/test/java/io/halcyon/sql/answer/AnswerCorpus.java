@@ -63,6 +63,7 @@ final class AnswerCorpus {
           "inverted",
           "acting",
           "policies",
+          "through",
           "search",
           "citext",
           "cursors",

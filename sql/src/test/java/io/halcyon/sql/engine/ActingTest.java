@@ -122,6 +122,17 @@ class ActingTest {
   }
 
   @Test
+  void whoDoesNotInheritHasARolesRightsOnlyInIt() {
+    owner.run("grant staff to eve");
+    assertThat(eve.run("table secret")).containsExactly("42");
+
+    owner.run("alter role eve noinherit");
+    refused(eve, "table secret");
+    eve.run("set role staff");
+    assertThat(eve.run("table secret")).containsExactly("42");
+  }
+
+  @Test
   void aRoleIsLostWithItsMembership() {
     owner.run("grant staff to eve");
     eve.run("set role staff");

@@ -140,6 +140,32 @@ class RowLocksIT {
         .isEqualTo(4);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"undone", "(SELECT * FROM tasks) t", "(SELECT id + 0 AS n, id FROM undone) t"})
+  void rowsAreLockedThroughViewsAndSubqueries(String from) {
+    sql.update(
+        """
+        DROP TABLE IF EXISTS tasks CASCADE;
+        CREATE TABLE tasks (id int PRIMARY KEY, done bool DEFAULT false);
+        INSERT INTO tasks SELECT generate_series(1, 20);
+        CREATE VIEW undone AS SELECT id FROM tasks WHERE NOT done
+        """);
+    String take = "SELECT id FROM %s ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED".formatted(from);
+    try (SqlSession first = sql.open();
+        SqlSession second = sql.open()) {
+      first.update("BEGIN");
+      second.update("BEGIN");
+      assertThat(first.query(take).getFirst().getInt(0)).isEqualTo(1);
+      assertThat(second.query(take).getFirst().getInt(0)).isEqualTo(2);
+      assertThat(second.query("SELECT FROM %s WHERE id = 9 FOR UPDATE NOWAIT".formatted(from)))
+          .hasSize(1);
+      assertThatThrownBy(() -> first.query("SELECT FROM tasks WHERE id = 9 FOR SHARE NOWAIT"))
+          .isInstanceOfSatisfying(
+              SqlException.class, e -> assertThat(e.sqlState()).isEqualTo("55P03"));
+    }
+  }
+
   @Test
   void readCommittedCascadesToAChildThatItHasWaitedFor() throws Exception {
     sql.update(
@@ -429,7 +455,7 @@ class RowLocksIT {
                 SqlException.class,
                 e -> {
                   assertThat(e.sqlState()).isEqualTo("40001");
-                  assertThat(e.detail() == null).isEqualTo(role.equals("tenant"));
+                  assertThat(e.detail().isEmpty()).isEqualTo(role.equals("tenant"));
                 });
       }
     }

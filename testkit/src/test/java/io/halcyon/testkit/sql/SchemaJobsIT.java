@@ -52,6 +52,8 @@ class SchemaJobsIT {
   private Router router;
   private Connection changer;
   private Connection other;
+  // A job that was meant to fail: it is the last one until the next has begun.
+  private String refused = "0";
 
   @BeforeAll
   static void start() throws Exception {
@@ -119,7 +121,9 @@ class SchemaJobsIT {
 
   private void await(String condition) throws SQLException {
     while (!ask("select %s from pg_sleep(0.05)".formatted(condition)).equals("t")) {
-      assertThat(lastJob("status")).as(lastJob("error")).isNotEqualTo("failed");
+      assertThat(lastJob("status = 'failed' and job_id <> " + refused))
+          .as(lastJob("error"))
+          .isNotEqualTo("t");
     }
   }
 
@@ -287,6 +291,7 @@ class SchemaJobsIT {
       assertThatThrownBy(() -> run(second, "create index t_v on t (v)"))
           .hasFieldOrPropertyWithValue("SQLState", "55P03");
       run(second, "reset lock_timeout");
+      refused = lastJob("job_id");
       Future<?> index =
           threads.submit(() -> {
             run(second, "create index t_v on t (v)");

@@ -1,0 +1,146 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bind.BoundChange.Target;
+import io.halcyon.sql.bind.ChangeBinder.Aim;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Binds one `SET` of an `UPDATE`, an upsert or a `MERGE`. Not thread-safe.
+final class SetClause {
+  private final ChangeBinder changes;
+  private final BindContext context;
+  private final Aim aim;
+  private final Target target;
+  private final Scope scope;
+  private final int first;
+  private final SortedMap<Integer, BoundExpression> bound = new TreeMap<>();
+
+  /// @param first where the target's columns begin in the scope
+  SetClause(ChangeBinder changes, BindContext context, Aim aim, Scope scope, int first) {
+    this.changes = changes;
+    this.context = context;
+    this.aim = aim;
+    this.target = aim.target();
+    this.scope = scope;
+    this.first = first;
+  }
+
+  /// Returns what the table's columns are set to, by ordinal.
+  SortedMap<Integer, BoundExpression> bind(List<DataStatement.Assignment> assignments) {
+    for (DataStatement.Assignment assignment : assignments) {
+      List<DataStatement.Target> columns = assignment.targets();
+      if (!assignment.row()) {
+        assign(columns.getFirst(), assignment.value());
+      } else if (assignment.value() instanceof Expression.Row row) {
+        requireWidth(assignment, row.fields().size());
+        for (int i = 0; i < columns.size(); i++) {
+          assign(columns.get(i), row.fields().get(i));
+        }
+      } else if (assignment.value() instanceof Expression.ScalarQuery(Position at, var query)) {
+        List<BoundExpression> fields =
+            RowFields.ofOnlyRow(changes.expressions(scope, Clause.UPDATE).rows(query), at);
+        requireWidth(assignment, fields.size());
+        for (int i = 0; i < columns.size(); i++) {
+          assignWhole(columns.get(i), fields.get(i));
+        }
+      } else {
+        throw new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression",
+            assignment.value().at());
+      }
+    }
+    requireOnce(assignments);
+    return bound;
+  }
+
+  private static void requireWidth(DataStatement.Assignment assignment, int values) {
+    if (values != assignment.targets().size()) {
+      throw new SqlError(
+          SqlState.SYNTAX_ERROR,
+          "number of columns does not match number of values",
+          assignment.value().at());
+    }
+  }
+
+  private int ordinal(DataStatement.Target column) {
+    return aim.named().ordinal(aim.named().place(column), "update");
+  }
+
+  private void assignWhole(DataStatement.Target column, BoundExpression value) {
+    if (!column.path().isEmpty()) {
+      throw SqlError.unsupported("assigning a subquery's column to a part of one", column.at());
+    }
+    int ordinal = ordinal(column);
+    requirePlain(ordinal);
+    bound.put(ordinal, changes.assigned(value, aim, ordinal));
+  }
+
+  private void assign(DataStatement.Target column, Expression value) {
+    int ordinal = ordinal(column);
+    boolean whole = column.path().isEmpty();
+    BoundExpression assigned;
+    if (whole && value instanceof Expression.Default) {
+      assigned = ChangeBinder.orNull(target.defaults().get(ordinal), target, ordinal, column.at());
+    } else {
+      requirePlain(ordinal);
+      ExpressionBinder expressions = changes.expressions(scope, Clause.UPDATE);
+      // Several parts of one column may be assigned to, one after the other.
+      BoundExpression given =
+          whole
+              ? expressions.bind(value)
+              : new PartAssignment(context, expressions)
+                  .bind(bound.getOrDefault(ordinal, stored(ordinal, column.at())), column, value);
+      assigned = changes.assigned(given, aim, ordinal);
+    }
+    if (target.kinds().get(ordinal) != Target.Kind.GENERATED) {
+      bound.put(ordinal, assigned);
+    }
+  }
+
+  /// Only parts of a column may be assigned to more than once.
+  private void requireOnce(List<DataStatement.Assignment> assignments) {
+    Map<Integer, DataStatement.Target> named = new HashMap<>();
+    for (DataStatement.Assignment assignment : assignments) {
+      for (DataStatement.Target column : assignment.targets()) {
+        DataStatement.Target before = named.put(ordinal(column), column);
+        if (before != null && (before.path().isEmpty() || column.path().isEmpty())) {
+          throw aim.named().assignedTwice(ordinal(column));
+        }
+      }
+    }
+  }
+
+  private BoundExpression stored(int ordinal, Position at) {
+    RelationDescriptor relation = target.relation();
+    RelationDescriptor.Column column = relation.columns().get(ordinal);
+    return new BoundExpression.Column(
+        at, column.type(), column.modifier(), 0, first + ordinal, relation.name(), column.name());
+  }
+
+  private void requirePlain(int ordinal) {
+    String name = target.relation().columns().get(ordinal).name();
+    SqlError error =
+        new SqlError(
+            SqlState.GENERATED_ALWAYS,
+            "column \"%s\" can only be updated to DEFAULT".formatted(name));
+    switch (target.kinds().get(ordinal)) {
+      case PLAIN -> {
+        // Anything may be assigned.
+      }
+      case GENERATED ->
+          throw error.withDetail("Column \"%s\" is a generated column.".formatted(name));
+      case IDENTITY_ALWAYS ->
+          throw error.withDetail(
+              "Column \"%s\" is an identity column defined as GENERATED ALWAYS.".formatted(name));
+    }
+  }
+}

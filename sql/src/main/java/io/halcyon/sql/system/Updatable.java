@@ -1,0 +1,41 @@
+package io.halcyon.sql.system;
+
+import io.halcyon.sql.bind.UpdatableViews;
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.session.SessionContext;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/// What can be done to the rows of a relation.
+///
+/// @param columns the places of those that can be given values; null if nothing can be done
+public record Updatable(@Nullable BitSet columns) {
+  // Of `pg_relation_is_updatable`.
+  private static final int UPDATE_AND_INSERT = 4 | 8;
+  private static final int DELETE = 16;
+
+  /// Finds it out of whatever has an OID.
+  public static Updatable of(long oid, CatalogSnapshot catalog, SessionContext session) {
+    return new Updatable(
+        catalog.find((int) oid) instanceof Relation found
+            ? UpdatableViews.columns(
+                catalog.described(found), SystemTables.ofTexts(catalog), session)
+            : null);
+  }
+
+  /// Returns whether rows can be inserted and updated.
+  boolean takesValues() {
+    return columns != null && !columns.isEmpty();
+  }
+
+  /// Returns whether a view's column can be given values.
+  public boolean takes(int place) {
+    return columns != null && place >= 0 && columns.get(place);
+  }
+
+  /// Returns it as `pg_relation_is_updatable` does.
+  public int commands() {
+    return (takesValues() ? UPDATE_AND_INSERT : 0) | (columns == null ? 0 : DELETE);
+  }
+}
