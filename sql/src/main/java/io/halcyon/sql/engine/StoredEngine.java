@@ -201,13 +201,13 @@ public final class StoredEngine implements SqlEngine {
 
   /// Begins to look at a database, without anything temporary; nobody cancels that.
   EngineTransaction look(int database) {
-    return begin(database, TransactionMode.LOOK, new TemporaryTables(0), this::endless);
+    return begin(database, TransactionMode.LOOK, new TemporaryTables(memory), this::endless);
   }
 
   /// As {@link #look}; it reads the catalog's version.
   EngineTransaction lookWithoutLease(int database) {
     TransactionMode mode = TransactionMode.LOOK;
-    return begin(storage.begin(mode), database, mode, new TemporaryTables(0), this::endless, false);
+    return begin(storage.begin(mode), database, mode, new TemporaryTables(memory), this::endless, false);
   }
 
   /// Begins a transaction of a session.

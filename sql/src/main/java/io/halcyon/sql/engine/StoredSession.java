@@ -37,7 +37,7 @@ final class StoredSession implements EngineSession {
   private volatile @Nullable EngineTransaction transaction;
   private volatile boolean cancelled;
   private final StoredServices services;
-  private TemporaryTables temporary;
+  private final TemporaryTables temporary;
   private final OpenStatements open = new OpenStatements();
   private @Nullable SessionContext last;
   // Whether the transaction has seen or done nothing that a later snapshot would not have.
@@ -49,7 +49,7 @@ final class StoredSession implements EngineSession {
     this.database = database;
     this.losses = new Losses(engine.clock());
     this.presumptions = new Presumptions(engine.storage());
-    this.temporary = new TemporaryTables(engine.config().statementBytesMax());
+    this.temporary = new TemporaryTables(engine.memory());
     this.services = new StoredServices(engine, database, this::isCancelled);
   }
 
@@ -373,7 +373,7 @@ final class StoredSession implements EngineSession {
 
   @Override
   public void dropTemporary() {
-    temporary = new TemporaryTables(engine.config().statementBytesMax());
+    temporary.clear();
   }
 
   @Override
@@ -487,7 +487,11 @@ final class StoredSession implements EngineSession {
 
   @Override
   public void close() {
-    over();
+    try {
+      over();
+    } finally {
+      temporary.clear();
+    }
     notifications().close();
     services.locks().close();
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -26,15 +27,15 @@ final class TemporaryRows {
   private final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Change> undo = new ArrayList<>();
   private final Savepoints<Integer> savepoints = new Savepoints<>();
-  private final long bytesMax;
+  private final ProcessMemory memory;
   private long bytes;
 
   /// @param before what the key has held; null if nothing
   private record Change(byte[] key, byte @Nullable [] before) {}
 
-  /// @param bytesMax most that all tables and the changes of one transaction may take
-  TemporaryRows(long bytesMax) {
-    this.bytesMax = bytesMax;
+  /// All tables and the changes of one transaction may take as much as a statement.
+  TemporaryRows(ProcessMemory memory) {
+    this.memory = memory;
   }
 
   /// Returns whether a key is of a temporary table.
@@ -88,19 +89,25 @@ final class TemporaryRows {
 
   /// @param value null to remove the key
   void put(byte[] key, byte @Nullable [] value) {
-    byte[] before = set(key, value);
-    undo.add(new Change(key, before));
-    bytes += size(key, before);
-    if (bytes > bytesMax) {
+    // What the key has held stays, to be put back.
+    long more = size(key, value);
+    if (bytes + more > memory.statementBytesMax()) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
-          .withDetail("A session may have %d bytes of them.".formatted(bytesMax));
+          .withDetail("A session may have %d bytes of them.".formatted(memory.statementBytesMax()));
+    }
+    change(more);
+    undo.add(new Change(key, set(key, value)));
+  }
+
+  private void change(long count) {
+    if (count != 0) {
+      memory.changeTemporary(count, bytes);
+      bytes += count;
     }
   }
 
   private byte @Nullable [] set(byte[] key, byte @Nullable [] value) {
-    byte[] before = value == null ? rows.remove(key) : rows.put(key, value);
-    bytes += size(key, value) - size(key, before);
-    return before;
+    return value == null ? rows.remove(key) : rows.put(key, value);
   }
 
   private static long size(byte[] key, byte @Nullable [] value) {
@@ -122,14 +129,13 @@ final class TemporaryRows {
   private void undoTo(int size) {
     while (undo.size() > size) {
       Change last = undo.removeLast();
-      var _ = set(last.key(), last.before());
-      bytes -= size(last.key(), last.before());
+      change(-size(last.key(), set(last.key(), last.before())));
     }
   }
 
   /// The transaction has committed.
   void keep() {
-    undo.forEach(change -> bytes -= size(change.key(), change.before()));
+    undo.forEach(each -> change(-size(each.key(), each.before())));
     undo.clear();
     savepoints.clear();
   }
@@ -138,5 +144,12 @@ final class TemporaryRows {
   void revert() {
     undoTo(0);
     savepoints.clear();
+  }
+
+  /// Forgets all rows.
+  void clear() {
+    revert();
+    rows.clear();
+    change(-bytes);
   }
 }

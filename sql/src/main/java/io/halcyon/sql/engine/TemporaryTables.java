@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -27,9 +28,17 @@ public final class TemporaryTables {
   private @Nullable LayoutCache under;
   private @Nullable LayoutCache over;
 
-  /// @param bytesMax most that they may take
-  TemporaryTables(long bytesMax) {
-    this.rows = new TemporaryRows(bytesMax);
+  TemporaryTables(ProcessMemory memory) {
+    this.rows = new TemporaryRows(memory);
+  }
+
+  /// Drops them all, between transactions.
+  void clear() {
+    rows.clear();
+    atCommit.clear();
+    known = List.of();
+    under = null;
+    over = null;
   }
 
   /// Returns a transaction that reads and writes their rows as well.

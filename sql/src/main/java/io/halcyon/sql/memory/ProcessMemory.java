@@ -19,10 +19,15 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessMemory {
   private static final long PASSING_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
 
+
+  /// So much a session has in any case: others that never let go must not keep it from working.
+  private static final long TEMPORARY_BYTES_MIN = 16 << 10;
+
   private final long bytesMax;
   private final long statementBytesMax;
   private final SpillSpace space;
   private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong temporary = new AtomicLong();
   private final AtomicLong passing = new AtomicLong();
   private final Set<MemoryBudget> holders = ConcurrentHashMap.newKeySet();
 
@@ -55,7 +60,7 @@ public final class ProcessMemory {
     return bytesMax;
   }
 
-  long statementBytesMax() {
+  public long statementBytesMax() {
     return statementBytesMax;
   }
 
@@ -116,6 +121,23 @@ public final class ProcessMemory {
                 .formatted(bytesMax))
         .withHint(
             "Try again when fewer run, read fewer rows, or raise router.sql.memory-bytes-max.");
+  }
+
+  /// Takes memory for the rows of temporary tables, or gives it back if the count is negative. They
+  /// stay when their statements end, and so may have only half of it.
+  ///
+  /// @param has what the session's have already
+  /// @throws SqlError 53200 if there is none
+  public void changeTemporary(long count, long has) {
+    if (temporary.addAndGet(count) > bytesMax / 2 && count > 0 && has + count > TEMPORARY_BYTES_MIN) {
+      temporary.addAndGet(-count);
+      throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
+          .withDetail(
+              "Those of all sessions of this router may take %d bytes; this one's take %d."
+                  .formatted(bytesMax / 2, has))
+          .withHint("Use an ordinary table, or give the router more heap: they get an eighth.");
+    }
+    bytes.addAndGet(count);
   }
 
   /// Takes memory for values that are computed and soon gone.

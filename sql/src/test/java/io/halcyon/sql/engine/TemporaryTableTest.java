@@ -1,5 +1,7 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.memory.SpillSpace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -88,7 +90,7 @@ class TemporaryTableTest {
 
   @Test
   void theirMemoryIsBounded() {
-    TemporaryRows rows = new TemporaryRows(10_000);
+    TemporaryRows rows = new TemporaryRows(new ProcessMemory(1 << 20, 10_000, new SpillSpace(SpillSpace.systemDirectory(), 0)));
     rows.put(key(0), new byte[4_000]);
     rows.keep();
     assertThatThrownBy(() -> rows.put(key(1), new byte[6_000]))
@@ -101,5 +103,24 @@ class TemporaryTableTest {
     rows.keep();
     rows.put(key(1), new byte[9_000]);
     assertThat(rows.get(List.of(key(0), key(1)))).hasSize(2).element(0).isNull();
+  }
+
+  @Test
+  void thoseOfAllSessionsShareTheirRoutersMemory() {
+    ProcessMemory memory =
+        new ProcessMemory(1 << 20, 1 << 20, new SpillSpace(SpillSpace.systemDirectory(), 0));
+    TemporaryRows first = new TemporaryRows(memory);
+    TemporaryRows second = new TemporaryRows(memory);
+    first.put(key(0), new byte[400_000]);
+    first.keep();
+    assertThatThrownBy(() -> second.put(key(0), new byte[400_000]))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("53200"));
+
+    first.put(key(0), new byte[10]);
+    first.keep();
+    second.put(key(0), new byte[400_000]);
+    second.revert();
+    first.clear();
+    assertThat(memory.bytes()).isZero();
   }
 }
