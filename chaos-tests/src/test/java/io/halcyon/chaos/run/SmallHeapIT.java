@@ -1,5 +1,6 @@
 package io.halcyon.chaos.run;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.Scan;
+import io.halcyon.client.SqlSession;
 import io.halcyon.client.Watch;
 import io.halcyon.client.WatchSpec;
 import java.io.DataInputStream;
@@ -191,6 +193,45 @@ class SmallHeapIT {
             connected.await();
           }
         });
+  }
+
+  @Test
+  @Tag("long")
+  void idleSessionsKeepNeitherTheirLastStatementNorWhatItHasWritten() throws Exception {
+    String sql =
+        "begin; insert into t select -i, repeat('x', 900000) from generate_series(1, 5) i; rollback --"
+            + LARGE.repeat(8);
+    List<AutoCloseable> idle = new ArrayList<>();
+    try {
+      for (int i = 0; i < 36; i++) {
+        Connection connection = DriverManager.getConnection(url + "&preferQueryMode=simple");
+        idle.add(connection);
+        connection.createStatement().execute(sql);
+        SqlSession session = client.sql().open();
+        idle.add(session);
+        session.update(sql);
+      }
+    } finally {
+      for (AutoCloseable each : idle) {
+        each.close();
+      }
+    }
+  }
+
+  @Test
+  void theCursorsOfOneSessionComeToAnEnd() throws Exception {
+    try (Connection connection = DriverManager.getConnection(url)) {
+      connection.setAutoCommit(false);
+      assertFails(
+          "53200",
+          () -> {
+            for (int i = 0; i < 100; i++) {
+              connection
+                  .createStatement()
+                  .execute("declare c%d cursor for table t; move c%1$d".formatted(i));
+            }
+          });
+    }
   }
 
   /// Those who wait for the row hold all the room that newcomers may have.

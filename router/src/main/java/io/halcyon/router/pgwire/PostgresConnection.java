@@ -238,6 +238,15 @@ final class PostgresConnection implements OpenSession.Control {
     client.ready('I');
   }
 
+  /// What becomes of a conversation after a message.
+  private enum Turn {
+    GOES_ON,
+    /// By the client.
+    LEFT,
+    /// From outside; the client is yet to be told.
+    ENDED
+  }
+
   /// The messages after the greeting.
   private final class Conversation {
     private final SqlSession session;
@@ -255,28 +264,34 @@ final class PostgresConnection implements OpenSession.Control {
     }
 
     void run() throws IOException {
-      Message message = next();
-      while (true) {
-        // In this order: who terminates the session later finds something to cancel.
-        session.asked();
-        if (ends(false)) {
-          break;
-        }
-        if (message == null || message.type() == 'X' || !handle(message)) {
-          return;
-        }
-        if (isLast(message) || reader.isEmpty()) {
-          session.answered();
-        }
-        if (ends(isLast(message) && session.state() == SqlSession.State.IDLE)) {
-          break;
-        }
-        message = next();
+      Turn turn;
+      do {
+        // No variable holds a message while the next is waited for: it may have megabytes.
+        turn = answer(next());
+      } while (turn == Turn.GOES_ON);
+      if (turn == Turn.LEFT) {
+        return;
       }
       // No notification is to be written beside this.
       deliveries.clientSpeaks();
       client.error("FATAL", whyEnded(), "");
       client.flush();
+    }
+
+    private Turn answer(@Nullable Message message) throws IOException {
+      // In this order: who terminates the session later finds something to cancel.
+      session.asked();
+      if (ends(false)) {
+        return Turn.ENDED;
+      }
+      if (message == null || message.type() == 'X' || !handle(message)) {
+        return Turn.LEFT;
+      }
+      if (isLast(message) || reader.isEmpty()) {
+        session.answered();
+      }
+      boolean between = isLast(message) && session.state() == SqlSession.State.IDLE;
+      return ends(between) ? Turn.ENDED : Turn.GOES_ON;
     }
 
     private SqlError whyEnded() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The catalog as a transaction changes it: a committed version, and what the transaction has made
 /// of it so far. Owned by the session's thread.
@@ -18,6 +19,8 @@ public final class CatalogEdit {
   private final Map<Integer, Descriptor> written = new TreeMap<>();
   private final Set<Integer> removed = new HashSet<>();
   private final Savepoints<State> savepoints = new Savepoints<>();
+  // Few transactions need one.
+  private @Nullable CatalogSize size;
   private CatalogSnapshot base;
   private CatalogSnapshot now;
 
@@ -41,6 +44,14 @@ public final class CatalogEdit {
   public boolean changed() {
     return Lists.any(written.values(), object -> !SchemaDescriptor.isTemporary(object))
         || Lists.any(removed, id -> !SchemaDescriptor.isTemporary(base.find(id)));
+  }
+
+  /// Requires that routers have room for the catalog with these changes.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 54000
+  public void requireRoom() {
+    size = size == null ? new CatalogSize() : size;
+    size.require(base, written, removed);
   }
 
   /// Puts an object, new or in place of the one of its id.

@@ -41,6 +41,8 @@ public final class CatalogSnapshot {
   private record Name(int schema, String name) {}
 
   private final long version;
+  // Of the version as it was loaded, whatever has been put in since.
+  final long storedBytes;
   private final int scope;
   private final NavigableMap<Integer, Descriptor> everything;
   private final NavigableMap<Integer, Descriptor> byId;
@@ -62,15 +64,26 @@ public final class CatalogSnapshot {
   ///
   /// @param version counts the committed changes
   public CatalogSnapshot(long version, Collection<Descriptor> descriptors) {
-    this(version, completed(new TreeMap<>(), descriptors), CLUSTER, new ConcurrentHashMap<>());
+    this(version, descriptors, 0);
+  }
+
+  CatalogSnapshot(long version, Collection<Descriptor> descriptors, long storedBytes) {
+    this(
+        version,
+        storedBytes,
+        completed(new TreeMap<>(), descriptors),
+        CLUSTER,
+        new ConcurrentHashMap<>());
   }
 
   private CatalogSnapshot(
       long version,
+      long storedBytes,
       NavigableMap<Integer, Descriptor> everything,
       int scope,
       Map<Integer, CatalogSnapshot> scopes) {
     this.version = version;
+    this.storedBytes = storedBytes;
     this.scope = scope;
     this.everything = everything;
     this.scopes = scopes;
@@ -140,7 +153,7 @@ public final class CatalogSnapshot {
     }
     scopes.putIfAbsent(scope, this);
     return scopes.computeIfAbsent(
-        database, _ -> new CatalogSnapshot(version, everything, database, scopes));
+        database, _ -> new CatalogSnapshot(version, storedBytes, everything, database, scopes));
   }
 
   /// Returns this version with the objects of all databases.
@@ -236,7 +249,8 @@ public final class CatalogSnapshot {
   public CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
     NavigableMap<Integer, Descriptor> all = new TreeMap<>(everything);
     removed.forEach(all::remove);
-    return new CatalogSnapshot(version, completed(all, written), scope, new ConcurrentHashMap<>());
+    return new CatalogSnapshot(
+        version, storedBytes, completed(all, written), scope, new ConcurrentHashMap<>());
   }
 
   /// Returns whether a table or an index is stored under a number.

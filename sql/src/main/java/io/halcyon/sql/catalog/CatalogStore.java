@@ -69,11 +69,15 @@ public final class CatalogStore {
   public static CatalogSnapshot load(StorageTransaction transaction) {
     long version = version(transaction);
     List<Descriptor> descriptors = new ArrayList<>();
+    long[] bytes = {0};
     PrefixScan.forEach(
         transaction,
         CatalogIndex.OBJECTS.key().toBytes(),
-        (_, value) -> descriptors.add(parse(value)));
-    return new CatalogSnapshot(version, descriptors);
+        (_, value) -> {
+          bytes[0] += value.length;
+          descriptors.add(parse(value));
+        });
+    return new CatalogSnapshot(version, descriptors, bytes[0]);
   }
 
   /// Returns what a transaction fails with under which the schema was changed.

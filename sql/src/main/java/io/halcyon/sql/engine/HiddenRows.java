@@ -2,6 +2,8 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -9,7 +11,7 @@ import io.halcyon.sql.role.Authority;
 import java.util.List;
 import java.util.Set;
 
-/// Which errors may tell of rows that policies keep from a user. Stateless.
+/// Which errors may tell of rows that policies or privileges keep from a user. Stateless.
 final class HiddenRows {
   private HiddenRows() {}
 
@@ -18,8 +20,9 @@ final class HiddenRows {
   static boolean mayBeIn(SqlError error, CatalogView view, Authority user) {
     SqlError.Subject subject = error.subject();
     if (subject != null && subject.schema() != null && subject.table() != null) {
-      return view.find(List.of(subject.schema(), subject.table())) instanceof TableDescriptor table
-          && user.isUnderPoliciesOf(table);
+      return view.find(List.of(subject.schema(), subject.table())) instanceof Relation found
+          && (!user.may(Privilege.SELECT, found.id())
+              || (found instanceof TableDescriptor table && user.isUnderPoliciesOf(table)));
     }
     boolean conflict =
         Set.of(

@@ -274,7 +274,8 @@ final class JobAttempt implements AutoCloseable {
   }
 
   private EngineTransaction begin() {
-    return engine.begin(database, TransactionMode.DEFAULT, new TemporaryTables(engine.memory()), () -> patience);
+    return engine.begin(
+        database, TransactionMode.DEFAULT, new TemporaryTables(engine.memory()), () -> patience);
   }
 
   /// The sequences of one run of the statement are those of the one before.

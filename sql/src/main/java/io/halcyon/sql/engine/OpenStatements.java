@@ -25,6 +25,9 @@ final class OpenStatements {
 
   /// Runs a statement with memory of its own, which it holds until its rows are closed.
   Rows open(MemoryBudget budget, boolean readsTables, Supplier<Rows> statement) {
+    if (!open.isEmpty()) {
+      budget.countPages();
+    }
     OpenRows rows = null;
     try {
       rows = new OpenRows(statement.get(), budget, this::closed);

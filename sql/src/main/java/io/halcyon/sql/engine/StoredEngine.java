@@ -207,7 +207,8 @@ public final class StoredEngine implements SqlEngine {
   /// As {@link #look}; it reads the catalog's version.
   EngineTransaction lookWithoutLease(int database) {
     TransactionMode mode = TransactionMode.LOOK;
-    return begin(storage.begin(mode), database, mode, new TemporaryTables(memory), this::endless, false);
+    return begin(
+        storage.begin(mode), database, mode, new TemporaryTables(memory), this::endless, false);
   }
 
   /// Begins a transaction of a session.

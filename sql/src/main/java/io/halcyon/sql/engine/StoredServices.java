@@ -9,7 +9,6 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.JobReport;
-import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -341,24 +340,24 @@ final class StoredServices extends CatalogServices {
     confirm = confirmation;
   }
 
-  /// Returns an error without what it tells of the rows of a table that the user may not read.
+  /// Lets go of a transaction that has ended, with all that it has written: the session may be idle
+  /// for days. Names stay known, for rows that are yet to be sent.
+  void ended() {
+    if (transaction != null) {
+      CatalogView names = catalog.get();
+      transaction = null;
+      catalog = () -> names;
+      confirm = () -> {};
+      snapshot = SessionServices.NONE::snapshot;
+    }
+  }
+
+  /// Returns an error without what it tells of rows that the user may not read.
   SqlError discreet(SqlError error) {
-    SqlError.Subject subject = error.subject();
     CatalogView view = catalog.get();
-    if (view != null && authority != null && HiddenRows.mayBeIn(error, view, authority)) {
-      return error.withDetail(null);
-    }
-    if (subject == null
-        || subject.schema() == null
-        || subject.table() == null
-        || view == null
-        || authority == null) {
-      return error;
-    }
-    Relation table = view.find(List.of(subject.schema(), subject.table()));
-    return table == null || authority.may(Privilege.SELECT, table.id())
-        ? error
-        : error.withDetail(null);
+    return view != null && authority != null && HiddenRows.mayBeIn(error, view, authority)
+        ? error.withDetail(null)
+        : error;
   }
 
   @Override

@@ -327,6 +327,8 @@ final class StoredSession implements EngineSession {
   private void over() {
     EngineTransaction now = transaction;
     transaction = null;
+    last = null;
+    services.ended();
     begun = false;
     alone = false;
     losses.ended();
@@ -487,11 +489,8 @@ final class StoredSession implements EngineSession {
 
   @Override
   public void close() {
-    try {
-      over();
-    } finally {
-      temporary.clear();
-    }
+    temporary.clear();
+    over();
     notifications().close();
     services.locks().close();
   }

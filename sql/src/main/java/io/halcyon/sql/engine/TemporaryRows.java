@@ -1,9 +1,9 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.StorageTransaction.RangePart;

@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
@@ -11,6 +10,7 @@ import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class TemporaryTables {
     this.rows = new TemporaryRows(memory);
   }
 
-  /// Drops them all, between transactions.
+  /// Drops them all; a transaction that is under way must not go on.
   void clear() {
     rows.clear();
     atCommit.clear();

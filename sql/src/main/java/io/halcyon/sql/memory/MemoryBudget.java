@@ -37,6 +37,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   private @Nullable Batch evaluated;
   private long passing;
   private long heldByAStep;
+  private boolean countsPages;
 
   MemoryBudget(ProcessMemory process, BooleanSupplier cancelled) {
     this.process = process;
@@ -89,6 +90,19 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   public void holding(long bytes) {
     if (bytes > heldByAStep) {
       heldByAStep += reserve(bytes - heldByAStep);
+    }
+  }
+
+  /// Makes it answer for the pages of its scans, too. Those of one statement of each session have
+  /// room elsewhere (docs/adr/0062).
+  public void countPages() {
+    countsPages = true;
+  }
+
+  @Override
+  public void paged(long bytes) {
+    if (countsPages) {
+      holding(bytes);
     }
   }
 

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessMemory {
   private static final long PASSING_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
 
-
   /// So much a session has in any case: others that never let go must not keep it from working.
   private static final long TEMPORARY_BYTES_MIN = 16 << 10;
 
@@ -129,7 +128,9 @@ public final class ProcessMemory {
   /// @param has what the session's have already
   /// @throws SqlError 53200 if there is none
   public void changeTemporary(long count, long has) {
-    if (temporary.addAndGet(count) > bytesMax / 2 && count > 0 && has + count > TEMPORARY_BYTES_MIN) {
+    if (temporary.addAndGet(count) > bytesMax / 2
+        && count > 0
+        && has + count > TEMPORARY_BYTES_MIN) {
       temporary.addAndGet(-count);
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
           .withDetail(

@@ -23,6 +23,11 @@ public interface ValueRoom {
   /// @throws io.halcyon.sql.error.SqlError 53200 if there is none
   default void holding(long bytes) {}
 
+  /// A scan has read a page of so many bytes, which it holds until it is asked for more.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 53200 if there is no room for it
+  default void paged(long bytes) {}
+
   /// Fails if nobody wants the values any more. Cheap: asked before each row that may be costly.
   default void requireGoing() {}
 }

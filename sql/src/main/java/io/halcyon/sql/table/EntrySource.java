@@ -30,6 +30,14 @@ final class EntrySource {
   ///
   /// @param lock how they are locked; null if they are not
   record Page(List<byte[]> keys, List<byte[]> values, @Nullable RowLock lock) {
+    long bytes() {
+      long bytes = 0;
+      for (int i = 0; i < keys.size(); i++) {
+        bytes += keys.get(i).length + values.get(i).length;
+      }
+      return bytes;
+    }
+
     Page first(int count) {
       return count == keys.size()
           ? this

@@ -197,7 +197,12 @@ final class RowSource implements BatchSource {
   /// Returns entries that hold all columns that are needed.
   private EntrySource.@Nullable Page nextFetched() {
     EntrySource.Page page = unfetched == null ? nextPage() : unfetched;
-    return page == null || !fetches ? page : fetched(page);
+    if (page == null) {
+      return null;
+    }
+    EntrySource.Page whole = fetches ? fetched(page) : page;
+    context.room().paged(whole.bytes());
+    return whole;
   }
 
   /// Returns those of the first rows of a page that meet the conditions. One that needs values

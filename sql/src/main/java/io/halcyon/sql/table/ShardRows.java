@@ -10,6 +10,7 @@ import io.halcyon.sql.evaluate.Folding;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.fragment.ExpressionCodec;
 import io.halcyon.sql.fragment.StateCodec;
+import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -30,6 +31,7 @@ final class ShardRows {
   private static final int FRAGMENT_BYTES_MAX = 2 << 20;
 
   private final StorageTransaction transaction;
+  private final ValueRoom room;
   private final RelationDescriptor relation;
   private final Fragment fragment;
   private final byte[] bytes;
@@ -41,11 +43,13 @@ final class ShardRows {
 
   private ShardRows(
       StorageTransaction transaction,
+      ValueRoom room,
       RelationDescriptor relation,
       Fragment fragment,
       List<BoundExpression> left,
       @Nullable GroupStates groups) {
     this.transaction = transaction;
+    this.room = room;
     this.relation = relation;
     this.fragment = fragment;
     this.bytes = fragment.toBytes();
@@ -102,7 +106,12 @@ final class ShardRows {
             // The router may drop rows, and a whole batch costs less than a further page.
             Math.clamp(access.rowsMax(), sent.isEmpty() ? Batch.ROWS : 1, Integer.MAX_VALUE));
     return new ShardRows(
-        transaction, access.relation(), fragment, left, groups == null ? null : states);
+        transaction,
+        context.room(),
+        access.relation(),
+        fragment,
+        left,
+        groups == null ? null : states);
   }
 
   /// Returns how shards can rank; null if they cannot.
@@ -161,6 +170,7 @@ final class ShardRows {
         scan = null;
         return null;
       }
+      room.paged(output.length);
       ByteSource evaluated = FragmentOutput.open(output, passedOver::add);
       if (groups != null) {
         FragmentOutput.groups(evaluated, groups);

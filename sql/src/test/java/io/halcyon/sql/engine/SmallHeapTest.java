@@ -68,6 +68,9 @@ public class SmallHeapTest {
     // Nothing has stayed reserved.
     assertThat(sql.run("select length(repeat('x', 25000000) || 'y')")).containsExactly("25000001");
     savepointsThatAreNeverReleasedComeToAnEnd();
+    idleSessionsKeepNothingOfTheirLastTransaction();
+    theCatalogComesToAnEnd("");
+    theCatalogComesToAnEnd("temporary");
     aSampleOfWideRowsIsBounded(1, 20_000);
     aSampleOfWideRowsIsBounded(60, 200);
   }
@@ -80,6 +83,29 @@ public class SmallHeapTest {
       refused = session.ask("savepoint s").error();
     }
     assertThat(refused.sqlState()).isEqualTo(SqlState.PROGRAM_LIMIT_EXCEEDED);
+  }
+
+  private static void idleSessionsKeepNothingOfTheirLastTransaction() {
+    List<SessionRunner> idle = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      idle.add(new SessionRunner());
+      idle.getLast()
+          .run(
+              "begin; create table t (v text); insert into t select repeat('x', 900000) from generate_series(1, 9); rollback");
+    }
+    idle.forEach(session -> session.run("select 1"));
+  }
+
+  private static void theCatalogComesToAnEnd(String kind) {
+    SessionRunner session = new SessionRunner();
+    String create = "create " + kind + " table t%d (a text default '" + "x".repeat(900_000) + "')";
+    Answer.Failure refused = null;
+    for (int i = 0; refused == null; i++) {
+      refused = session.ask(create.formatted(i)).error();
+    }
+    assertThat(refused.message()).isEqualTo("the catalog would be too large");
+    session.run("drop table t0");
+    session.run(create.formatted(0));
   }
 
   /// Tables are analyzed without being asked, so such a table could end a router at any time.

@@ -1,13 +1,13 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.memory.ProcessMemory;
-import io.halcyon.sql.memory.SpillSpace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.memory.ProcessMemory;
+import io.halcyon.sql.memory.SpillSpace;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,7 +90,9 @@ class TemporaryTableTest {
 
   @Test
   void theirMemoryIsBounded() {
-    TemporaryRows rows = new TemporaryRows(new ProcessMemory(1 << 20, 10_000, new SpillSpace(SpillSpace.systemDirectory(), 0)));
+    TemporaryRows rows =
+        new TemporaryRows(
+            new ProcessMemory(1 << 20, 10_000, new SpillSpace(SpillSpace.systemDirectory(), 0)));
     rows.put(key(0), new byte[4_000]);
     rows.keep();
     assertThatThrownBy(() -> rows.put(key(1), new byte[6_000]))

@@ -1,0 +1,59 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.value.ValueLimit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Bounds the catalog as one transaction changes it. Each router keeps all of it, some versions at
+/// a time: one that did not fit would end them all, again at each start. Not thread-safe.
+final class CatalogSize {
+  private static final long BYTES_MAX = ValueLimit.BYTES_MAX / 2;
+
+  private record Weighed(Descriptor object, int bytes) {}
+
+  // By id: of the committed objects that are replaced, and of what the transaction has.
+  private final Map<Integer, Weighed> replaced = new HashMap<>();
+  private final Map<Integer, Weighed> own = new HashMap<>();
+
+  /// Requires that it is not too large, or no larger than it was: what is too large can be dropped.
+  ///
+  /// @param base a committed version, with the session's temporary tables
+  /// @throws SqlError 54000
+  void require(CatalogSnapshot base, Map<Integer, Descriptor> written, Set<Integer> removed) {
+    long before = base.storedBytes;
+    for (Descriptor object : base.all()) {
+      before += SchemaDescriptor.isTemporary(object) ? bytes(object, replaced) : 0;
+    }
+    long now = before;
+    for (Descriptor object : written.values()) {
+      now += bytes(object, own) - bytes(base.whole().find(object.id()), replaced);
+    }
+    for (int id : removed) {
+      now -= bytes(base.whole().find(id), replaced);
+    }
+    if (now > Math.max(BYTES_MAX, before)) {
+      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "the catalog would be too large")
+          .withDetail(
+              "The definitions of all objects would take %d bytes; they may take %d."
+                  .formatted(now, BYTES_MAX))
+          .withHint("Drop some, or give all routers more heap: the catalog gets a sixteenth.");
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // to compare them would cost as much as to weigh them
+  private static int bytes(@Nullable Descriptor object, Map<Integer, Weighed> known) {
+    if (object == null) {
+      return 0;
+    }
+    Weighed last = known.get(object.id());
+    if (last == null || last.object() != object) {
+      last = new Weighed(object, CatalogStore.format(object).length);
+      known.put(object.id(), last);
+    }
+    return last.bytes();
+  }
+}
