@@ -64,7 +64,9 @@ record Destination(
     for (View view : views.reversed()) {
       if (view.condition() != null) {
         rows = new BoundQuery.Filter(rows, ConditionOrder.cheapFirst(view.condition()));
-        rows = view.barrier() ? new BoundQuery.Barrier(rows) : rows;
+      }
+      if (view.barrier() && rows instanceof BoundQuery.Filter) {
+        rows = new BoundQuery.Barrier(rows);
       }
     }
     return rows;

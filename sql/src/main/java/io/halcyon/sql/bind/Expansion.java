@@ -22,6 +22,8 @@ final class Expansion {
   /// Parts that are shared, and take only time: nothing cancels a walk over them.
   private static final long SHARED_MAX = 2_000_000;
 
+  private static final Position NOWHERE = new Position(0);
+
   private final IdentityHashMap<CommonTable.Definition, Long> tables = new IdentityHashMap<>();
   private int characters;
   private long made;
@@ -39,6 +41,29 @@ final class Expansion {
     characters = Math.max(characters, at.offset());
     made += parts;
     require(made <= Math.min(REPEATED_MAX + characters, MADE_MAX));
+  }
+
+  /// Counts the parts of an expression that a name stands for, with those of its subqueries.
+  ///
+  /// @throws SqlError 54001 if they are too many by now
+  BoundExpression copied(BoundExpression expression) {
+    if (expression instanceof BoundExpression.Subquery subquery) {
+      copied(subquery.query());
+    }
+    for (BoundExpression child : BoundTrees.children(expression)) {
+      make(1, NOWHERE);
+      var _ = copied(child);
+    }
+    return expression;
+  }
+
+  private void copied(BoundQuery query) {
+    make(1, NOWHERE);
+    for (BoundExpression expression : QueryParts.expressions(query)) {
+      make(1, NOWHERE);
+      var _ = copied(expression);
+    }
+    QueryParts.inputs(query).forEach(input -> copied(input.query()));
   }
 
   /// Binds a table of a `WITH`; the tables that it reads count where it is read.

@@ -350,7 +350,7 @@ final class ExpressionBinder {
           .withDetail("It could refer to either a PL/pgSQL variable or a table column.");
     }
     if (column != null) {
-      return column;
+      return context.expansion.copied(column);
     }
     if (variable != null) {
       return variable;
@@ -358,7 +358,7 @@ final class ExpressionBinder {
     if (parts.size() == 1) {
       @Nullable BoundExpression whole = scope.wholeRow(parts.getFirst(), at);
       if (whole != null) {
-        return whole;
+        return context.expansion.copied(whole);
       }
       if (reference.star()) {
         throw noSource(parts.getFirst(), at);

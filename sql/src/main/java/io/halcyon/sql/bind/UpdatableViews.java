@@ -65,7 +65,15 @@ public final class UpdatableViews {
 
   private static Finding find(RelationDescriptor relation, Catalog names, SessionContext session) {
     BindContext context = new BindContext(names, session, List.of(), true);
-    return new UpdatableViews(context, new QueryBinder(context)).find(relation);
+    try {
+      return new UpdatableViews(context, new QueryBinder(context)).find(relation);
+    } catch (SqlError e) {
+      if (!e.sqlState().equals(SqlState.STATEMENT_TOO_COMPLEX)) {
+        throw e;
+      }
+      // One such view must not keep everybody from reading the catalog.
+      return new Refusal(relation, "that are too large when written out");
+    }
   }
 
   /// Returns a view as what a statement changes.
@@ -143,6 +151,7 @@ public final class UpdatableViews {
     Scope scope = scope(from, base, computed);
     SelectBinder.Parts parts =
         new SelectBinder(context, queries, scope, select).parts(query, select);
+    parts.columns().forEach(context.expansion::copied);
     String kind = kindByMeaning(parts.columns());
     if (kind != null) {
       return new Refusal(view, kind);

@@ -20,7 +20,8 @@ final class HiddenRows {
   static boolean mayBeIn(SqlError error, CatalogView view, Authority user) {
     SqlError.Subject subject = error.subject();
     if (subject != null && subject.schema() != null && subject.table() != null) {
-      return view.find(List.of(subject.schema(), subject.table())) instanceof Relation found
+      Relation found = view.find(List.of(subject.schema(), subject.table()));
+      return found != null
           && (!user.may(Privilege.SELECT, found.id())
               || (found instanceof TableDescriptor table && user.isUnderPoliciesOf(table)));
     }

@@ -115,4 +115,20 @@ class NestedStatementsTest {
     assertThat(sql.run(chain(level, 12))).containsExactly("1");
     assertRefused(chain(level, LEVELS));
   }
+
+  @Test
+  void viewsThatDoubleAColumnAreNotChangedThroughAndLeaveTheCatalogReadable() {
+    sql.run("create table doubled0 (id int, a int)");
+    for (int i = 1; i <= 40; i++) {
+      sql.run("create view doubled%d as select id, a + a as a from doubled%d".formatted(i, i - 1));
+    }
+    sql.run("update doubled5 set id = a");
+    assertRefused("update doubled40 set id = a");
+    assertRefused(
+        "update doubled12 set id = (select greatest(%s))".formatted("a, ".repeat(90) + "a"));
+    assertThat(
+            sql.run(
+                "select is_insertable_into from information_schema.tables where table_name = 'doubled40'"))
+        .containsExactly("NO");
+  }
 }

@@ -198,4 +198,27 @@ class PoliciesTest {
   private static String state(SessionRunner sql, String statement) {
     return Objects.requireNonNull(sql.ask(statement).error(), statement).sqlState();
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "delete from %s where",
+        "update %s set n = n where",
+        "update %s set n = n from (values (1)) v (one) where one ="
+      })
+  void aBarrierKeepsChangesFromTheRowsThatViewsBelowItLeaveOut(String change) {
+    for (String view : List.of("shielded", "twice_shielded")) {
+      SessionRunner sql = new SessionRunner();
+      sql.run(
+          """
+          create table t (id int primary key, n int); insert into t values (1, 0), (2, 1);
+          create view shown as select * from t where id in (select generate_series(2, t.id));
+          create view shielded with (security_barrier) as select * from shown;
+          create view twice_shielded with (security_barrier) as select * from shielded where id < 9
+          """);
+      String condition = change.endsWith("=") ? " 1 / n" : " 1 / n = 1";
+      assertThat(sql.run(change.formatted(view) + condition + " returning id"))
+          .containsExactly("2");
+    }
+  }
 }
