@@ -114,7 +114,7 @@ class CostlyStatementsIT {
   @Test
   void aShardAnswersWithWhatItHasBeforeItsPageIsFull() {
     // The condition that only the router evaluates keeps the limit there.
-    String query = "select id from t where " + costly("200 * n") + " and random() < 2 limit 1";
+    String query = "select id from t where " + costly("80 * n") + " and random() < 2 limit 1";
 
     assertThat(sql.query(query).getFirst().getInt(0)).isEqualTo(1000);
   }
@@ -122,7 +122,7 @@ class CostlyStatementsIT {
   @Test
   void aShardGivesUpWhatNobodyWaitsFor() {
     for (int i = 0; i < Math.min(CORES, 4); i++) {
-      assertTimesOut("select count(*) from t where " + costly("2000 * n"));
+      assertTimesOut("select count(*) from t where " + costly("700 * n"));
     }
 
     assertThat(sql.query("select count(*) from t").getFirst().getLong(0)).isEqualTo(ROWS);
