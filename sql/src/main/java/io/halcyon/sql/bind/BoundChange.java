@@ -87,7 +87,14 @@ public sealed interface BoundChange {
       /// The system, from the other columns.
       GENERATED,
       /// A sequence, unless the statement insists.
-      IDENTITY_ALWAYS
+      IDENTITY_ALWAYS;
+
+      /// Returns why a column that is not plain takes no value.
+      String detail(String column) {
+        return this == GENERATED
+            ? "Column \"%s\" is a generated column.".formatted(column)
+            : "Column \"%s\" is an identity column defined as GENERATED ALWAYS.".formatted(column);
+      }
     }
   }
 

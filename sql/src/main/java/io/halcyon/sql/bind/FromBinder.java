@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.Position;
@@ -233,16 +234,17 @@ final class FromBinder {
     List<OutputColumn> named = named(columns, relation.alias(), found.name());
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
-    if (locking.of(known) != null) {
+    RowLock lock = locking.of(known);
+    if (lock != null) {
       context.catalog.locked(found, context.view);
     }
     return switch (found.kind()) {
       case TABLE ->
           new PolicyBinder(context, found, context.view)
-              .read(new BoundQuery.Scan(found, named, locking.of(known)));
-      case VIRTUAL -> new BoundQuery.Scan(found, named, locking.of(known));
+              .read(new BoundQuery.Scan(found, named, lock));
+      case VIRTUAL -> new BoundQuery.Scan(found, named, lock);
       case MATERIALIZED, UNPOPULATED, SEQUENCE -> {
-        if (locking.of(known) != null) {
+        if (lock != null) {
           throw new SqlError(
               SqlState.WRONG_OBJECT_TYPE,
               "cannot lock rows in %s \"%s\""

@@ -136,28 +136,19 @@ final class InsertBinder {
   /// Refuses a value for a column that the system gives one.
   private static void requireAllowed(
       DataStatement.Overriding overriding, Target target, int ordinal, Position at) {
+    Target.Kind kind = target.kinds().get(ordinal);
+    boolean identity = kind == Target.Kind.IDENTITY_ALWAYS;
+    if (kind == Target.Kind.PLAIN || (identity && overriding != DataStatement.Overriding.NONE)) {
+      return;
+    }
     String name = target.relation().columns().get(ordinal).name();
     SqlError error =
         new SqlError(
-            SqlState.GENERATED_ALWAYS,
-            "cannot insert a non-DEFAULT value into column \"%s\"".formatted(name),
-            at);
-    switch (target.kinds().get(ordinal)) {
-      case PLAIN -> {
-        // Anything may be inserted.
-      }
-      case GENERATED ->
-          throw error.withDetail("Column \"%s\" is a generated column.".formatted(name));
-      case IDENTITY_ALWAYS -> {
-        if (overriding == DataStatement.Overriding.NONE) {
-          throw error
-              .withDetail(
-                  "Column \"%s\" is an identity column defined as GENERATED ALWAYS."
-                      .formatted(name))
-              .withHint("Use OVERRIDING SYSTEM VALUE to override.");
-        }
-      }
-    }
+                SqlState.GENERATED_ALWAYS,
+                "cannot insert a non-DEFAULT value into column \"%s\"".formatted(name),
+                at)
+            .withDetail(kind.detail(name));
+    throw identity ? error.withHint("Use OVERRIDING SYSTEM VALUE to override.") : error;
   }
 
   /// Binds the values of an `INSERT` within a `MERGE`.

@@ -65,7 +65,7 @@ final class SetCalls {
 
   /// Returns whether an expression calls a function that returns a set.
   static boolean occurIn(BoundExpression expression) {
-    return isSet(expression) || BoundTrees.anyChild(expression, SetCalls::occurIn);
+    return BoundTrees.find(expression, BoundExpression.Call.class, SetCalls::isSet) != null;
   }
 
   private static boolean isSet(BoundExpression expression) {

@@ -127,20 +127,14 @@ final class SetClause {
   }
 
   private void requirePlain(int ordinal) {
-    String name = target.relation().columns().get(ordinal).name();
-    SqlError error =
-        new SqlError(
-            SqlState.GENERATED_ALWAYS,
-            "column \"%s\" can only be updated to DEFAULT".formatted(name));
-    switch (target.kinds().get(ordinal)) {
-      case PLAIN -> {
-        // Anything may be assigned.
-      }
-      case GENERATED ->
-          throw error.withDetail("Column \"%s\" is a generated column.".formatted(name));
-      case IDENTITY_ALWAYS ->
-          throw error.withDetail(
-              "Column \"%s\" is an identity column defined as GENERATED ALWAYS.".formatted(name));
+    Target.Kind kind = target.kinds().get(ordinal);
+    if (kind == Target.Kind.PLAIN) {
+      return;
     }
+    String name = target.relation().columns().get(ordinal).name();
+    throw new SqlError(
+            SqlState.GENERATED_ALWAYS,
+            "column \"%s\" can only be updated to DEFAULT".formatted(name))
+        .withDetail(kind.detail(name));
   }
 }
