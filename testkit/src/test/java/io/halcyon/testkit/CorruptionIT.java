@@ -121,10 +121,10 @@ class CorruptionIT {
       throws Exception {
     CountDownLatch never = new CountDownLatch(1);
     for (int shard : shards) {
-      long tries = PATIENCE.toMillis() / 50;
+      long tries = PATIENCE.toMillis() / 250;
       while (metric(cluster, node, "halcyon_replica_repairs_total", shard) < 1) {
         assertThat(tries--).as("repair of shard %s on node %s", shard, node).isPositive();
-        assertThat(never.await(50, TimeUnit.MILLISECONDS)).isFalse();
+        assertThat(never.await(250, TimeUnit.MILLISECONDS)).isFalse();
       }
       assertThat(metric(cluster, node, "halcyon_replica_corruptions_total", shard))
           .isGreaterThanOrEqualTo(1);
@@ -171,13 +171,13 @@ class CorruptionIT {
   /// shard may be led there, too: it stays where it was elected.
   private static int leader(EmbeddedCluster cluster) throws Exception {
     CountDownLatch never = new CountDownLatch(1);
-    for (long tries = PATIENCE.toMillis() / 50; tries > 0; tries--) {
+    for (long tries = PATIENCE.toMillis() / 250; tries > 0; tries--) {
       var view = cluster.node(1).running().orElseThrow().view();
       int data = leader(cluster, 1);
       if (data == view.shard(new ShardId(1)).orElseThrow().getReplicas(0).getNode()) {
         return data;
       }
-      assertThat(never.await(50, TimeUnit.MILLISECONDS)).isFalse();
+      assertThat(never.await(250, TimeUnit.MILLISECONDS)).isFalse();
     }
     throw new AssertionError("the data is not led by its preferred leader");
   }

@@ -7,9 +7,11 @@ import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.jar.JarEntry;
@@ -30,16 +32,46 @@ public final class ThisBuild {
   /// The image's name; null before it is built.
   private static @Nullable String image;
 
+  /// Null before its first use.
+  private static @Nullable Launch launch;
+
   private ThisBuild() {}
 
   private static Path path(String property, String otherwise) {
     return Path.of(System.getProperty(property, otherwise)).toAbsolutePath().normalize();
   }
 
-  static Launch launch() {
-    return Launch.of(
-        path("halcyon.chaos.classes", "../cli/target/classes"),
-        path("halcyon.chaos.classpath-file", "../cli/target/runtime.classpath"));
+  /// Returns how servers are started: as the launcher does it, with their classes parsed
+  /// beforehand, which halves the time of some eighty starts.
+  static synchronized Launch launch() {
+    if (launch == null) {
+      try {
+        launch = withArchive(built());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return launch;
+  }
+
+  /// The JVM archives classes of jars only.
+  private static Launch built() throws IOException {
+    Launch built =
+        Launch.of(
+            path("halcyon.chaos.classes", "../cli/target/classes"),
+            path("halcyon.chaos.classpath-file", "../cli/target/runtime.classpath"));
+    List<String> jars = new ArrayList<>();
+    for (String entry : built.classPath().split(":")) {
+      jars.add(Files.isDirectory(Path.of(entry)) ? jar(Path.of(entry)).toString() : entry);
+    }
+    return new Launch(built.java(), built.jvmFlags(), String.join(":", jars));
+  }
+
+  private static Launch withArchive(Launch plain) {
+    Path archive = FILES.resolve("halcyon.jsa");
+    // Without input the demonstration starts a node and a router, and ends.
+    plain.with(List.of("-XX:ArchiveClassesAtExit=" + archive)).run("", "demo", "--free-ports");
+    return plain.with(List.of("-XX:SharedArchiveFile=" + archive));
   }
 
   /// Returns three nodes and a router as processes, ready.
@@ -100,7 +132,7 @@ public final class ThisBuild {
       built = built.withFileFromPath(file, SOURCES.resolve(file));
     }
     for (String entry : launch().classPath().split(":")) {
-      Path jar = Files.isDirectory(Path.of(entry)) ? jar(Path.of(entry)) : Path.of(entry);
+      Path jar = Path.of(entry);
       built = built.withFileFromPath("cli/target/lib/" + jar.getFileName(), jar);
     }
     return built.get();

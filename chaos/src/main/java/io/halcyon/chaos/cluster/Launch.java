@@ -75,7 +75,7 @@ public record Launch(Path java, List<String> jvmFlags, String classPath) impleme
   }
 
   /// Returns the same with more flags for the JVM.
-  Launch with(List<String> moreFlags) {
+  public Launch with(List<String> moreFlags) {
     List<String> flags = new ArrayList<>(jvmFlags);
     flags.addAll(moreFlags);
     return new Launch(java, flags, classPath);

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,12 +35,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
 
 /// Keys in memory, for transactions that do not write the same. Pages are as small as they may be,
 /// so that going on is tested too.
 final class InMemoryStorage implements Storage {
   private static final int PAGE = 7;
   private static final int STRIDE = 4_000;
+  private static final PSortedMap<byte[], byte[]> NOTHING = TreePMap.empty(Arrays::compareUnsigned);
 
   /// Most rows that several ranges have at once.
   int rangesPage = 10 * PAGE;
@@ -74,7 +78,27 @@ final class InMemoryStorage implements Storage {
   /// The timestamp of all reads.
   long now = 1;
 
-  final NavigableMap<byte[], byte[]> committed = new TreeMap<>(Arrays::compareUnsigned);
+  /// Immutable, so that snapshots and savepoints cost nothing.
+  private volatile PSortedMap<byte[], byte[]> committed = NOTHING;
+
+  /// The keys in the order in which they were stored.
+  private final List<byte[]> log = new ArrayList<>();
+
+  /// Returns what is committed now.
+  NavigableMap<byte[], byte[]> committed() {
+    return committed;
+  }
+
+  /// Stores a key behind the back of all transactions.
+  synchronized void store(byte[] key, byte[] value) {
+    committed = committed.plus(key, value);
+    log.add(key);
+  }
+
+  /// Removes a key behind the back of all transactions.
+  synchronized void remove(byte[] key) {
+    committed = committed.minus(key);
+  }
 
   private void asked() {
     requests.incrementAndGet();
@@ -142,9 +166,7 @@ final class InMemoryStorage implements Storage {
     return new KeyLoad() {
       @Override
       public void put(byte[] key, byte[] value) {
-        synchronized (InMemoryStorage.this) {
-          committed.put(key, value);
-        }
+        store(key, value);
       }
 
       @Override
@@ -166,14 +188,16 @@ final class InMemoryStorage implements Storage {
 
   @Override
   public synchronized void drop(byte[] start, byte[] end, long readUntil) {
-    committed.subMap(start, end).clear();
+    committed.subMap(start, end).keySet().forEach(this::remove);
   }
 
   private final class InMemoryTransaction implements StorageTransaction {
     private final boolean sees;
-    private final NavigableMap<byte[], byte[]> base;
-    private NavigableMap<byte[], byte[]> now;
-    private final Savepoints<NavigableMap<byte[], byte[]>> savepoints = new Savepoints<>();
+    private PSortedMap<byte[], byte[]> base;
+    private PSortedMap<byte[], byte[]> now;
+    // How much of the log the snapshot has.
+    private int seen;
+    private final Savepoints<PSortedMap<byte[], byte[]>> savepoints = new Savepoints<>();
     // Some may be younger than the snapshot.
     private final List<byte[]> deleted = new ArrayList<>();
     private final NavigableSet<byte[]> written = new TreeSet<>(Arrays::compareUnsigned);
@@ -184,8 +208,9 @@ final class InMemoryStorage implements Storage {
     /// @param sees false for one that only locks
     InMemoryTransaction(boolean sees) {
       this.sees = sees;
-      this.base = sees ? new TreeMap<>(committed) : new TreeMap<>(Arrays::compareUnsigned);
-      this.now = new TreeMap<>(base);
+      this.base = sees ? committed : NOTHING;
+      this.now = base;
+      this.seen = sees ? log.size() : 0;
     }
 
     @Override
@@ -219,16 +244,15 @@ final class InMemoryStorage implements Storage {
     public void advance(long timestamp) {
       byte[] version = CatalogStore.versionKey();
       synchronized (InMemoryStorage.this) {
-        committed.forEach((key, value) -> {
-          if (!base.containsKey(key) || Arrays.equals(key, version)) {
-            base.put(key, value);
-            now.put(key, value);
-            savepoints.replaceAll(saved -> {
-              saved.put(key, value);
-              return saved;
-            });
+        for (; seen < log.size(); seen++) {
+          byte[] key = log.get(seen);
+          byte[] value = committed.get(key);
+          if (value != null && (!base.containsKey(key) || Arrays.equals(key, version))) {
+            base = base.plus(key, value);
+            now = now.plus(key, value);
+            savepoints.replaceAll(saved -> saved.plus(key, value));
           }
-        });
+        }
       }
     }
 
@@ -376,7 +400,7 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public void put(byte[] key, byte[] value) {
-      now.put(key, value);
+      now = now.plus(key, value);
       written.add(key);
     }
 
@@ -387,19 +411,19 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public void delete(byte[] key) {
-      now.remove(key);
+      now = now.minus(key);
       deleted.add(key);
       written.add(key);
     }
 
     @Override
     public void savepoint(String name) {
-      savepoints.add(name, new TreeMap<>(now));
+      savepoints.add(name, now);
     }
 
     @Override
     public void rollbackTo(String name) {
-      now = new TreeMap<>(savepoints.backTo(name));
+      now = savepoints.backTo(name);
     }
 
     @Override
@@ -414,22 +438,19 @@ final class InMemoryStorage implements Storage {
             new Failure.MustRestart(
                 new TxnConflict(TxnConflict.Cause.TOO_LATE, "", new byte[0], 0, "")));
       }
-      now.keySet().stream()
-          .filter(key -> !Arrays.equals(base.get(key), now.get(key)))
-          .forEach(committing);
+      List<byte[]> changed =
+          written.stream()
+              .filter(key -> now.containsKey(key) && !Arrays.equals(base.get(key), now.get(key)))
+              .toList();
+      changed.forEach(committing);
       synchronized (InMemoryStorage.this) {
         if (patchFailed || presumed.stream().anyMatch(committed::containsKey)) {
           throw new HalcyonException(
               new Failure.MustRestart(
                   new TxnConflict(TxnConflict.Cause.WRITE_CHANGED, "", new byte[0], 0, "")));
         }
-        base.keySet().stream().filter(key -> !now.containsKey(key)).forEach(committed::remove);
-        deleted.stream().filter(key -> !now.containsKey(key)).forEach(committed::remove);
-        now.forEach((key, value) -> {
-          if (!Arrays.equals(base.get(key), value)) {
-            committed.put(key, value);
-          }
-        });
+        deleted.stream().filter(key -> !now.containsKey(key)).forEach(InMemoryStorage.this::remove);
+        changed.forEach(key -> store(key, Objects.requireNonNull(now.get(key))));
       }
       return 1;
     }

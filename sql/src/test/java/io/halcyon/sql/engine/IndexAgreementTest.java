@@ -8,7 +8,6 @@ import io.halcyon.sql.error.SqlError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,14 +35,15 @@ class IndexAgreementTest {
     engine.run("create table t (id int primary key, a int, b int)");
     engine.run("create index by_a on t (a) include (b)");
     engine.run("insert into t values (1, 1, 1), (2, 2, 2)");
-    NavigableMap<byte[], byte[]> stored = engine.storage.committed;
-    Map.Entry<byte[], byte[]> last = stored.pollLastEntry();
+    InMemoryStorage stored = engine.storage;
+    Map.Entry<byte[], byte[]> last = stored.committed().lastEntry();
+    stored.remove(last.getKey());
     assertDiffers(engine, "is missing");
-    stored.put(last.getKey(), stored.lastEntry().getValue());
+    stored.store(last.getKey(), stored.committed().lastEntry().getValue());
     assertDiffers(engine, "is not its row's");
     engine.run("delete from t where id = 2");
     engine.run(CHECK_ALL);
-    stored.put(last.getKey(), last.getValue());
+    stored.store(last.getKey(), last.getValue());
     assertDiffers(engine, "2 entries for 1 rows");
     assertThatThrownBy(() -> engine.as("stranger").run("select bt_index_check('by_a')"))
         .hasMessage("must be owner of table t");
@@ -86,7 +86,7 @@ class IndexAgreementTest {
     engine.run("delete from indexed");
     engine.run("delete from plain");
     long left =
-        engine.storage.committed.keySet().stream()
+        engine.storage.committed().keySet().stream()
             .filter(key -> key[0] == 2 && key[4] != 1)
             .count();
     assertThat(left).as("entries without a row").isZero();

@@ -20,7 +20,7 @@ class NotifyTest {
   private List<String> stored() {
     byte[] prefix = NotificationStore.prefix();
     List<byte[]> keys =
-        storage.committed.keySet().stream()
+        storage.committed().keySet().stream()
             .filter(key -> Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length))
             .toList();
     return keys.stream()
@@ -30,7 +30,9 @@ class NotifyTest {
   }
 
   private byte[] taken(byte[] key) {
-    return Objects.requireNonNull(storage.committed.remove(key));
+    byte[] value = Objects.requireNonNull(storage.committed().get(key));
+    storage.remove(key);
+    return value;
   }
 
   private void refuses(String sql, String sqlState) {

@@ -112,7 +112,7 @@ class OverlappingChangesTest {
 
   private static InMemoryStorage copy() {
     InMemoryStorage copy = new InMemoryStorage();
-    copy.committed.putAll(MADE.committed);
+    MADE.committed().forEach(copy::store);
     return copy;
   }
 
@@ -120,7 +120,7 @@ class OverlappingChangesTest {
   private static void numberFrom(InMemoryStorage storage, int first) {
     for (CatalogIndex counter : List.of(CatalogIndex.NEXT_ID, CatalogIndex.NEXT_NUMBER)) {
       int next = counter == CatalogIndex.NEXT_ID ? first : (1 << 30) + first;
-      storage.committed.put(
+      storage.store(
           counter.key().distributedBy(0, 0).toBytes(),
           ByteBuffer.allocate(Integer.BYTES).putInt(next).array());
     }

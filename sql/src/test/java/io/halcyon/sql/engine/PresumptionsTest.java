@@ -84,7 +84,7 @@ class PresumptionsTest {
   void anOutcomeThatIsNotKnownIsNoDuplicate() {
     sql.storage.committing =
         key -> {
-          sql.storage.committed.put(key, new byte[] {1});
+          sql.storage.store(key, new byte[] {1});
           throw new HalcyonException(new Failure.Ambiguous("the answer was lost"));
         };
     assertThat(error("insert into parent values (1)")).startsWith("40003");

@@ -172,10 +172,10 @@ class RowLoadTest {
     assertThat(sql.run("select count(*) from big where part = 7")).containsExactly("120");
     assertThat(unused()).singleElement().satisfies(draft -> assertThat(draft.draft()).isTrue());
     Unused draft = unused().getFirst();
-    assertThat(sql.storage.committed.subMap(draft.start(), draft.end())).hasSize(ROWS);
+    assertThat(sql.storage.committed().subMap(draft.start(), draft.end())).hasSize(ROWS);
     sql.storage.now += 1L << 60;
     assertThat(sql.engine.upkeep().removeUnused()).isEqualTo(1);
-    assertThat(sql.storage.committed.subMap(draft.start(), draft.end())).isEmpty();
+    assertThat(sql.storage.committed().subMap(draft.start(), draft.end())).isEmpty();
     assertThat(unused()).isEmpty();
   }
 
@@ -258,12 +258,12 @@ class RowLoadTest {
   @Test
   void droppedRowsAreRemovedLater() {
     sql.run("create index big_part on big (part)");
-    int keys = sql.storage.committed.size();
+    int keys = sql.storage.committed().size();
     sql.run("drop index big_part");
     sql.run("truncate big");
     assertThat(sql.run("select count(*) from big")).containsExactly("0");
     assertThat(unused()).hasSize(2);
     assertThat(sql.engine.upkeep().removeUnused()).isEqualTo(2);
-    assertThat(sql.storage.committed.size()).isLessThan(keys - 2 * ROWS + 50);
+    assertThat(sql.storage.committed().size()).isLessThan(keys - 2 * ROWS + 50);
   }
 }

@@ -85,7 +85,7 @@ class TemporaryTableTest {
     sql.run("truncate own");
     sql.run("drop table own");
     assertThat(sql.engine.catalog().version()).isEqualTo(version);
-    assertThat(sql.storage.committed.keySet()).noneMatch(TemporaryRows::has);
+    assertThat(sql.storage.committed().keySet()).noneMatch(TemporaryRows::has);
   }
 
   @Test

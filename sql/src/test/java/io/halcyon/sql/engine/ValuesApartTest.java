@@ -42,7 +42,7 @@ class ValuesApartTest {
             .mapToInt(table -> ((TableDescriptor) table).storage())
             .sum();
     KeyRange all = KeyRange.of(new KeyEncoder().tablePrefix(storage, 0).toBytes());
-    return List.copyOf(sql.storage.committed.subMap(all.start(), all.toBefore()).keySet());
+    return List.copyOf(sql.storage.committed().subMap(all.start(), all.toBefore()).keySet());
   }
 
   /// The temporary table keeps its rows whole.
@@ -92,7 +92,7 @@ class ValuesApartTest {
     sql.run("update t set n = 3 where id = 1");
     assertThat(written).hasSize(1);
 
-    sql.storage.committed.remove(pieces().getFirst());
+    sql.storage.remove(pieces().getFirst());
     assertThat(sql.run("select sum(n) from t")).containsExactly("5");
     assertThat(Stream.of(2, 3).map(n -> sql.ask("select length(a) from t where n = " + n).error()))
         .filteredOn(Objects::nonNull)
