@@ -21,9 +21,13 @@ final class Contradiction<S> {
   private static final int SEARCHES_MAX = 300;
   private static final long SEARCH_BYTES_MAX = 32L << 20;
 
+  /// For each operation: enough for a search that seldom goes back.
+  private static final long OPERATION_BYTES = 2 << 10;
+
   private final Specification<S> specification;
   private final List<Operation> operations;
   private final long memoryBytesMax;
+  private long spareBytes = SEARCH_BYTES_MAX;
 
   Contradiction(Specification<S> specification, List<Operation> operations, long memoryBytesMax) {
     this.specification = specification;
@@ -80,9 +84,15 @@ final class Contradiction<S> {
     }
   }
 
+  /// The more operations are free, the more orders there are to try. Each search that gives up
+  /// leaves the next ones a quarter less, so that all together take seconds, not minutes.
   private boolean impossible(List<Operation> all) {
-    long bytesMax = Math.min(memoryBytesMax, SEARCH_BYTES_MAX);
-    return new Search<>(specification, all, bytesMax).run() == Search.Result.IMPOSSIBLE;
+    long bytesMax = Math.min(memoryBytesMax, spareBytes + OPERATION_BYTES * all.size());
+    Search.Result result = new Search<>(specification, all, bytesMax).run();
+    if (result == Search.Result.GAVE_UP) {
+      spareBytes -= spareBytes / 4;
+    }
+    return result == Search.Result.IMPOSSIBLE;
   }
 
   /// Returns the operation as it was before its completion: it may happen, with this answer.

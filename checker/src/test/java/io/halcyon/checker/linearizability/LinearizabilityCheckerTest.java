@@ -7,6 +7,7 @@ import io.halcyon.checker.history.Call;
 import io.halcyon.checker.history.History;
 import io.halcyon.checker.history.Operation;
 import io.halcyon.checker.history.Outcome;
+import io.halcyon.core.runtime.Randomness;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -199,6 +200,41 @@ class LinearizabilityCheckerTest {
 
     assertThat(verdict.culprits()).hasSizeLessThanOrEqualTo(3);
     assertThat(verdict.explanation()).contains("get -> \"v3\"");
+  }
+
+  @Test
+  void toFindTheCulpritsTakesBoundedWork() {
+    Histories histories = new Histories(Randomness.seeded(36), 8);
+    History history = new History(histories.mutated(histories.linearizable("k", 100, 2, 0.03)));
+    Register register = new Register();
+    long[] steps = {0};
+    var counting =
+        new Specification<Register.Held>() {
+          @Override
+          public Register.Held initial() {
+            return register.initial();
+          }
+
+          @Override
+          public Register.@Nullable Held step(Register.Held state, Operation operation) {
+            steps[0]++;
+            return register.step(state, operation);
+          }
+
+          @Override
+          public boolean changesNothing(Operation operation) {
+            return register.changesNothing(operation);
+          }
+
+          @Override
+          public boolean overwrites(Operation operation) {
+            return register.overwrites(operation);
+          }
+        };
+
+    assertThat(new LinearizabilityChecker().check(history, counting))
+        .isInstanceOf(Verdict.Invalid.class);
+    assertThat(steps[0]).isLessThan(25_000_000);
   }
 
   /// No order explains the read, and there are more orders than memory.

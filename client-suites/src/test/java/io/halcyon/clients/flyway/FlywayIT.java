@@ -72,7 +72,8 @@ class FlywayIT {
       for (Future<Integer> one : under) {
         executed.add(one.get());
       }
-      assertThat(executed).containsExactlyInAnyOrder(3, 0, 0);
+      // Flyway takes its lock anew for each migration.
+      assertThat(executed.stream().mapToInt(Integer::intValue).sum()).isEqualTo(3);
     }
     assertThat(purchases()).isEqualTo(2);
   }

@@ -10,7 +10,9 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Binds one `SELECT`: `transformSelectStmt` of PostgreSQL's `analyze.c`, in its order, so that of
@@ -120,19 +122,23 @@ final class SelectBinder {
       List<SortKey> order) {
     int visible = outputs.columns.size();
     List<BoundExpression> on = new ArrayList<>();
+    Map<BoundExpression, Expression> unsorted = new LinkedHashMap<>();
     for (Expression written : select.distinct().on()) {
       BoundExpression key = key(written, Clause.DISTINCT_ON, outputs);
       if (!on.contains(key)) {
         on.add(key);
+        unsorted.put(key, written);
       }
     }
     List<SortKey> whole = new ArrayList<>(order);
-    for (int i = 0; i < Math.min(on.size(), order.size()); i++) {
+    // Rows with equal keys must follow each other.
+    for (int i = 0; i < order.size() && !unsorted.isEmpty(); i++) {
+      unsorted.remove(order.get(i).expression());
       if (!on.contains(order.get(i).expression())) {
         throw new SqlError(
             SqlState.INVALID_COLUMN_REFERENCE,
             "SELECT DISTINCT ON expressions must match initial ORDER BY expressions",
-            select.distinct().on().getFirst().at());
+            unsorted.values().iterator().next().at());
       }
     }
     for (BoundExpression key : on) {

@@ -1,6 +1,5 @@
 package io.halcyon.sql.evaluate;
 
-import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.value.Batch;
@@ -58,9 +57,7 @@ public final class FirstRows {
   }
 
   private List<Vector> keyColumns(Batch rows) {
-    return keys.stream()
-        .map(key -> rows.columns().get(((BoundExpression.Column) key.expression()).index()))
-        .toList();
+    return keys.stream().map(key -> rows.columns().get(RowOrder.column(key))).toList();
   }
 
   /// Returns the first of the rows so far, in their order.

@@ -1,11 +1,11 @@
 package io.halcyon.sql.evaluate;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.Vector;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,27 +14,15 @@ import org.jspecify.annotations.Nullable;
 public final class RowOrder {
   private RowOrder() {}
 
-  /// Returns the order of a batch's rows by keys that are columns of it.
-  public static Comparator<Integer> of(Batch rows, List<SortKey> keys) {
-    Comparator<Integer> order = (_, _) -> 0;
-    for (SortKey key : keys) {
-      int index = ((BoundExpression.Column) key.expression()).index();
-      Vector column = rows.columns().get(index);
-      Comparator<@Nullable Object> values = values(key);
-      order =
-          order.thenComparing((left, right) -> values.compare(column.get(left), column.get(right)));
-    }
-    return order;
+  /// Returns the column that a key is.
+  public static int column(SortKey key) {
+    return ((BoundExpression.Column) key.expression()).index();
   }
 
   /// Returns the first rows in the order of keys that are columns; equal rows keep their order.
   public static Batch first(Batch rows, List<SortKey> keys, int count) {
-    Integer[] order = new Integer[rows.size()];
-    Arrays.setAll(order, row -> row);
-    Arrays.sort(order, of(rows, keys));
-    int[] indices = new int[Math.min(count, order.length)];
-    Arrays.setAll(indices, i -> order[i]);
-    return rows.select(indices, indices.length);
+    List<Vector> values = Lists.map(keys, key -> rows.columns().get(column(key)));
+    return rows.select(RowSort.of(values, keys, rows.size()), Math.min(count, rows.size()));
   }
 
   /// Returns the order of a key's values, NULL included.

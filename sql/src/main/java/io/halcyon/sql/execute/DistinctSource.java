@@ -9,21 +9,18 @@ import io.halcyon.sql.memory.Parts;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Order;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Of rows that are not distinct in some columns the first. When there is no room for more of them,
-/// all others go to disk, parted by hashes, and follow when the input has ended. Owned by one
-/// thread.
+/// Of rows that are not distinct the first. When there is no room for more of them, all others go
+/// to disk, parted by hashes, and follow when the input has ended. Owned by one thread.
 final class DistinctSource implements BatchSource {
-  private static final int ENTRY_BYTES = 120;
+  static final int ENTRY_BYTES = 120;
 
   private final BatchSource input;
-  private final List<Integer> columns;
   private final List<SqlType> types;
   private final boolean canSpill;
   private final OperatorMemory memory;
@@ -31,19 +28,10 @@ final class DistinctSource implements BatchSource {
   private @Nullable Parts parts;
   private @Nullable BatchSource parted;
 
-  /// @param columns that count: all, unless `inOrder`
-  /// @param types of the columns that count
-  /// @param inOrder whether the rows' order matters; then all that are returned must have room
-  DistinctSource(
-      BatchSource input,
-      List<Integer> columns,
-      List<SqlType> types,
-      boolean inOrder,
-      OperatorMemory memory) {
+  DistinctSource(BatchSource input, List<SqlType> types, OperatorMemory memory) {
     this.input = input;
-    this.columns = columns;
     this.types = types;
-    this.canSpill = !inOrder && memory.canSpill(types);
+    this.canSpill = memory.canSpill(types);
     this.memory = memory;
     for (SqlType type : types) {
       if (!Order.exists(type)) {
@@ -85,7 +73,7 @@ final class DistinctSource implements BatchSource {
         putAside(rows, row, others);
         break;
       }
-      @Nullable Object[] values = values(rows, columns, row);
+      @Nullable Object[] values = rows.row(row);
       if (seen.add(GroupKey.of(types, values))) {
         kept[count++] = row;
         keep(values);
@@ -112,7 +100,7 @@ final class DistinctSource implements BatchSource {
     int[] of = new int[rows.size()];
     Arrays.fill(of, Parts.NONE);
     for (int row = from; row < of.length; row++) {
-      GroupKey key = GroupKey.of(types, values(rows, columns, row));
+      GroupKey key = GroupKey.of(types, rows.row(row));
       if (!seen.contains(key)) {
         of[row] = others.of(key.hashCode());
       }
@@ -128,18 +116,8 @@ final class DistinctSource implements BatchSource {
     return others == null
         ? BatchSource.ofAll(List::of)
         : new PartByPart(
-            part ->
-                new DistinctSource(
-                    others.read(part), columns, types, false, memory.ofPart(memory.level() + 1)),
+            part -> new DistinctSource(others.read(part), types, memory.ofPart(memory.level() + 1)),
             others);
-  }
-
-  private static @Nullable Object[] values(Batch rows, List<Integer> columns, int row) {
-    @Nullable Object[] values = new @Nullable Object[columns.size()];
-    for (int i = 0; i < values.length; i++) {
-      values[i] = rows.columns().get(columns.get(i)).get(row);
-    }
-    return values;
   }
 
   @Override
@@ -150,24 +128,5 @@ final class DistinctSource implements BatchSource {
       rest.close();
     }
     memory.close();
-  }
-
-  /// Returns the rows that have not been seen yet, and notes them.
-  static List<Batch> fresh(
-      List<Batch> batches, List<Integer> columns, List<SqlType> types, Set<GroupKey> seen) {
-    List<Batch> fresh = new ArrayList<>();
-    for (Batch batch : batches) {
-      int[] kept = new int[batch.size()];
-      int count = 0;
-      for (int row = 0; row < batch.size(); row++) {
-        if (seen.add(GroupKey.of(types, values(batch, columns, row)))) {
-          kept[count++] = row;
-        }
-      }
-      if (count > 0) {
-        fresh.add(batch.select(kept, count));
-      }
-    }
-    return fresh;
   }
 }

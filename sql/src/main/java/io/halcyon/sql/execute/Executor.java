@@ -17,6 +17,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.Spool;
 import io.halcyon.sql.plan.PlanNode;
 import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.session.SessionContext;
@@ -39,9 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class Executor implements EvaluationContext.Subqueries {
   private final Tables tables;
   private final MemoryBudget budget;
-  private final IdentityHashMap<BoundQuery.CommonTable.Definition, List<Batch>> commonTables =
+  private final IdentityHashMap<BoundQuery.CommonTable.Definition, Spool> commonTables =
       Maps.fewByIdentity();
-  private final IdentityHashMap<BoundQuery.Working, List<Batch>> working = Maps.fewByIdentity();
+  private final IdentityHashMap<BoundQuery.Working, Spool> working = Maps.fewByIdentity();
   private final Subplans subplans = new Subplans(this, () -> !working.isEmpty());
 
   private @Nullable PlanRecorder recorder;
@@ -228,8 +229,10 @@ public final class Executor implements EvaluationContext.Subqueries {
       }
       case BoundQuery.Changed rows ->
           filtered(Sources.lazily(() -> Sources.of(changes.rows(rows))), query, request, context);
-      case BoundQuery.Working rows ->
-          filtered(Sources.of(working.getOrDefault(rows, List.of())), query, request, context);
+      case BoundQuery.Working rows -> {
+        Spool last = working.get(rows);
+        yield filtered(last == null ? Sources.of(List.of()) : last.read(), query, request, context);
+      }
     };
   }
 
@@ -288,8 +291,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     group.keys().forEach(key -> Conjuncts.columns(key, needed));
     group.aggregates().forEach(aggregate -> Conjuncts.columns(aggregate, needed));
     BatchSource input = open(group.input(), Request.of(needed), context).rows();
-    return filtered(
-        GroupingSetSource.of(group, input, context, budget, memory()), group, request, context);
+    return filtered(GroupingSetSource.of(group, input, context, memory()), group, request, context);
   }
 
   private Opened windows(BoundQuery.Windows windows, Request request, EvaluationContext context) {
@@ -310,7 +312,7 @@ public final class Executor implements EvaluationContext.Subqueries {
                 context)
             .rows();
     return filtered(
-        WindowSource.of(windows, input, context, budget),
+        WindowSource.of(windows, input, context, memory()),
         windows,
         request.withConditions(early.getOrDefault(false, List.of())),
         context);
@@ -354,7 +356,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     BatchSource input =
         open(distinct.input(), Request.all(width).withConditions(conditions), context).rows();
     List<SqlType> types = distinct.columns().stream().map(OutputColumn::type).toList();
-    return Opened.unsorted(new DistinctSource(input, columns, types, false, memory()));
+    return Opened.unsorted(new DistinctSource(input, types, memory()));
   }
 
   private Opened distinctOn(
@@ -369,9 +371,10 @@ public final class Executor implements EvaluationContext.Subqueries {
     Request below =
         Request.all(distinct.columns().size()).withConditions(early.getOrDefault(true, List.of()));
     BatchSource input = open(distinct.input(), below, context).rows();
-    List<SqlType> types =
-        distinct.keys().stream().map(i -> distinct.columns().get(i).type()).toList();
-    BatchSource first = new DistinctSource(input, distinct.keys(), types, true, memory());
+    // Its input is sorted by the keys before anything else.
+    List<SortKey> keys =
+        Lists.map(distinct.keys(), i -> new SortKey(Conjuncts.column(distinct, i), false, false));
+    BatchSource first = Sources.mapped(input, new Neighbours(keys)::firstOfEach);
     return filtered(
         first, distinct, request.withConditions(early.getOrDefault(false, List.of())), context);
   }
@@ -430,14 +433,17 @@ public final class Executor implements EvaluationContext.Subqueries {
       // Known before it runs.
       open(definition.query(), context).close();
     }
+    OperatorMemory memory = memory();
     BatchSource rows =
         Sources.lazily(() -> {
-          List<Batch> known = commonTables.get(definition);
+          Spool known = commonTables.get(definition);
           if (known == null) {
-            known = Sources.all(open(definition.query(), context), budget);
+            known =
+                new Spool(HashJoin.types(definition.query().columns()), memory)
+                    .fill(open(definition.query(), context));
             commonTables.put(definition, known);
           }
-          return Sources.of(known);
+          return known.read();
         });
     return filtered(rows, table, request, context);
   }
@@ -445,12 +451,12 @@ public final class Executor implements EvaluationContext.Subqueries {
   private BatchSource recursion(BoundQuery.Recursion recursion, EvaluationContext context) {
     return new RecursionSource(
         recursion,
-        () -> Sources.all(open(recursion.start(), context), budget),
-        last -> {
+        () -> open(recursion.start(), context),
+        (last, taker) -> {
           working.put(recursion.working(), last);
-          List<Batch> next = Sources.all(open(recursion.step(), context), budget);
+          taker.accept(open(recursion.step(), context));
           working.remove(recursion.working());
-          return next;
-        });
+        },
+        memory());
   }
 }

@@ -1,12 +1,13 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.Spool;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
@@ -22,39 +23,43 @@ final class GroupingSetSource {
       BoundQuery.GroupingSets group,
       BatchSource input,
       EvaluationContext context,
-      MemoryBudget budget,
       OperatorMemory memory) {
+    Spool rows = new Spool(HashJoin.types(group.input().columns()), memory.another());
+    BatchSource groups =
+        Sources.chain(
+            Lists.map(
+                group.sets(),
+                set -> Sources.lazily(() -> grouped(group, set, rows.read(), context, memory))));
     return new BatchSource() {
-      private @Nullable List<Batch> rows;
-      private int next;
+      private boolean begun;
 
       @Override
       public @Nullable Batch next() {
-        List<Batch> kept = rows;
-        if (kept == null) {
-          kept = Sources.all(input, budget);
-          rows = kept;
+        if (!begun) {
+          begun = true;
+          var _ = rows.fill(input);
         }
-        while (next < group.sets().size()) {
-          Batch groups = grouped(group, group.sets().get(next++), kept, context, memory);
-          if (groups.size() > 0) {
-            return groups;
-          }
+        Batch found = groups.next();
+        if (found == null) {
+          rows.close();
         }
-        return null;
+        return found;
       }
 
       @Override
       public void close() {
+        begun = true;
         input.close();
+        groups.close();
+        rows.close();
       }
     };
   }
 
-  private static Batch grouped(
+  private static BatchSource grouped(
       BoundQuery.GroupingSets all,
       List<Integer> set,
-      List<Batch> rows,
+      BatchSource rows,
       EvaluationContext context,
       OperatorMemory memory) {
     List<BoundExpression> keys = set.stream().map(all.keys()::get).toList();
@@ -63,8 +68,13 @@ final class GroupingSetSource {
     int first = all.keys().size();
     columns.addAll(all.columns().subList(first, first + all.aggregates().size()));
     BoundQuery.Group group = new BoundQuery.Group(all.input(), columns, keys, all.aggregates());
-    Batch found =
-        Sources.whole(GroupSource.of(group, Sources.of(rows), context, memory), group.columns());
+    return Sources.mapped(
+        GroupSource.of(group, rows, context, memory), found -> widened(all, set, found));
+  }
+
+  /// Returns the groups of one set with the keys of all.
+  private static Batch widened(BoundQuery.GroupingSets all, List<Integer> set, Batch found) {
+    int first = all.keys().size();
     List<Vector> wide = new ArrayList<>();
     for (int key = 0; key < first; key++) {
       int at = set.indexOf(key);

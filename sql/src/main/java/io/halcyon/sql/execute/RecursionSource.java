@@ -2,67 +2,122 @@ package io.halcyon.sql.execute;
 
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundQuery;
-import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.GroupKey;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.memory.Spool;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of `WITH RECURSIVE` (PostgreSQL's documentation, 7.8.2.1). A round is run when those of
-/// the last one have been taken, so that `LIMIT` ends a recursion which has no end. Owned by one
-/// thread.
+/// the last one have been taken, so that `LIMIT` ends a recursion which has no end. Two rounds are
+/// kept, on disk if need be; without `ALL` also every row so far, in memory. Owned by one thread.
 final class RecursionSource implements BatchSource {
-  private final BoundQuery.Recursion recursion;
-  private final Supplier<List<Batch>> start;
-  private final UnaryOperator<List<Batch>> step;
-  private final List<SqlType> types;
-  private final List<Integer> columns;
-  private final Set<GroupKey> seen = new HashSet<>();
-  private @Nullable List<Batch> round;
-  private int taken;
+  private static final int FEW_BYTES = 256 << 10;
 
-  /// @param step makes a round's rows of those of the one before
+  private final BoundQuery.Recursion recursion;
+  private final Supplier<BatchSource> start;
+  private final Step step;
+  private final List<SqlType> types;
+  private final Set<GroupKey> seen = new HashSet<>();
+  private final OperatorMemory memory;
+  private Spool round;
+  private Spool spare;
+  private @Nullable BatchSource left;
+
+  /// Makes a round's rows of those of the one before.
+  interface Step {
+    /// @param taker reads them to their end
+    void run(Spool last, Consumer<BatchSource> taker);
+  }
+
   RecursionSource(
       BoundQuery.Recursion recursion,
-      Supplier<List<Batch>> start,
-      UnaryOperator<List<Batch>> step) {
+      Supplier<BatchSource> start,
+      Step step,
+      OperatorMemory memory) {
     this.recursion = recursion;
     this.start = start;
     this.step = step;
-    this.types = recursion.columns().stream().map(OutputColumn::type).toList();
-    this.columns = IntStream.range(0, types.size()).boxed().toList();
+    this.types = HashJoin.types(recursion.columns());
+    this.memory = memory;
+    this.round = new Spool(types, memory.another());
+    this.spare = new Spool(types, memory.another());
   }
 
   @Override
   public @Nullable Batch next() {
-    List<Batch> rows = round;
-    if (rows == null || (taken == rows.size() && !rows.isEmpty())) {
-      rows = rows == null ? start.get() : compact(step.apply(rows));
-      rows = recursion.all() ? rows : DistinctSource.fresh(rows, columns, types, seen);
-      round = rows;
-      taken = 0;
+    if (left == null) {
+      fill(start.get());
+      left = round.read();
     }
-    return rows.isEmpty() ? null : rows.get(taken++);
+    Batch rows = left.next();
+    if (rows == null && !round.isEmpty()) {
+      Spool last = round;
+      round = spare;
+      spare = last;
+      step.run(last, this::fill);
+      last.close();
+      left = round.read();
+      rows = left.next();
+    }
+    if (rows == null) {
+      close();
+    }
+    return rows;
   }
 
-  /// Returns few rows as one batch of their own size. Others may share a larger one's memory, which
+  /// Copies few rows into one batch of their own size. They may share a larger one's memory, which
   /// who keeps the rounds' rows would keep.
-  private List<Batch> compact(List<Batch> rows) {
-    int count = rows.stream().mapToInt(Batch::size).sum();
-    return count == 0 || count > Batch.ROWS / 2
-        ? rows
-        : List.of(Batches.copy(rows, recursion.columns()));
+  private void fill(BatchSource made) {
+    try (BatchSource input = recursion.all() ? made : Sources.mapped(made, this::unseen)) {
+      List<Batch> few = new ArrayList<>();
+      int count = 0;
+      long bytes = 0;
+      for (Batch rows = input.next(); rows != null; rows = input.next()) {
+        few.add(rows);
+        count += rows.size();
+        bytes += Footprint.of(rows);
+        if (count > Batch.ROWS / 2 || bytes > FEW_BYTES) {
+          round.add(Batches.copy(few, recursion.columns()));
+          few.clear();
+          count = 0;
+          bytes = 0;
+        }
+      }
+      if (count > 0) {
+        round.add(Batches.copy(few, recursion.columns()));
+      }
+    }
+  }
+
+  private Batch unseen(Batch rows) {
+    int[] kept = new int[rows.size()];
+    int count = 0;
+    for (int row = 0; row < rows.size(); row++) {
+      @Nullable Object[] values = rows.row(row);
+      if (seen.add(GroupKey.of(types, values))) {
+        memory.keep(values, DistinctSource.ENTRY_BYTES);
+        kept[count++] = row;
+      }
+    }
+    return rows.select(kept, count);
   }
 
   @Override
   public void close() {
-    round = List.of();
+    left = Sources.of(List.of());
+    round.close();
+    spare.close();
+    seen.clear();
+    memory.close();
   }
 }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class RememberedAnswers {
   private static final long BYTES_MAX = 4 << 20;
 
+  /// Of the statement's memory: what only saves time must not make it fail.
+  private static final int PART = 16;
+
   private final int[] columns;
   private final boolean repeatable;
   private final Map<List<@Nullable Object>, Answer> answers = new HashMap<>();
@@ -48,7 +51,7 @@ final class RememberedAnswers {
       return known.rows();
     }
     Answer answer = read.get();
-    if (bytes + answer.bytes() > BYTES_MAX) {
+    if (bytes + answer.bytes() > Math.min(BYTES_MAX, answer.budget().bytesMax() / PART)) {
       return answer.released();
     }
     bytes += answer.bytes();

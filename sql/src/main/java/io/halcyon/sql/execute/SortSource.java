@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// their order. Of those of whom only the first few are wanted no more than twice as many batches
 /// are kept. Owned by one thread.
 final class SortSource implements BatchSource {
-  /// What the order of rows takes for each, besides the row.
+  /// What the order of rows takes for each, besides the row and a copy of its keys.
   private static final int PLACE_BYTES = 32;
 
   /// The first rows are sorted like any others if they take more.
@@ -84,7 +84,7 @@ final class SortSource implements BatchSource {
     SortedRuns runs = null;
     try (BatchSource all = input) {
       for (Batch rows = all.next(); rows != null; rows = all.next()) {
-        if (!memory.offer(rows, PLACE_BYTES)) {
+        if (!memory.offer(rows, PLACE_BYTES + Long.BYTES * keys.size())) {
           if (canSpill) {
             runs = runs == null ? new SortedRuns(types, keys, memory) : runs;
             // With these rows, as they are in memory anyway.

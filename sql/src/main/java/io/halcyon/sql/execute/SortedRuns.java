@@ -1,9 +1,10 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
-import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.RowOrder;
+import io.halcyon.sql.evaluate.RowSort;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.SpillFile;
@@ -16,6 +17,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Sorts what has no room in memory: runs that have are sorted and written to disk, then merged,
@@ -71,7 +73,7 @@ final class SortedRuns {
   private Comparator<Place> order() {
     Comparator<Place> all = (_, _) -> 0;
     for (SortKey key : keys) {
-      int column = ((BoundExpression.Column) key.expression()).index();
+      int column = RowOrder.column(key);
       Comparator<@Nullable Object> values = RowOrder.values(key);
       all = all.thenComparing((a, b) -> values.compare(a.value(column), b.value(column)));
     }
@@ -81,18 +83,23 @@ final class SortedRuns {
   /// Sorts rows and writes them; they come after those before them.
   void add(List<Batch> batches) {
     int count = Math.toIntExact(batches.stream().mapToLong(Batch::size).sum());
-    Place[] places = new Place[count];
-    int at = 0;
-    for (Batch rows : batches) {
+    int[] batchOf = new int[count];
+    int[] firsts = new int[batches.size()];
+    for (int i = 0, at = 0; i < firsts.length; i++) {
+      Batch rows = batches.get(i);
       fanIn = Math.clamp(PAGES_BYTES * Math.max(1, rows.size()) / Footprint.of(rows), 2, fanIn);
-      for (int row = 0; row < rows.size(); row++) {
-        places[at++] = new Place(rows, row);
-      }
+      firsts[i] = at;
+      at += rows.size();
+      Arrays.fill(batchOf, firsts[i], at, i);
     }
-    Arrays.sort(places, order);
+    IntFunction<Place> place =
+        row -> new Place(batches.get(batchOf[row]), row - firsts[batchOf[row]]);
+    List<Vector> values = Lists.map(keys, key -> column(RowOrder.column(key), count, place));
+    int[] sorted = RowSort.of(values, keys, count);
     long from = file.position();
     for (int begin = 0; begin < count; begin += Batch.ROWS) {
-      file.write(rows(Arrays.asList(places).subList(begin, Math.min(count, begin + Batch.ROWS))));
+      int end = Math.min(count, begin + Batch.ROWS);
+      file.write(rows(Arrays.stream(sorted, begin, end).mapToObj(place).toList()));
     }
     if (count > 0) {
       runs.add(new Run(from, file.position()));
@@ -103,14 +110,18 @@ final class SortedRuns {
   private Batch rows(List<Place> places) {
     List<Vector> columns = new ArrayList<>(types.size());
     for (int column = 0; column < types.size(); column++) {
-      VectorBuilder values = new VectorBuilder(types.get(column).carrier(), places.size());
-      for (int i = 0; i < places.size(); i++) {
-        Place place = places.get(i);
-        values.copy(i, place.rows().columns().get(column), place.row());
-      }
-      columns.add(values.build(places.size()));
+      columns.add(column(column, places.size(), places::get));
     }
     return new Batch(places.size(), columns);
+  }
+
+  private Vector column(int column, int count, IntFunction<Place> places) {
+    VectorBuilder values = new VectorBuilder(types.get(column).carrier(), count);
+    for (int i = 0; i < count; i++) {
+      Place place = places.apply(i);
+      values.copy(i, place.rows().columns().get(column), place.row());
+    }
+    return values.build(count);
   }
 
   /// Returns all rows in their order.

@@ -4,161 +4,142 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.BoundWindow;
 import io.halcyon.sql.bind.SortKey;
+import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowOrder;
-import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
-import io.halcyon.sql.value.VectorBuilder;
-import io.halcyon.sql.window.WindowFunctions;
-import io.halcyon.sql.window.WindowPartition;
+import io.halcyon.sql.window.WindowColumns;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/// Computes window functions in memory: for each partition and order that is asked for, sorts the
-/// rows and goes through them a partition at a time. Rows come in the order of the last one.
-/// Stateless.
+/// Computes window functions: for each partition and order that is asked for, sorts the rows and
+/// goes through them a partition at a time. Rows come in the order of the last one. Serves one
+/// query.
 final class WindowSource {
-  private WindowSource() {}
+  private final BoundQuery.Windows windows;
+  private final EvaluationContext context;
+  private final OperatorMemory memory;
+  // The rows so far, and their columns: those of the input, then results and what these need.
+  private BatchSource rows;
+  private final List<OutputColumn> columns;
+
+  private WindowSource(
+      BoundQuery.Windows windows,
+      BatchSource input,
+      EvaluationContext context,
+      OperatorMemory memory) {
+    this.windows = windows;
+    this.context = context;
+    this.memory = memory;
+    this.rows = input;
+    this.columns = new ArrayList<>(windows.input().columns());
+  }
 
   static BatchSource of(
       BoundQuery.Windows windows,
       BatchSource input,
       EvaluationContext context,
-      MemoryBudget budget) {
-    return BatchSource.lazily(() -> {
-      List<BoundQuery.OutputColumn> columns = windows.input().columns();
-      Batch rows = Sources.whole(input, columns, budget);
-      Map<Sorting, List<Integer>> bySorting = new LinkedHashMap<>();
-      for (int i = 0; i < windows.calls().size(); i++) {
-        BoundWindow window = windows.calls().get(i).window();
-        bySorting
-            .computeIfAbsent(
-                new Sorting(window.partition(), window.order()), _ -> new ArrayList<>())
-            .add(i);
-      }
-      @Nullable Vector[] results = new @Nullable Vector[windows.calls().size()];
-      for (Map.Entry<Sorting, List<Integer>> each : bySorting.entrySet()) {
-        Sorted sorted = sorted(rows, each.getKey(), columns.size(), context);
-        rows = sorted.rows();
-        for (int i = 0; i < results.length; i++) {
-          Vector known = results[i];
-          results[i] = known == null ? null : known.select(sorted.order(), rows.size());
-        }
-        compute(windows, each.getValue(), sorted, results, context);
-      }
-      List<Vector> all = new ArrayList<>(rows.columns());
-      for (Vector result : results) {
-        all.add(java.util.Objects.requireNonNull(result));
-      }
-      Batch whole = new Batch(rows.size(), all);
-      budget.reserve(whole);
-      return whole;
-    });
+      OperatorMemory memory) {
+    return new WindowSource(windows, input, context, memory).computed();
   }
 
   /// What rows are sorted by.
   private record Sorting(List<BoundExpression> partition, List<SortKey> order) {}
 
-  /// Rows in an order.
+  private BatchSource computed() {
+    Map<Sorting, List<Integer>> bySorting = new LinkedHashMap<>();
+    for (int i = 0; i < windows.calls().size(); i++) {
+      BoundWindow window = windows.calls().get(i).window();
+      bySorting
+          .computeIfAbsent(new Sorting(window.partition(), window.order()), _ -> new ArrayList<>())
+          .add(i);
+    }
+    int width = columns.size();
+    int[] places = IntStream.range(0, windows.columns().size()).toArray();
+    bySorting.forEach((sorting, calls) -> {
+      for (int i = 0; i < calls.size(); i++) {
+        places[width + calls.get(i)] = columns.size() + i;
+      }
+      compute(sorting, calls);
+    });
+    return Sources.rearranged(rows, places);
+  }
+
+  /// Adds a column for each call.
+  private void compute(Sorting sorting, List<Integer> calls) {
+    int kept = columns.size();
+    List<SortKey> partition =
+        Lists.map(sorting.partition(), key -> placed(new SortKey(key, false, false)));
+    List<SortKey> order = Lists.map(sorting.order(), this::placed);
+    List<SortKey> keys = Stream.concat(partition.stream(), order.stream()).toList();
+    if (!keys.isEmpty()) {
+      rows =
+          new SortSource(
+              rows, List.copyOf(columns), keys, columns.size(), Long.MAX_VALUE, memory.another());
+    }
+    rows = Sources.sliced(rows);
+    int key = order.isEmpty() ? WindowColumns.NONE : RowOrder.column(order.getFirst());
+    List<Partitions.Call> placed = Lists.map(calls, i -> placed(windows.calls().get(i), key));
+    rows =
+        new Partitions(
+            rows,
+            new Partitions.Layout(HashJoin.types(columns), kept, partition, order),
+            placed,
+            context,
+            memory.another());
+    columns.subList(kept, columns.size()).clear();
+    calls.forEach(i -> columns.add(windows.columns().get(windows.input().columns().size() + i)));
+  }
+
+  private Partitions.Call placed(BoundExpression.WindowCall call, int key) {
+    BoundExpression condition = call.filter();
+    int filter = condition == null ? WindowColumns.NONE : place(condition, WindowColumns.NONE);
+    List<Integer> arguments = Lists.map(call.arguments(), each -> place(each, filter));
+    return new Partitions.Call(call, new WindowColumns(arguments, filter, key));
+  }
+
+  private SortKey placed(SortKey key) {
+    BoundExpression value = key.expression();
+    int column = place(value, WindowColumns.NONE);
+    return new SortKey(
+        new BoundExpression.Column(value.at(), value.type(), value.modifier(), 0, column, "", ""),
+        key.descending(),
+        key.nullsFirst());
+  }
+
+  /// Returns the column that has an expression's values; adds one if need be.
   ///
-  /// @param order where each was before
-  /// @param starts of partitions, and the number of rows
-  /// @param keys of the order, in the order
-  /// @param peers where the rows begin that the order does not tell apart, for each row
-  private record Sorted(Batch rows, int[] order, int[] starts, List<Vector> keys, int[] peers) {}
-
-  private static Sorted sorted(Batch rows, Sorting sorting, int width, EvaluationContext context) {
-    List<Vector> partition = evaluated(sorting.partition(), rows, width, context);
-    List<BoundExpression> expressions = sorting.order().stream().map(SortKey::expression).toList();
-    List<Vector> keys = evaluated(expressions, rows, width, context);
-    Comparator<Integer> byPartition = (_, _) -> 0;
-    for (int i = 0; i < partition.size(); i++) {
-      SortKey key = new SortKey(sorting.partition().get(i), false, false);
-      byPartition = byPartition.thenComparing(comparator(partition.get(i), key));
+  /// @param filter the column that says for which rows it is evaluated
+  private int place(BoundExpression value, int filter) {
+    if (value instanceof BoundExpression.Column column && column.levelsUp() == 0) {
+      return column.index();
     }
-    Comparator<Integer> byKeys = (_, _) -> 0;
-    for (int i = 0; i < keys.size(); i++) {
-      byKeys = byKeys.thenComparing(comparator(keys.get(i), sorting.order().get(i)));
-    }
-    Integer[] boxed = new Integer[rows.size()];
-    Arrays.setAll(boxed, row -> row);
-    Arrays.sort(boxed, byPartition.thenComparing(byKeys));
-    int[] order = new int[boxed.length];
-    int[] starts = new int[boxed.length + 1];
-    int[] peers = new int[boxed.length];
-    int partitions = 0;
-    for (int i = 0; i < order.length; i++) {
-      order[i] = boxed[i];
-      boolean first = i == 0 || byPartition.compare(boxed[i - 1], boxed[i]) != 0;
-      if (first) {
-        starts[partitions++] = i;
-      }
-      peers[i] = first || byKeys.compare(boxed[i - 1], boxed[i]) != 0 ? i : peers[i - 1];
-    }
-    starts[partitions] = order.length;
-    return new Sorted(
-        rows.select(order, order.length),
-        order,
-        Arrays.copyOf(starts, partitions + 1),
-        keys.stream().map(key -> key.select(order, order.length)).toList(),
-        peers);
-  }
-
-  private static Comparator<Integer> comparator(Vector values, SortKey key) {
-    Comparator<@Nullable Object> order = RowOrder.values(key);
-    return (left, right) -> order.compare(values.get(left), values.get(right));
-  }
-
-  private static List<Vector> evaluated(
-      List<BoundExpression> expressions, Batch rows, int width, EvaluationContext context) {
-    return expressions.stream()
-        .map(each -> CompiledExpression.folded(each, width, context).evaluate(rows, context))
-        .toList();
-  }
-
-  private static void compute(
-      BoundQuery.Windows windows,
-      List<Integer> calls,
-      Sorted sorted,
-      @Nullable Vector[] results,
-      EvaluationContext context) {
     int width = windows.input().columns().size();
-    for (int i : calls) {
-      BoundExpression.WindowCall call = windows.calls().get(i);
-      BoundExpression filter = call.filter();
-      BooleanVector passes =
-          filter == null
-              ? null
-              : (BooleanVector)
-                  CompiledExpression.folded(filter, width, context)
-                      .evaluate(sorted.rows(), context);
-      List<Vector> arguments =
-          Lists.map(
-              call.arguments(),
-              each ->
-                  CompiledExpression.folded(each, width, context)
-                      .evaluate(sorted.rows(), passes, context));
-      WindowFunctions functions = WindowFunctions.of(call, arguments, passes, context);
-      VectorBuilder result = new VectorBuilder(call.type().carrier(), sorted.rows().size());
-      for (int p = 0; p + 1 < sorted.starts().length; p++) {
-        functions.compute(
-            new WindowPartition(
-                sorted.starts()[p], sorted.starts()[p + 1], sorted.peers(), sorted.keys()),
-            result);
-      }
-      results[i] = result.build();
-    }
+    CompiledExpression compiled = CompiledExpression.folded(value, width, context);
+    rows =
+        Sources.mapped(
+            rows,
+            batch -> {
+              BooleanVector passes =
+                  filter == WindowColumns.NONE ? null : (BooleanVector) batch.columns().get(filter);
+              Batch input = new Batch(batch.size(), batch.columns().subList(0, width));
+              Vector values = compiled.evaluate(input, passes, context);
+              return Batches.beside(batch, new Batch(batch.size(), List.of(values)));
+            });
+    columns.add(new OutputColumn("", value.type(), value.modifier()));
+    return columns.size() - 1;
   }
 
   /// Returns whether a condition is true for all rows of a partition or for none, in all windows.

@@ -37,6 +37,11 @@ public final class OperatorMemory implements AutoCloseable {
     return new OperatorMemory(budget, spilled, atLevel);
   }
 
+  /// Returns the memory for other rows of the same operator, which come and go by themselves.
+  public OperatorMemory another() {
+    return ofPart(level);
+  }
+
   /// Returns whether rows of such columns can go to disk.
   public boolean canSpill(List<SqlType> types) {
     return budget.hasDisk() && types.stream().allMatch(ValueCodec::writes);

@@ -4,8 +4,8 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The memory for what the sessions of a process keep between requests: prepared statements and
-/// portals. Thread-safe.
+/// The memory for what the sessions of a process keep between requests: prepared statements,
+/// portals, settings and savepoints. Thread-safe.
 public final class PreparedMemory {
   /// So much a session has in any case: others that never let go must not keep it from working.
   private static final long LEAST_BYTES = 64 << 10;
@@ -20,6 +20,20 @@ public final class PreparedMemory {
 
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
+
+  /// What memory is taken for.
+  public enum Use {
+    STATEMENTS("prepared statements", "DEALLOCATE some, let the driver cache fewer"),
+    SETTINGS("settings and savepoints", "RESET large settings, RELEASE savepoints");
+
+    private final String what;
+    private final String remedy;
+
+    Use(String what, String remedy) {
+      this.what = what;
+      this.remedy = remedy;
+    }
+  }
 
   public PreparedMemory(long bytesMax) {
     this.bytesMax = bytesMax;
@@ -54,15 +68,14 @@ public final class PreparedMemory {
   ///
   /// @param has what the taker has already
   /// @throws SqlError 53200 if there is none
-  public void change(long count, long has) {
+  public void change(long count, long has, Use use) {
     if (bytes.addAndGet(count) > bytesMax && count > 0 && has + count > LEAST_BYTES) {
       bytes.addAndGet(-count);
-      throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for prepared statements")
+      throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for " + use.what)
           .withDetail(
-              "Those of all sessions of this router may take %d bytes; this one's take %d."
-                  .formatted(bytesMax, has))
-          .withHint(
-              "DEALLOCATE some, let the driver cache fewer, or give the router more heap: they get a quarter.");
+              "Prepared statements, settings and savepoints of all sessions of this router may take %d bytes; this session's %s take %d."
+                  .formatted(bytesMax, use.what, has))
+          .withHint(use.remedy + ", or give the router more heap: they get a quarter.");
     }
   }
 }

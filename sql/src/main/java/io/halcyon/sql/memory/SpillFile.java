@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,10 +48,16 @@ public final class SpillFile implements AutoCloseable {
   ///
   /// @throws io.halcyon.sql.error.SqlError 53100 if there is no room for them
   public void write(Batch rows) {
+    write(rows, _ -> {});
+  }
+
+  /// The same, and tells how many rows each frame has, which is read as one batch.
+  void write(Batch rows, IntConsumer framed) {
     long rowBytes = Footprint.of(rows) / Math.max(1, rows.size()) + 1;
     int most = Math.clamp(PAGE_BYTES / rowBytes, 1, Batch.ROWS);
     if (rows.size() <= most) {
       frame(rows);
+      framed.accept(rows.size());
       return;
     }
     for (int from = 0; from < rows.size(); from += most) {
@@ -59,6 +66,7 @@ public final class SpillFile implements AutoCloseable {
         chosen[i] = from + i;
       }
       frame(rows.select(chosen, chosen.length));
+      framed.accept(chosen.length);
     }
   }
 

@@ -77,7 +77,7 @@ public final class KeptByName<T> {
 
   private void resize(long count) {
     if (count != 0) {
-      memory.change(count, bytes);
+      memory.change(count, bytes, PreparedMemory.Use.STATEMENTS);
       bytes += count;
     }
   }

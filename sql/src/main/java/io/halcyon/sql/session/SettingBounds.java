@@ -14,7 +14,7 @@ final class SettingBounds {
   private static final int SETTING_CHARS = 256;
 
   /// What counts for a savepoint, in all that keep something for it.
-  private static final int SAVEPOINT_BYTES = 512;
+  static final int SAVEPOINT_BYTES = 512;
 
   private static final long SAVEPOINTS_MAX = ValueLimit.BYTES_MAX / SAVEPOINT_BYTES;
 

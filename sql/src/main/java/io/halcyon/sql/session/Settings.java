@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of one session, as `SET` and `SHOW` know them. Owned by the session's thread.
@@ -55,6 +56,7 @@ public final class Settings {
 
   private final Map<String, String> told = new HashMap<>();
   private boolean allTold;
+  private final SettingMemory memory = new SettingMemory(this::bytes);
 
   private record Savepoint(
       Map<String, String> values, Map<String, String> beforeLocal, TransactionMode mode) {}
@@ -158,6 +160,7 @@ public final class Settings {
           "cannot set parameter \"role\" within security-definer function");
     }
     SettingBounds.require(values, name, value);
+    memory.grow(SettingMemory.places(2) + SettingMemory.of(name) + SettingMemory.of(value));
     beforeLocal.remove(name);
     changing().put(name, value);
   }
@@ -266,8 +269,31 @@ public final class Settings {
     beforeLocal.clear();
   }
 
-  int savepoints() {
-    return savepoints.count();
+  /// Makes room for a savepoint.
+  ///
+  /// @throws SqlError 54000 or 53200 if there is none
+  void requireSavepoint() {
+    SettingBounds.requireSavepoint(savepoints.count());
+    int copied = beforeLocal.size() + (saved == null ? values.size() : 0);
+    memory.grow(SettingBounds.SAVEPOINT_BYTES + SettingMemory.places(copied));
+  }
+
+  SettingMemory memory() {
+    return memory;
+  }
+
+  private long bytes() {
+    Stream<Map<String, String>> now =
+        Stream.of(
+            initial,
+            values,
+            beforeLocal,
+            beforeTransaction == null ? values : beforeTransaction,
+            saved == null ? values : saved);
+    Stream<Map<String, String>> kept =
+        savepoints.states().flatMap(each -> Stream.of(each.values(), each.beforeLocal()));
+    return SettingMemory.of(Stream.concat(now, kept))
+        + (long) SettingBounds.SAVEPOINT_BYTES * savepoints.count();
   }
 
   void savepoint(String name) {
@@ -303,6 +329,7 @@ public final class Settings {
     saved = null;
     beforeTransaction = null;
     beforeLocal.clear();
+    memory.shrink();
   }
 
   /// Tells a client those of the settings that it wants to know of which have other values than it

@@ -61,6 +61,7 @@ public final class SqlSession implements AutoCloseable {
   private long statementMicros;
 
   /// @param nowMicros the time, in microseconds since 2000-01-01 UTC
+  /// @throws SqlError 53200 if there is no memory for the settings
   public SqlSession(
       EngineSession engine,
       Settings settings,
@@ -69,6 +70,7 @@ public final class SqlSession implements AutoCloseable {
       Timeouts timeouts,
       Sessions sessions,
       PreparedMemory memory) {
+    settings.memory().keepIn(memory);
     this.engine = engine;
     this.settings = settings;
     this.identity = identity;
@@ -382,7 +384,7 @@ public final class SqlSession implements AutoCloseable {
 
   // The engine comes first: it refuses a name that no savepoint has.
   void savepoint(String name) {
-    SettingBounds.requireSavepoint(settings.savepoints());
+    settings.requireSavepoint();
     engine.savepoint(name);
     settings.savepoint(name);
   }
@@ -480,5 +482,6 @@ public final class SqlSession implements AutoCloseable {
     named.close();
     cursors.close(null);
     engine.close();
+    settings.memory().close();
   }
 }

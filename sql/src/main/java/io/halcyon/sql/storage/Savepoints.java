@@ -3,6 +3,7 @@ package io.halcyon.sql.storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// What some part of a transaction was at each of its savepoints, by PostgreSQL's rules: a name
 /// means the last savepoint that has it, and hides earlier ones until that is gone.
@@ -50,6 +51,11 @@ public final class Savepoints<T> {
             .toList();
     stack.clear();
     stack.addAll(changed);
+  }
+
+  /// Returns what is kept for each.
+  public Stream<T> states() {
+    return stack.stream().map(Saved::state);
   }
 
   public int count() {

@@ -6,8 +6,11 @@ import io.halcyon.sql.aggregate.Aggregates;
 import io.halcyon.sql.ast.Window.Exclusion;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.FreshValues;
+import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
@@ -27,25 +30,32 @@ final class FramedAggregate implements WindowFunctions {
   /// A state is kept for one row of so many only: it takes more memory than a row.
   private static final int TAIL_STEP = 16;
 
+  /// And for fewer where they would be more than so many.
+  private static final int TAILS_MAX = 1 << 15;
+
+  /// Room is reserved only for what such a state takes beyond this.
+  private static final int TAIL_BYTES = 256;
+
   private final boolean merges;
-  private final boolean collects;
   private final ValueRoom room;
   private final FreshValues fresh;
   private final BoundExpression.WindowCall call;
-  private final List<Vector> arguments;
-  private final @Nullable BooleanVector filter;
+  private final WindowColumns columns;
   private final Frames frames;
   private final Aggregates.Call aggregate;
+  private final OperatorMemory memory;
+  // The most that a state has kept.
+  private long reserved;
 
   FramedAggregate(
       BoundExpression.WindowCall call,
-      List<Vector> arguments,
-      @Nullable Vector filter,
+      WindowColumns columns,
       Frames frames,
-      EvaluationContext context) {
+      EvaluationContext context,
+      OperatorMemory memory) {
+    this.memory = memory;
     this.call = call;
-    this.arguments = arguments;
-    this.filter = (BooleanVector) filter;
+    this.columns = columns;
     this.frames = frames;
     this.aggregate =
         new Aggregates.Call(
@@ -57,117 +67,145 @@ final class FramedAggregate implements WindowFunctions {
             call.type(),
             context.session());
     this.merges =
-        Aggregates.merges(call.function(), Lists.map(call.arguments(), BoundExpression::type));
-    this.collects = Aggregates.collects(call.function());
+        !Aggregates.collects(call.function())
+            && Aggregates.merges(
+                call.function(), Lists.map(call.arguments(), BoundExpression::type));
     this.room = context.room();
     this.fresh = new FreshValues(room);
   }
 
   @Override
-  public void compute(WindowPartition partition, VectorBuilder result) {
-    Frames.Bounds bounds = frames.of(partition);
-    if (call.window().frame().exclusion() != Exclusion.NONE) {
-      excluding(partition, bounds, result);
-      return;
+  public Run over(WindowPartition partition) {
+    Frames.Walk walk = frames.of(partition);
+    if (call.window().frame().exclusion() == Exclusion.NONE) {
+      return new Sliding(partition, walk);
     }
-    Accumulator accumulator = Aggregates.accumulator(aggregate);
-    // The accumulator has the rows from `middle` to `to`; `tails` those from `from` up to it.
-    int from = 0;
-    int middle = 0;
-    int to = 0;
-    List<@Nullable Object[]> tails = List.of();
-    boolean known = false;
-    @Nullable Object value = null;
-    for (int i = 0; i < partition.size(); i++) {
-      int start = bounds.start()[i];
-      int end = Math.max(start, bounds.end()[i]);
+    return (from, to, result) -> {
+      walk.moveTo(from, to);
+      for (int row = from; row < to; row++) {
+        Accumulator accumulator = Aggregates.accumulator(aggregate);
+        int[] runs = walk.frame(row).runs();
+        for (int run = 0; run < runs.length; run += 2) {
+          take(partition, accumulator, runs[run], runs[run + 1]);
+        }
+        result.add(counted(accumulator.result()));
+      }
+    };
+  }
+
+  /// Frames without gaps.
+  private final class Sliding implements Run {
+    private final WindowPartition partition;
+    private final Frames.Walk walk;
+    // The accumulator has the rows from `middle` to `to`; `tails` those from `from` up to it: the
+    // last `step` of them, twice as many, and so on.
+    private Accumulator accumulator = Aggregates.accumulator(aggregate);
+    private List<@Nullable Object[]> tails = List.of();
+    private int step = TAIL_STEP;
+    private int from;
+    private int middle;
+    private int to;
+    private boolean known;
+    private @Nullable Object value;
+
+    Sliding(WindowPartition partition, Frames.Walk walk) {
+      this.partition = partition;
+      this.walk = walk;
+    }
+
+    @Override
+    public void compute(int first, int last, VectorBuilder result) {
+      walk.moveTo(first, last);
+      for (int row = first; row < last; row++) {
+        result.add(of(walk.start(row), walk.end(row)));
+      }
+    }
+
+    private @Nullable Object of(int start, int end) {
       known &= start == from && end == to;
       if (start < from || start > middle || end < to) {
         boolean slides = merges && start < to && to <= end && to - start >= SLIDING_ROWS_MIN;
         accumulator = Aggregates.accumulator(aggregate);
         middle = slides ? to : start;
         to = middle;
-        tails = tails(partition.start() + start, partition.start() + middle);
+        makeTails(start);
       }
       from = start;
       if (!known) {
-        take(accumulator, partition.start() + to, partition.start() + end);
+        take(partition, accumulator, to, end);
         to = end;
-        Accumulator whole =
-            start == middle
-                ? accumulator
-                : merged(partition.start() + start, partition.start() + middle, tails, accumulator);
-        value = counted(whole.result());
+        value = counted((start == middle ? accumulator : merged()).result());
         known = true;
       }
-      result.add(value);
+      return value;
     }
-  }
 
-  /// Returns the states of the last {@link #TAIL_STEP} rows before `end`, of twice as many, and so
-  /// on.
-  private List<@Nullable Object[]> tails(int start, int end) {
-    List<@Nullable Object[]> tails = new ArrayList<>();
-    for (int row = end - TAIL_STEP; row >= start; row -= TAIL_STEP) {
-      Accumulator tail = Aggregates.accumulator(aggregate);
-      take(tail, row, row + TAIL_STEP);
-      if (!tails.isEmpty()) {
-        tail.absorb(tails.getLast());
+    private void makeTails(int start) {
+      step = Math.max(TAIL_STEP, (middle - start) / TAILS_MAX);
+      tails = new ArrayList<>();
+      long large = 0;
+      for (int row = middle - step; row >= start; row -= step) {
+        Accumulator tail = Aggregates.accumulator(aggregate);
+        take(partition, tail, row, row + step);
+        if (!tails.isEmpty()) {
+          tail.absorb(tails.getLast());
+        }
+        tails.add(tail.partial());
+        large += Math.max(0, Footprint.of(tails.getLast()) - TAIL_BYTES);
+        keep(large);
       }
-      tails.add(tail.partial());
     }
-    return tails;
-  }
 
-  /// Returns the state of the rows from `start` to `end`, where the tails end, and of others behind
-  /// them.
-  private Accumulator merged(
-      int start, int end, List<@Nullable Object[]> tails, Accumulator behind) {
-    int steps = (end - start) / TAIL_STEP;
-    Accumulator all = Aggregates.accumulator(aggregate);
-    take(all, start, end - steps * TAIL_STEP);
-    if (steps > 0) {
-      all.absorb(tails.get(steps - 1));
-    }
-    all.absorb(behind.partial());
-    return all;
-  }
-
-  private void excluding(WindowPartition partition, Frames.Bounds bounds, VectorBuilder result) {
-    for (int i = 0; i < partition.size(); i++) {
-      Accumulator accumulator = Aggregates.accumulator(aggregate);
-      int[] runs = frames.frame(partition, bounds, i).runs();
-      for (int run = 0; run < runs.length; run += 2) {
-        take(accumulator, partition.start() + runs[run], partition.start() + runs[run + 1]);
+    /// Returns the state of the whole frame.
+    private Accumulator merged() {
+      int steps = (middle - from) / step;
+      Accumulator all = Aggregates.accumulator(aggregate);
+      take(partition, all, from, middle - steps * step);
+      if (steps > 0) {
+        all.absorb(tails.get(steps - 1));
       }
-      result.add(counted(accumulator.result()));
+      all.absorb(accumulator.partial());
+      return all;
     }
   }
 
   private @Nullable Object counted(@Nullable Object value) {
-    // Numbers are reserved for with their rows.
-    if (collects) {
-      fresh.add(value);
-    }
+    fresh.add(value);
     return value;
   }
 
-  private void take(Accumulator accumulator, int start, int end) {
+  private void take(WindowPartition partition, Accumulator accumulator, int start, int end) {
     room.requireGoing();
-    int[] rows = new int[end - start];
+    partition.each(start, end, (rows, from, to) -> take(accumulator, rows, from, to));
+  }
+
+  private void take(Accumulator accumulator, Batch page, int from, int to) {
+    BooleanVector passes =
+        columns.filter() == WindowColumns.NONE
+            ? null
+            : (BooleanVector) page.columns().get(columns.filter());
+    int[] rows = new int[to - from];
     int count = 0;
-    for (int row = start; row < end; row++) {
-      BooleanVector passes = filter;
+    for (int row = from; row < to; row++) {
       if (passes == null || (!passes.isNull(row) && passes.values()[row])) {
         rows[count++] = row;
       }
     }
     if (count > 0) {
-      Vector[] taken = new Vector[arguments.size()];
+      Vector[] taken = new Vector[columns.arguments().size()];
       for (int i = 0; i < taken.length; i++) {
-        taken[i] = arguments.get(i).select(rows, count);
+        taken[i] = page.columns().get(columns.arguments().get(i)).select(rows, count);
       }
       accumulator.addAll(taken, count);
+      keep(accumulator.keptBytes());
+    }
+  }
+
+  /// Reserves what states take now, unless they have taken more before.
+  private void keep(long bytes) {
+    if (bytes > reserved) {
+      memory.keep(bytes - reserved);
+      reserved = bytes;
     }
   }
 }

@@ -3,29 +3,35 @@ package io.halcyon.sql.window;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.value.Vector;
-import io.halcyon.sql.value.VectorBuilder;
+import io.halcyon.sql.memory.FreshValues;
 import java.util.List;
 
 /// `first_value`, `last_value` and `nth_value`.
-record FramedValue(BoundExpression.WindowCall call, List<Vector> arguments, Frames frames)
+///
+/// @param fresh counts the values, which may be read from disk and far larger than the row's own
+record FramedValue(
+    BoundExpression.WindowCall call, List<Integer> arguments, Frames frames, FreshValues fresh)
     implements WindowFunctions {
   @Override
-  public void compute(WindowPartition partition, VectorBuilder result) {
-    Frames.Bounds bounds = frames.of(partition);
-    Vector values = arguments.getFirst();
-    for (int i = 0; i < partition.size(); i++) {
-      int at = chosen(frames.frame(partition, bounds, i), partition.start() + i);
-      result.add(at < 0 ? null : values.get(partition.start() + at));
-    }
+  public Run over(WindowPartition partition) {
+    Frames.Walk walk = frames.of(partition);
+    return (from, to, result) -> {
+      walk.moveTo(from, to);
+      for (int row = from; row < to; row++) {
+        int at = chosen(partition, walk.frame(row), row);
+        Object value = at < 0 ? null : partition.value(arguments.getFirst(), at);
+        fresh.add(value);
+        result.add(value);
+      }
+    };
   }
 
-  private int chosen(Excluded frame, int row) {
+  private int chosen(WindowPartition partition, Excluded frame, int row) {
     return switch (call.function().name()) {
       case "first_value" -> frame.at(0);
       case "last_value" -> frame.size() == 0 ? -1 : frame.at(frame.size() - 1);
       default -> {
-        Object nth = arguments.get(1).get(row);
+        Object nth = partition.value(arguments.get(1), row);
         if (nth == null) {
           yield -1;
         }

@@ -2,6 +2,8 @@ package io.halcyon.sql.window;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Window.BoundKind;
+import io.halcyon.sql.ast.Window.Exclusion;
+import io.halcyon.sql.ast.Window.FrameUnit;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundWindow;
 import io.halcyon.sql.bind.SortKey;
@@ -14,28 +16,31 @@ import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.window.WindowPartition.GroupStarts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Where the frames of a partition's rows begin and end, before anything is excluded: PostgreSQL's
-/// `update_frameheadpos` and `update_frametailpos`, for all rows at once. Serves one call.
+/// `update_frameheadpos` and `update_frametailpos`, for a batch of rows at once. Serves one call.
 final class Frames {
+  private static final int[] NO_ROWS = {};
+
   private final BoundWindow window;
+  private final int key;
   private final EvaluationContext context;
   private final long startOffset;
   private final long endOffset;
   private final @Nullable Object startValue;
   private final @Nullable Object endValue;
 
-  /// The frames of a partition's rows: `start` included, `end` not; numbers count from the first of
-  /// the partition.
-  record Bounds(int[] start, int[] end) {}
-
-  Frames(BoundWindow window, EvaluationContext context) {
+  /// @param key the column of the order's first key
+  Frames(BoundWindow window, int key, EvaluationContext context) {
     this.window = window;
+    this.key = key;
     this.context = context;
     this.startValue = offset(window.frame().start(), "starting");
     this.endValue = offset(window.frame().end(), "ending");
@@ -69,161 +74,171 @@ final class Frames {
     return rows;
   }
 
-  Bounds of(WindowPartition partition) {
-    Peers peers = new Peers(partition);
-    int[] start = new int[partition.size()];
-    int[] end = new int[partition.size()];
-    edges(partition, peers, window.frame().start(), startOffset, startValue, true, start);
-    edges(partition, peers, window.frame().end(), endOffset, endValue, false, end);
-    return new Bounds(start, end);
+  /// Begins with a partition.
+  Walk of(WindowPartition partition) {
+    return new Walk(partition);
   }
 
-  /// Returns what a row looks at, when `EXCLUDE` has taken its part.
-  ///
-  /// @param bounds of this partition
-  /// @param i the row's number, from the first of the partition
-  Excluded frame(WindowPartition partition, Bounds bounds, int i) {
-    int row = partition.start() + i;
-    return Excluded.of(
-        bounds.start()[i],
-        bounds.end()[i],
-        window.frame().exclusion(),
-        i,
-        partition.peers()[row] - partition.start(),
-        partition.peersEnd(row) - partition.start());
-  }
+  /// The frames of one partition's rows, which are asked for in their order.
+  final class Walk {
+    private final WindowPartition partition;
+    private final Edge first;
+    private final Edge last;
+    private final GroupStarts peers;
+    private final GroupStarts peersEnd;
+    private int from;
+    private int[] starts = NO_ROWS;
+    private int[] ends = NO_ROWS;
 
-  /// The peers in a partition, numbers from its first row.
-  private static final class Peers {
-    final int[] group;
-    final int[] starts;
-    final int groups;
-
-    Peers(WindowPartition partition) {
-      int size = partition.size();
-      group = new int[size];
-      int[] found = new int[size + 1];
-      int count = 0;
-      for (int i = 0; i < size; i++) {
-        int row = partition.start() + i;
-        if (partition.peers()[row] == row) {
-          found[count++] = i;
-        }
-        group[i] = count - 1;
-      }
-      found[count] = size;
-      starts = found;
-      groups = count;
+    private Walk(WindowPartition partition) {
+      this.partition = partition;
+      this.first = new Edge(partition, true);
+      this.last = new Edge(partition, false);
+      this.peers = partition.groupStarts();
+      this.peersEnd = partition.groupStarts();
     }
 
+    /// Goes on to the next rows: the other methods are for these.
+    void moveTo(int row, int to) {
+      from = row;
+      starts = first.of(row, to);
+      ends = last.of(row, to);
+    }
+
+    /// Returns the first row of a row's frame.
     int start(int row) {
-      return starts[group[row]];
+      return starts[row - from];
     }
 
+    /// Returns the first row behind a row's frame.
     int end(int row) {
-      return starts[group[row] + 1];
+      return Math.max(start(row), ends[row - from]);
+    }
+
+    /// Returns what a row looks at, when `EXCLUDE` has taken its part.
+    Excluded frame(int row) {
+      Exclusion exclusion = window.frame().exclusion();
+      boolean ofPeers = exclusion == Exclusion.GROUP || exclusion == Exclusion.TIES;
+      return Excluded.of(
+          start(row),
+          end(row),
+          exclusion,
+          row,
+          ofPeers ? peers.of(partition.group(row)) : row,
+          ofPeers ? peersEnd.of(partition.group(row) + 1L) : row);
     }
   }
 
-  private void edges(
-      WindowPartition partition,
-      Peers peers,
-      BoundWindow.End edge,
-      long offset,
-      @Nullable Object value,
-      boolean first,
-      int[] edges) {
-    int size = edges.length;
-    switch (edge.kind()) {
-      case UNBOUNDED_PRECEDING -> Arrays.fill(edges, 0);
-      case UNBOUNDED_FOLLOWING -> Arrays.fill(edges, size);
-      case CURRENT_ROW -> {
-        boolean single = window.frame().unit() == io.halcyon.sql.ast.Window.FrameUnit.ROWS;
-        for (int i = 0; i < size; i++) {
-          edges[i] = first ? single ? i : peers.start(i) : single ? i + 1 : peers.end(i);
-        }
-      }
-      case OFFSET_PRECEDING, OFFSET_FOLLOWING -> {
-        boolean back = edge.kind() == BoundKind.OFFSET_PRECEDING;
-        long far = Math.min(offset, size);
-        long moved = (back ? -far : far) + (first ? 0 : 1);
-        switch (window.frame().unit()) {
-          case ROWS -> {
-            for (int i = 0; i < size; i++) {
-              edges[i] = Math.clamp(i + moved, 0, size);
-            }
-          }
-          case GROUPS -> {
-            for (int i = 0; i < size; i++) {
-              edges[i] = peers.starts[Math.clamp(peers.group[i] + moved, 0, peers.groups)];
-            }
-          }
-          case RANGE ->
-              range(partition, peers, edge, Objects.requireNonNull(value), first, back, edges);
-        }
-      }
-    }
-  }
+  /// The starts or the ends of the frames in one partition.
+  private final class Edge {
+    private final WindowPartition partition;
+    private final boolean first;
+    private final BoundWindow.End edge;
+    private final GroupStarts groups;
+    // The rows whose key is not NULL; not known while the second is negative.
+    private int knownFrom;
+    private int knownTo = -1;
 
-  /// Finds edges by value: all rows search at a time, each by halving what is left.
-  private void range(
-      WindowPartition partition,
-      Peers peers,
-      BoundWindow.End edge,
-      Object value,
-      boolean first,
-      boolean back,
-      int[] edges) {
-    int size = edges.length;
-    Vector keys = partition.keys().getFirst();
-    SortKey key = window.order().getFirst();
-    int known = 0;
-    int from = 0;
-    for (int i = 0; i < size; i++) {
-      boolean isNull = keys.isNull(partition.start() + i);
-      from = known == 0 && isNull ? i + 1 : from;
-      known += isNull ? 0 : 1;
+    Edge(WindowPartition partition, boolean first) {
+      this.partition = partition;
+      this.first = first;
+      this.edge = first ? window.frame().start() : window.frame().end();
+      this.groups = partition.groupStarts();
     }
-    int[] low = new int[size];
-    int[] high = new int[size];
-    for (int i = 0; i < size; i++) {
-      boolean isNull = keys.isNull(partition.start() + i);
-      // The peers of NULL are in range of each other, and of nothing else.
-      low[i] = isNull ? first ? peers.start(i) : peers.end(i) : from;
-      high[i] = isNull ? low[i] : from + known;
-    }
-    boolean sub = back != key.descending();
-    boolean less = first == key.descending();
-    InRange test = new InRange(Objects.requireNonNull(edge.inRange()), key, value, sub, less);
-    int[] open = new int[size];
-    while (true) {
-      int count = 0;
-      for (int i = 0; i < size; i++) {
-        if (low[i] < high[i]) {
-          open[count++] = i;
+
+    int[] of(int from, int to) {
+      int[] edges = new int[to - from];
+      switch (edge.kind()) {
+        case UNBOUNDED_PRECEDING -> Arrays.fill(edges, 0);
+        case UNBOUNDED_FOLLOWING -> Arrays.fill(edges, partition.size());
+        case CURRENT_ROW -> count(from, 0, edges);
+        case OFFSET_PRECEDING, OFFSET_FOLLOWING -> {
+          boolean back = edge.kind() == BoundKind.OFFSET_PRECEDING;
+          if (window.frame().unit() == FrameUnit.RANGE) {
+            search(from, back, edges);
+          } else {
+            long far = Math.min(first ? startOffset : endOffset, partition.size());
+            count(from, back ? -far : far, edges);
+          }
         }
       }
-      if (count == 0) {
-        break;
+      return edges;
+    }
+
+    /// Finds edges that are so many rows, or groups of peers, away.
+    private void count(int from, long far, int[] edges) {
+      long moved = far + (first ? 0 : 1);
+      boolean byRows = window.frame().unit() == FrameUnit.ROWS;
+      for (int i = 0; i < edges.length; i++) {
+        edges[i] =
+            byRows
+                ? Math.clamp(from + i + moved, 0, partition.size())
+                : groups.of(partition.group(from + i) + moved);
       }
-      int[] middle = new int[count];
-      int[] base = new int[count];
-      for (int i = 0; i < count; i++) {
-        middle[i] = partition.start() + (low[open[i]] + high[open[i]]) / 2;
-        base[i] = partition.start() + open[i];
+    }
+
+    /// Finds edges by value: all rows search at a time, each by halving what is left.
+    private void search(int from, boolean back, int[] low) {
+      int[] high = new int[low.length];
+      bound(from, low, high);
+      SortKey order = window.order().getFirst();
+      Carrier carrier = order.expression().type().carrier();
+      InRange test =
+          new InRange(
+              Objects.requireNonNull(edge.inRange()),
+              order,
+              Objects.requireNonNull(first ? startValue : endValue),
+              back != order.descending(),
+              first == order.descending());
+      Vector own =
+          partition.values(
+              key, carrier, IntStream.range(from, from + low.length).toArray(), low.length);
+      int[] open = new int[low.length];
+      int[] middle = new int[low.length];
+      while (true) {
+        int count = 0;
+        for (int i = 0; i < low.length; i++) {
+          if (low[i] < high[i]) {
+            middle[count] = (low[i] + high[i]) >>> 1;
+            open[count++] = i;
+          }
+        }
+        if (count == 0) {
+          return;
+        }
+        boolean[] within =
+            test.of(partition.values(key, carrier, middle, count), own.select(open, count), count);
+        for (int i = 0; i < count; i++) {
+          // The start is the first row in range, the end the first that is not.
+          if (within[i] == first) {
+            high[open[i]] = middle[i];
+          } else {
+            low[open[i]] = middle[i] + 1;
+          }
+        }
       }
-      boolean[] within = test.of(keys.select(middle, count), keys.select(base, count), count);
-      for (int i = 0; i < count; i++) {
-        int at = middle[i] - partition.start();
-        // The start is the first row in range, the end the first that is not.
-        if (within[i] == first) {
-          high[open[i]] = at;
+    }
+
+    /// Says among which rows the edges are. NULLs, which come first or last, are in range of each
+    /// other, and of nothing else.
+    private void bound(int from, int[] low, int[] high) {
+      int size = partition.size();
+      if (knownTo < 0) {
+        knownFrom = partition.value(key, 0) == null ? groups.of(1) : 0;
+        knownTo =
+            partition.value(key, size - 1) == null ? groups.of(partition.group(size - 1)) : size;
+      }
+      for (int i = 0; i < low.length; i++) {
+        if (from + i < knownFrom) {
+          low[i] = high[i] = first ? 0 : knownFrom;
+        } else if (from + i >= knownTo) {
+          low[i] = high[i] = first ? knownTo : size;
         } else {
-          low[open[i]] = at + 1;
+          low[i] = knownFrom;
+          high[i] = knownTo;
         }
       }
     }
-    System.arraycopy(low, 0, edges, 0, size);
   }
 
   /// `in_range` with all but the values fixed.

@@ -1,25 +1,102 @@
 package io.halcyon.sql.window;
 
+import io.halcyon.sql.memory.Pages;
+import io.halcyon.sql.memory.Pages.Page;
+import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.IntVector;
 import io.halcyon.sql.value.Vector;
-import java.util.List;
+import io.halcyon.sql.value.VectorBuilder;
+import org.jspecify.annotations.Nullable;
 
-/// The rows of one partition, among all rows in their order.
-///
-/// @param start first row
-/// @param end first row behind it
-/// @param peers for each row of all the first one that the order does not tell from it
-/// @param keys of the order, of all rows
-public record WindowPartition(int start, int end, int[] peers, List<Vector> keys) {
-  int size() {
-    return end - start;
+/// The rows of one partition in their order, numbered from 0; they may be on disk. Owned by one
+/// thread.
+public final class WindowPartition {
+  private final Pages pages;
+  private final int start;
+  private final int size;
+  private final int groups;
+  private Page page;
+
+  /// @param start where its first row is in the pages
+  /// @param size at least 1
+  /// @param groups the column that numbers the groups of peers, which the order does not tell
+  ///   apart, from 0
+  public WindowPartition(Pages pages, int start, int size, int groups) {
+    this.pages = pages;
+    this.start = start;
+    this.size = size;
+    this.groups = groups;
+    this.page = pages.at(start);
   }
 
-  /// Returns the first row behind the peers of a row.
-  int peersEnd(int row) {
-    int at = row + 1;
-    while (at < end && peers[at] == peers[row]) {
-      at++;
+  int size() {
+    return size;
+  }
+
+  /// Turns to a row's page, and returns where it is in it.
+  private int turnTo(int row) {
+    if (!page.has(start + row)) {
+      page = pages.at(start + row);
     }
-    return at;
+    return start + row - page.first();
+  }
+
+  @Nullable Object value(int column, int row) {
+    int at = turnTo(row);
+    return page.rows().columns().get(column).get(at);
+  }
+
+  /// Returns the values of any rows.
+  Vector values(int column, Carrier carrier, int[] rows, int count) {
+    VectorBuilder values = new VectorBuilder(carrier, count);
+    for (int i = 0; i < count; i++) {
+      int at = turnTo(rows[i]);
+      values.copy(i, page.rows().columns().get(column), at);
+    }
+    return values.build(count);
+  }
+
+  /// Takes rows that follow each other in a batch.
+  interface Stretch {
+    void take(Batch rows, int from, int to);
+  }
+
+  /// Goes through the rows from one up to another, a page at a time.
+  void each(int from, int to, Stretch taker) {
+    for (int row = from; row < to; ) {
+      int at = turnTo(row);
+      int count = Math.min(to - row, page.rows().size() - at);
+      taker.take(page.rows(), at, at + count);
+      row += count;
+    }
+  }
+
+  /// Returns the number of a row's group of peers.
+  int group(int row) {
+    int at = turnTo(row);
+    return ((IntVector) page.rows().columns().get(groups)).values()[at];
+  }
+
+  /// Returns what finds where groups of peers begin.
+  GroupStarts groupStarts() {
+    return new GroupStarts();
+  }
+
+  /// Goes through the rows once.
+  final class GroupStarts {
+    private int row;
+    private int group;
+
+    /// Returns the first row of a group: 0 if it is before the first one, the size if behind the
+    /// last.
+    ///
+    /// @param wanted not less than before
+    int of(long wanted) {
+      while (group < wanted && row < size) {
+        group = ++row < size ? group(row) : group;
+      }
+      return row;
+    }
   }
 }

@@ -64,6 +64,7 @@ final class AnswerCorpus {
           "acting",
           "policies",
           "through",
+          "partitions",
           "search",
           "citext",
           "cursors",

@@ -61,6 +61,20 @@ public final class SessionRunner implements Client {
   /// @param proved whether the user has proved who he is
   SessionRunner(
       InMemoryStorage storage, String user, Map<String, String> settings, boolean proved) {
+    this(storage, user, settings, proved, PreparedMemory.ofHeap());
+  }
+
+  /// @param memory that it shares with others
+  SessionRunner(PreparedMemory memory, Map<String, String> settings) {
+    this(new InMemoryStorage(), "test", settings, false, memory);
+  }
+
+  private SessionRunner(
+      InMemoryStorage storage,
+      String user,
+      Map<String, String> settings,
+      boolean proved,
+      PreparedMemory memory) {
     this.storage = storage;
     session =
         new SqlSession(
@@ -71,7 +85,11 @@ public final class SessionRunner implements Client {
             () -> 0,
             NEVER,
             Sessions.NONE,
-            PreparedMemory.ofHeap());
+            memory);
+  }
+
+  void close() {
+    session.close();
   }
 
   /// Runs a text. Returns its rows, each as its texts with commas between.

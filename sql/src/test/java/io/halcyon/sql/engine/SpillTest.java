@@ -117,6 +117,7 @@ class SpillTest {
         "select raw, at, id from many order by at, raw",
         "select id, t from many order by k, t limit 3000 offset 1500",
         "select distinct t, k from many order by 1, 2",
+        "select distinct on (n, t) n, t, id, words from many order by t, n desc, d",
       })
   void sortsKeepTheirOrder(String query) {
     assertThat(spilling(query)).isEqualTo(AMPLE.run(query));
@@ -157,6 +158,15 @@ class SpillTest {
         "select distinct t, flag from many",
         "select distinct j, words from many",
         "select t from many union select c from many",
+        "select t, flag from many intersect select t, flag from many where id % 3 = 0",
+        "select t, ints from many except select t, ints from many where id % 3 = 0",
+        "select t, k from many intersect all select t, k from many where id % 3 > 0",
+        "select t, k from many except all select t, k from many where id % 3 = 0",
+        "select t, flag, grouping(t, flag), count(*), max(id) from many group by cube (t, flag)",
+        "with twice as (select * from many) select max(t), count(*) from twice"
+            + " union all select min(c), count(j) from twice",
+        "with recursive r as (select id, t, 1 as depth from many"
+            + " union all select id, t || '+', depth + 1 from r where depth < 3) select * from r",
       })
   void groupsAreTheSame(String query) {
     List<String> ample = sorted(AMPLE.run(query));
@@ -169,9 +179,49 @@ class SpillTest {
     }
   }
 
+  /// One partition of `k` has two thirds of the rows; those of `t` have a few each.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "order by t",
+        "partition by t order by d",
+        "partition by k order by n desc rows between 40 preceding and 2500 following",
+        "partition by k order by t nulls first groups between 3 preceding and 1 preceding",
+        "order by at desc range between '30 minutes' preceding and '1 hour' following",
+        "order by k + id / 9 range between 1 preceding and current row exclude ties",
+        "partition by flag order by id rows between current row and unbounded following",
+      })
+  void windowsAreTheSame(String window) {
+    String query =
+        """
+        select id, row_number() over w, rank() over w, dense_rank() over w, percent_rank() over w,
+          cume_dist() over w, ntile(7) over w, lag(t, 1500, 'none') over w, lead(words) over w,
+          first_value(j) over w, last_value(id) over w, nth_value(t, 3) over w,
+          sum(n) filter (where flag) over w, max(t || '!') over w, count(*) over (partition by c)
+        from many window w as (%s)
+        """
+            .formatted(window);
+    assertThat(spilling(query)).isEqualTo(AMPLE.run(query));
+  }
+
+  /// What is done with is given back: together it is many times what the statement may have.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "20000 | with recursive r(n) as (select 1 union all select n + 1 from r where n < 20000) select max(n) from r",
+        "2000 | select count((select max(r) from (select rank() over (order by g) r from generate_series(i, i + 9) g) x)) from generate_series(1, 2000) i",
+        "2000 | select count((select count(*) from (select from generate_series(i, i + 9) g group by rollup (g)) x)) from generate_series(1, 2000) i",
+        "2000 | select count((select generate_series(1, i % 9 + 9) except select i + generate_series(1, 9) limit 1)) from generate_series(1, 2000) i",
+      })
+  void whatIsRunAgainAndAgainKeepsNothing(String answer, String query) {
+    assertThat(tight.run(query)).containsExactly(answer);
+  }
+
   @Test
   void whatCannotGoToDiskFails() {
-    assertThatThrownBy(() -> tight.run("select rank() over (order by t) from many"))
+    assertThatThrownBy(() -> tight.run("select cardinality(array_agg(t) over ()) from many"))
         .isInstanceOfSatisfying(
             SqlError.class,
             e -> {
@@ -189,6 +239,8 @@ class SpillTest {
         "300000 | select * from many order by t",
         "10000  | select a.id, b.id from many a join many b on a.t = b.t and a.words = b.words",
         "10000  | select distinct j, words, id from many",
+        "10000  | select t, count(*) over () from many",
+        "10000  | select j, words from many except select j, words from many",
         "10000  | select j, words, count(*) from many group by j, words",
       })
   void aFullDiskIsAnErrorThatLeavesNothing(long diskBytes, String query) {
@@ -205,6 +257,7 @@ class SpillTest {
   @ValueSource(
       strings = {
         "select * from many order by t",
+        "select t, count(*) over () from many",
         "select a.id, b.id from many a join many b on a.t = b.t",
         "select a.id, b.id from few a right join many b on a.k = b.k",
       })

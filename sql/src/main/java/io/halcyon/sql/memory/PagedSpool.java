@@ -1,0 +1,124 @@
+package io.halcyon.sql.memory;
+
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Rows that are written once and then found by their numbers: in memory as long as there is room,
+/// else in a file, of which the pages that were used last are kept. Owned by the statement's
+/// thread.
+public final class PagedSpool implements Pages, AutoCloseable {
+  /// What is kept of a file, as a sort keeps a page of each run: without a reservation.
+  private static final long CACHE_BYTES = 2 << 20;
+
+  /// So many pages whatever their size: of a row, of both ends of its frame, and one on the way.
+  private static final int CACHE_PAGES_MIN = 4;
+
+  private static final int FEW = 4;
+
+  private final List<SqlType> types;
+  private final OperatorMemory memory;
+  private final Map<Integer, Page> loaded = new LinkedHashMap<>(FEW, 0.75f, true);
+  private long loadedBytes;
+  // For each page: its first row, and where it ends in the file.
+  private int[] firsts = new int[FEW];
+  private long[] ends = new long[FEW];
+  private int pages;
+  private int size;
+  private @Nullable SpillFile file;
+
+  /// @param memory for this alone; closed with it
+  public PagedSpool(List<SqlType> types, OperatorMemory memory) {
+    this.types = types;
+    this.memory = memory;
+  }
+
+  /// Returns how many rows there are.
+  public int size() {
+    return size;
+  }
+
+  /// Adds at least one row, before any is asked for.
+  ///
+  /// @throws SqlError 53100 if the disk has no room, 53200 if the rows have none in memory and
+  ///   cannot go to disk, 54000 if they are more than an `int` counts
+  public void add(Batch rows) {
+    if (size > Integer.MAX_VALUE - Batch.ROWS - rows.size()) {
+      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "too many rows in one partition");
+    }
+    if (file == null && !memory.offer(rows, 0)) {
+      if (memory.canSpill(types)) {
+        moveToDisk();
+      } else {
+        memory.keep(rows);
+      }
+    }
+    SpillFile to = file;
+    if (to == null) {
+      loaded.put(pages, new Page(size, rows));
+      append(rows.size(), 0);
+    } else {
+      to.write(rows, count -> append(count, to.position()));
+    }
+  }
+
+  private void moveToDisk() {
+    List<Page> all = IntStream.range(0, pages).mapToObj(this::page).toList();
+    close();
+    file = memory.file(types);
+    all.forEach(page -> add(page.rows()));
+  }
+
+  private void append(int rows, long end) {
+    if (pages == firsts.length) {
+      firsts = Arrays.copyOf(firsts, 2 * pages);
+      ends = Arrays.copyOf(ends, 2 * pages);
+    }
+    firsts[pages] = size;
+    ends[pages++] = end;
+    size += rows;
+  }
+
+  @Override
+  public Page at(int row) {
+    int found = Arrays.binarySearch(firsts, 0, pages, Objects.checkIndex(row, size));
+    return page(found >= 0 ? found : -found - 2);
+  }
+
+  private Page page(int number) {
+    Page page = loaded.get(number);
+    if (page == null) {
+      SpillFile from = Objects.requireNonNull(file);
+      Batch rows = from.read(number == 0 ? 0 : ends[number - 1], ends[number]).next();
+      page = new Page(firsts[number], Objects.requireNonNull(rows));
+      loaded.put(number, page);
+      loadedBytes += Footprint.of(rows);
+      Iterator<Page> oldest = loaded.values().iterator();
+      while (loadedBytes > CACHE_BYTES && loaded.size() > CACHE_PAGES_MIN) {
+        loadedBytes -= Footprint.of(oldest.next().rows());
+        oldest.remove();
+      }
+    }
+    return page;
+  }
+
+  /// Drops the rows; others may be added then.
+  @Override
+  public void close() {
+    loaded.clear();
+    loadedBytes = 0;
+    pages = 0;
+    size = 0;
+    file = null;
+    memory.close();
+  }
+}
