@@ -10,6 +10,7 @@
 #   ROWS=100000 SYSTEMS=halcyon bench/compare-bulk.sh
 #   SUITE=shapes WARM_UP=3 bench/compare-bulk.sh    # the statements of sql/shapes instead, each warm only
 #   SUITE=terms WARM_UP=10 bench/compare-bulk.sh    # likewise sql/terms: inverted indexes, and a trigger
+#   SUITE=sorts WARM_UP=3 bench/compare-bulk.sh     # likewise sql/sorts: sorts, windows, aggregates in an order
 #
 # Each query has three rows: the median of its first runs, while the JVMs still compile it; the median after a warm-up;
 # and, as warm, the median of runs before each of which one row in 200 has changed, which defeats the scan cache.

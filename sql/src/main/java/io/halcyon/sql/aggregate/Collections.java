@@ -39,11 +39,11 @@ final class Collections {
       case "jsonb_agg" -> collected(call, rows -> jsonbArray(rows, call));
       case "json_object_agg" -> collected(call, rows -> jsonObject(rows, call));
       case "jsonb_object_agg" -> collected(call, rows -> jsonbObject(rows, call));
-      default -> OrderedSets.of(name, call);
+      default -> null;
     };
   }
 
-  static Accumulator collected(Call call, Collected.Finish finish) {
+  private static Accumulator collected(Call call, Collected.Finish finish) {
     return new Collected(call.types(), finish);
   }
 

@@ -42,7 +42,7 @@ final class Grouping {
     }
     if (expression instanceof BoundExpression.Aggregate aggregate) {
       aggregate.direct().forEach(this::requireGrouped);
-      int index = aggregates.indexOf(aggregate);
+      int index = Repeatable.is(aggregate) ? aggregates.indexOf(aggregate) : -1;
       if (index < 0) {
         index = aggregates.size();
         aggregates.add(aggregate);

@@ -25,6 +25,18 @@ public final class RowOrder {
     return rows.select(RowSort.of(values, keys, rows.size()), Math.min(count, rows.size()));
   }
 
+  /// Returns the order of rows that have a value for each key.
+  public static Comparator<@Nullable Object[]> rows(List<SortKey> keys) {
+    List<Comparator<@Nullable Object>> orders = Lists.map(keys, RowOrder::values);
+    return (left, right) -> {
+      int compared = 0;
+      for (int i = 0; compared == 0 && i < orders.size(); i++) {
+        compared = orders.get(i).compare(left[i], right[i]);
+      }
+      return compared;
+    };
+  }
+
   /// Returns the order of a key's values, NULL included.
   public static Comparator<@Nullable Object> values(SortKey key) {
     Comparator<Object> order = Order.of(key.expression().type());

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /// Groups rows and aggregates over them. Where each row can be taken in by itself, only the states
-/// of the aggregates are kept; an aggregate that wants its rows in an order, or distinct, keeps
-/// them all. Stateless.
+/// of the aggregates are kept; an aggregate that wants its rows in an order, or distinct, has them
+/// sorted. Stateless.
 final class GroupSource {
   private GroupSource() {}
 
@@ -36,7 +36,7 @@ final class GroupSource {
     List<BoundExpression> looking = new ArrayList<>(group.keys());
     looking.addAll(group.aggregates());
     if (!looking.stream().allMatch(Conjuncts::movable)) {
-      return new KeptGroups(group, input, context, memory);
+      return new GroupPasses(group, input, context, memory);
     }
     BitSet needed = new BitSet();
     looking.forEach(expression -> Conjuncts.columns(expression, needed));
@@ -71,6 +71,6 @@ final class GroupSource {
         Sources.mapped(
             input,
             batch -> new Batch(batch.size(), ordinals.stream().map(batch.columns()::get).toList()));
-    return new KeptGroups(narrow, rows, context, memory);
+    return new GroupPasses(narrow, rows, context, memory);
   }
 }

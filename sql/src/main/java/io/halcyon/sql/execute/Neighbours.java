@@ -35,6 +35,11 @@ final class Neighbours {
     return differs;
   }
 
+  /// Makes the next row the first of all.
+  void restart() {
+    begun = false;
+  }
+
   /// Returns those of the next rows that differ.
   Batch firstOfEach(Batch rows) {
     int[] kept = new int[rows.size()];

@@ -4,6 +4,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -92,6 +93,22 @@ public final class PagedSpool implements Pages, AutoCloseable {
   public Page at(int row) {
     int found = Arrays.binarySearch(firsts, 0, pages, Objects.checkIndex(row, size));
     return page(found >= 0 ? found : -found - 2);
+  }
+
+  /// Returns the rows as a list, which reads them as they are asked for.
+  public List<@Nullable Object[]> rows() {
+    return new AbstractList<@Nullable Object[]>() {
+      @Override
+      public @Nullable Object[] get(int row) {
+        Page page = at(row);
+        return page.rows().row(row - page.first());
+      }
+
+      @Override
+      public int size() {
+        return size;
+      }
+    };
   }
 
   private Page page(int number) {

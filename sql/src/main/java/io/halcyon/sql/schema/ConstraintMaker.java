@@ -190,7 +190,9 @@ final class ConstraintMaker {
   }
 
   static void requireImmediate(Constraint constraint) {
-    if (Boolean.TRUE.equals(constraint.attributes().deferrable())) {
+    // INITIALLY DEFERRED implies DEFERRABLE.
+    if (Boolean.TRUE.equals(constraint.attributes().deferrable())
+        || Boolean.TRUE.equals(constraint.attributes().initiallyDeferred())) {
       throw SqlError.unsupported("a deferrable unique constraint", constraint.at());
     }
   }

@@ -155,6 +155,10 @@ class SpillTest {
         "select t, string_agg(k::text, ',' order by id), count(distinct flag) from many"
             + " where t is not null group by t",
         "select x.t, max(x.id) from (select t, id from many order by id offset 1) x group by x.t",
+        "select count(distinct t), count(distinct n), sum(id), count(*) from many",
+        "select k, count(distinct t), avg(distinct id / 2) filter (where flag), sum(n) from many group by k",
+        "select flag, percentile_cont(array[0.5, 0.99]) within group (order by d),"
+            + " mode() within group (order by t), rank('w5') within group (order by t) from many group by flag",
         "select distinct t, flag from many",
         "select distinct j, words from many",
         "select t from many union select c from many",
