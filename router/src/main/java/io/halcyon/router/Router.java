@@ -219,7 +219,7 @@ public final class Router implements AutoCloseable {
     sqlServices = services;
     metrics.gauge(
         "halcyon.router.sql.prepared.bytes",
-        "Bytes of prepared statements and portals, estimated",
+        "Bytes of prepared statements, portals, large settings and savepoints, estimated",
         services.prepared()::bytes);
     SqlSessions sql = new SqlSessions(config.sql(), services);
     Feeds feeds =

@@ -58,4 +58,18 @@ public final class OuterReferences {
       default -> BoundTrees.children(expression).forEach(child -> collect(child, level, found));
     }
   }
+
+  /// Returns whether a query reads the last round of a recursion around it.
+  @SuppressWarnings("ReferenceEquality") // recursions may look alike
+  public static boolean toRecursion(BoundQuery query, BoundQuery.Working working) {
+    return query == working
+        || QueryParts.expressions(query).stream().anyMatch(each -> toRecursion(each, working))
+        || QueryParts.inputs(query).stream().anyMatch(input -> toRecursion(input.query(), working));
+  }
+
+  private static boolean toRecursion(BoundExpression expression, BoundQuery.Working working) {
+    return expression instanceof BoundExpression.Subquery subquery
+        ? toRecursion(subquery.query(), working)
+        : BoundTrees.anyChild(expression, child -> toRecursion(child, working));
+  }
 }

@@ -53,4 +53,21 @@ public final class Repeatable {
       default -> BoundTrees.allChildren(expression, Repeatable::is);
     };
   }
+
+  /// Returns whether a query locks rows or calls a volatile function.
+  public static boolean hasEffects(BoundQuery query) {
+    return (query instanceof BoundQuery.Scan scan && scan.lock() != null)
+        || QueryParts.expressions(query).stream().anyMatch(Repeatable::hasEffects)
+        || QueryParts.inputs(query).stream().anyMatch(input -> hasEffects(input.query()));
+  }
+
+  private static boolean hasEffects(BoundExpression expression) {
+    return switch (expression) {
+      case BoundExpression.Subquery subquery -> hasEffects(subquery.query());
+      case BoundExpression.Call call
+          when call.function().volatility() == Function.Volatility.VOLATILE ->
+          true;
+      default -> BoundTrees.anyChild(expression, Repeatable::hasEffects);
+    };
+  }
 }

@@ -104,7 +104,7 @@ final class WithBinder {
     CommonTables inside = known.recursing(table.name(), working);
     SetBinder sets = new SetBinder(queries, context);
     BoundQuery step = queries.knowing(inside, () -> sets.side(union.right(), outer));
-    if (!reads(step, working)) {
+    if (!OuterReferences.toRecursion(step, working)) {
       return queries.bodyWith(query, known, outer);
     }
     if (!query.orderBy().isEmpty() || query.limit() != null) {
@@ -135,45 +135,6 @@ final class WithBinder {
             .withHint("Cast the output of the non-recursive term to the correct type.");
       }
     }
-  }
-
-  /// Returns whether a query reads the rows of a recursion.
-  private static boolean reads(BoundQuery query, BoundQuery.Working working) {
-    return switch (query) {
-      case BoundQuery.Working rows -> rows == working;
-      case BoundQuery.Join join -> reads(join.left(), working) || reads(join.right(), working);
-      case BoundQuery.SetOperation set -> reads(set.left(), working) || reads(set.right(), working);
-      case BoundQuery.Recursion recursion ->
-          reads(recursion.start(), working) || reads(recursion.step(), working);
-      case BoundQuery.CommonTable common -> reads(common.definition().query(), working);
-      case BoundQuery.Filter step ->
-          reads(step.input(), working) || inExpressions(List.of(step.condition()), working);
-      case BoundQuery.Project step ->
-          reads(step.input(), working) || inExpressions(step.expressions(), working);
-      case BoundQuery.Group step -> reads(step.input(), working);
-      case BoundQuery.GroupingSets step -> reads(step.input(), working);
-      case BoundQuery.Windows step -> reads(step.input(), working);
-      case BoundQuery.Sort step -> reads(step.input(), working);
-      case BoundQuery.Distinct step -> reads(step.input(), working);
-      case BoundQuery.Barrier step -> reads(step.input(), working);
-      case BoundQuery.DistinctOn step -> reads(step.input(), working);
-      case BoundQuery.Limit step -> reads(step.input(), working);
-      case BoundQuery.SingleRow _,
-          BoundQuery.Rows _,
-          BoundQuery.Scan _,
-          BoundQuery.FunctionScan _,
-          BoundQuery.Changed _ ->
-          false;
-    };
-  }
-
-  private static boolean inExpressions(
-      List<BoundExpression> expressions, BoundQuery.Working working) {
-    return expressions.stream()
-        .anyMatch(expression ->
-            expression instanceof BoundExpression.Subquery subquery
-                ? reads(subquery.query(), working)
-                : inExpressions(BoundTrees.children(expression), working));
   }
 
   private static List<OutputColumn> named(List<OutputColumn> columns, Query.CommonTable table) {

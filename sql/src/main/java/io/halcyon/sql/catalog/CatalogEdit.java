@@ -48,10 +48,11 @@ public final class CatalogEdit {
 
   /// Requires that routers have room for the catalog with these changes.
   ///
+  /// @return how many bytes the definitions of the session's temporary tables take with them
   /// @throws io.halcyon.sql.error.SqlError 54000
-  public void requireRoom() {
+  public long requireRoom() {
     size = size == null ? new CatalogSize() : size;
-    size.require(base, written, removed);
+    return size.require(base, written, removed);
   }
 
   /// Puts an object, new or in place of the one of its id.

@@ -22,18 +22,24 @@ final class CatalogSize {
   /// Requires that it is not too large, or no larger than it was: what is too large can be dropped.
   ///
   /// @param base a committed version, with the session's temporary tables
+  /// @return how many bytes of it are temporary tables
   /// @throws SqlError 54000
-  void require(CatalogSnapshot base, Map<Integer, Descriptor> written, Set<Integer> removed) {
-    long before = base.storedBytes;
+  long require(CatalogSnapshot base, Map<Integer, Descriptor> written, Set<Integer> removed) {
+    long temporary = 0;
     for (Descriptor object : base.all()) {
-      before += SchemaDescriptor.isTemporary(object) ? bytes(object, replaced) : 0;
+      temporary += SchemaDescriptor.isTemporary(object) ? bytes(object, replaced) : 0;
     }
+    long before = base.storedBytes + temporary;
     long now = before;
     for (Descriptor object : written.values()) {
-      now += bytes(object, own) - bytes(base.whole().find(object.id()), replaced);
+      long more = bytes(object, own) - bytes(base.whole().find(object.id()), replaced);
+      now += more;
+      temporary += SchemaDescriptor.isTemporary(object) ? more : 0;
     }
     for (int id : removed) {
-      now -= bytes(base.whole().find(id), replaced);
+      Descriptor gone = base.whole().find(id);
+      now -= bytes(gone, replaced);
+      temporary -= SchemaDescriptor.isTemporary(gone) ? bytes(gone, replaced) : 0;
     }
     if (now > Math.max(BYTES_MAX, before)) {
       throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "the catalog would be too large")
@@ -42,6 +48,7 @@ final class CatalogSize {
                   .formatted(now, BYTES_MAX))
           .withHint("Drop some, or give all routers more heap: the catalog gets a sixteenth.");
     }
+    return temporary;
   }
 
   @SuppressWarnings("ReferenceEquality") // to compare them would cost as much as to weigh them

@@ -29,6 +29,9 @@ final class TemporaryRows {
   private final Savepoints<Integer> savepoints = new Savepoints<>();
   private final ProcessMemory memory;
   private long bytes;
+  // Of these: for the tables' definitions, and for those that outlast the transaction under way.
+  private long definitions;
+  private long keptDefinitions;
 
   /// @param before what the key has held; null if nothing
   private record Change(byte[] key, byte @Nullable [] before) {}
@@ -99,6 +102,25 @@ final class TemporaryRows {
     undo.add(new Change(key, set(key, value)));
   }
 
+  /// Makes room for definitions of so many bytes. None is given back before the transaction ends.
+  void defined(long size) {
+    if (size > definitions) {
+      change(size - definitions);
+      definitions = size;
+    }
+  }
+
+  /// A transaction has committed, and left definitions of so many bytes.
+  void definitionsKept(long size) {
+    keptDefinitions = Math.min(size, definitions);
+    settleDefinitions();
+  }
+
+  private void settleDefinitions() {
+    change(keptDefinitions - definitions);
+    definitions = keptDefinitions;
+  }
+
   private void change(long count) {
     if (count != 0) {
       memory.changeTemporary(count, bytes);
@@ -144,10 +166,12 @@ final class TemporaryRows {
   void revert() {
     undoTo(0);
     savepoints.clear();
+    settleDefinitions();
   }
 
   /// Forgets all rows.
   void clear() {
+    keptDefinitions = 0;
     revert();
     rows.clear();
     change(-bytes);

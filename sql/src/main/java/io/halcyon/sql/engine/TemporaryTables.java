@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.ast.TableStatement.OnCommit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -74,6 +75,13 @@ public final class TemporaryTables {
     return nextNumber--;
   }
 
+  /// Their definitions now take so many bytes as they would be stored.
+  ///
+  /// @throws SqlError 53200 if there is no room for them
+  public void defined(long bytes) {
+    rows.defined(bytes);
+  }
+
   /// Says what becomes of a table when a transaction commits.
   public void atCommit(TableDescriptor table, OnCommit what) {
     if (what == OnCommit.DROP || what == OnCommit.DELETE_ROWS) {
@@ -135,6 +143,7 @@ public final class TemporaryTables {
       known = now;
       under = null;
       over = null;
+      rows.definitionsKept(now.stream().mapToLong(each -> CatalogStore.format(each).length).sum());
     }
     atCommit.keySet().removeIf(id -> transaction.snapshot().find(id) == null);
   }

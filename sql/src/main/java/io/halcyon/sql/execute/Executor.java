@@ -1,7 +1,6 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.access.Tables;
@@ -9,7 +8,6 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundExpression.Subquery.SubqueryKind;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
-import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -17,7 +15,6 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.memory.OperatorMemory;
-import io.halcyon.sql.memory.Spool;
 import io.halcyon.sql.plan.PlanNode;
 import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.session.SessionContext;
@@ -25,7 +22,6 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -40,11 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class Executor implements EvaluationContext.Subqueries {
   private final Tables tables;
   private final MemoryBudget budget;
-  private final IdentityHashMap<BoundQuery.CommonTable.Definition, Spool> commonTables =
-      Maps.fewByIdentity();
-  private final IdentityHashMap<BoundQuery.Working, Spool> working = Maps.fewByIdentity();
-  private final Subplans subplans = new Subplans(this, () -> !working.isEmpty());
-
+  private final WithQueries withQueries = new WithQueries(this);
+  private final Subplans subplans = new Subplans(this, withQueries::changeByRound);
   private @Nullable PlanRecorder recorder;
   // How many stand above what is being opened.
   private int limits;
@@ -219,20 +212,12 @@ public final class Executor implements EvaluationContext.Subqueries {
       case BoundQuery.DistinctOn distinct -> distinctOn(distinct, request, context);
       case BoundQuery.Limit limit -> limit(limit, request, context);
       case BoundQuery.SetOperation set -> SetOperations.open(this, set, request, context);
-      case BoundQuery.CommonTable table -> commonTable(table, request, context);
-      case BoundQuery.Recursion recursion -> {
-        if (recorder != null) {
-          open(recursion.start(), context).close();
-          open(recursion.step(), context).close();
-        }
-        yield filtered(recursion(recursion, context), query, request, context);
-      }
+      case BoundQuery.CommonTable table -> withQueries.open(table, request, context);
+      case BoundQuery.Recursion recursion ->
+          filtered(withQueries.open(recursion, context), query, request, context);
+      case BoundQuery.Working rows -> filtered(withQueries.open(rows), query, request, context);
       case BoundQuery.Changed rows ->
           filtered(Sources.lazily(() -> Sources.of(changes.rows(rows))), query, request, context);
-      case BoundQuery.Working rows -> {
-        Spool last = working.get(rows);
-        yield filtered(last == null ? Sources.of(List.of()) : last.read(), query, request, context);
-      }
     };
   }
 
@@ -416,47 +401,5 @@ public final class Executor implements EvaluationContext.Subqueries {
       throw new SqlError(sqlState, clause + " must not be negative");
     }
     return value;
-  }
-
-  private Opened commonTable(
-      BoundQuery.CommonTable table, Request request, EvaluationContext context) {
-    BoundQuery.CommonTable.Definition definition = table.definition();
-    if (definition.inlined() || definition.query() instanceof BoundQuery.Changed) {
-      return open(definition.query(), request, context);
-    }
-    if (definition.references() == 1 || OuterReferences.in(definition.query())) {
-      return definition.fenced()
-          ? filtered(open(definition.query(), context), table, request, context)
-          : open(definition.query(), request, context);
-    }
-    if (recorder != null && !commonTables.containsKey(definition)) {
-      // Known before it runs.
-      open(definition.query(), context).close();
-    }
-    OperatorMemory memory = memory();
-    BatchSource rows =
-        Sources.lazily(() -> {
-          Spool known = commonTables.get(definition);
-          if (known == null) {
-            known =
-                new Spool(HashJoin.types(definition.query().columns()), memory)
-                    .fill(open(definition.query(), context));
-            commonTables.put(definition, known);
-          }
-          return known.read();
-        });
-    return filtered(rows, table, request, context);
-  }
-
-  private BatchSource recursion(BoundQuery.Recursion recursion, EvaluationContext context) {
-    return new RecursionSource(
-        recursion,
-        () -> open(recursion.start(), context),
-        (last, taker) -> {
-          working.put(recursion.working(), last);
-          taker.accept(open(recursion.step(), context));
-          working.remove(recursion.working());
-        },
-        memory());
   }
 }

@@ -17,8 +17,8 @@ import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the queries within expressions as seldom as may be: those that do not look at the rows
@@ -27,8 +27,11 @@ import org.jspecify.annotations.Nullable;
 final class Subplans {
   private static final int ROW_BYTES = 40;
 
+  /// Is around a subquery that looks at no row around it.
+  private static final @Nullable Object[] NO_ROW = {};
+
   private final Executor executor;
-  private final BooleanSupplier recurring;
+  private final Predicate<BoundQuery> recurring;
   private final IdentityHashMap<BoundQuery, List<@Nullable Object[]>> answers =
       Maps.fewByIdentity();
   private final IdentityHashMap<BoundExpression, Optional<SemiJoin>> joins = Maps.fewByIdentity();
@@ -47,8 +50,8 @@ final class Subplans {
     }
   }
 
-  /// @param recurring whether a recursion is under way, whose rows change from round to round
-  Subplans(Executor executor, BooleanSupplier recurring) {
+  /// @param recurring whether a query's rows change from round to round of a recursion
+  Subplans(Executor executor, Predicate<BoundQuery> recurring) {
     this.executor = executor;
     this.recurring = recurring;
   }
@@ -67,10 +70,15 @@ final class Subplans {
       Subquery subquery, Batch around, EvaluationContext context) {
     BoundQuery query = subquery.query();
     if (!OuterReferences.in(query)) {
-      return row -> once(subquery, context.within(around.row(row)));
+      return _ -> once(subquery, context.within(NO_ROW));
     }
     IntFunction<List<@Nullable Object[]>> rows = together(query, exists(subquery), around, context);
     return rows != null ? rows : rowByRow(subquery, around, context);
+  }
+
+  /// Returns whether what is opened in a context may be opened again for another row around it.
+  static boolean isForEachRow(EvaluationContext context) {
+    return !context.outerRows().isEmpty() && context.outerRows().getFirst() != NO_ROW;
   }
 
   /// Returns whether a subquery has been run, once for all rows.
@@ -140,7 +148,7 @@ final class Subplans {
       return known;
     }
     Answer answer = run(subquery, context);
-    if (recurring.getAsBoolean()) {
+    if (recurring.test(subquery.query())) {
       return answer.released();
     }
     answers.put(subquery.query(), answer.rows());

@@ -48,13 +48,13 @@ public final class PagedSpool implements Pages, AutoCloseable {
     return size;
   }
 
-  /// Adds at least one row, before any is asked for.
+  /// Adds at least one row. Those before it may be in other pages afterwards.
   ///
   /// @throws SqlError 53100 if the disk has no room, 53200 if the rows have none in memory and
   ///   cannot go to disk, 54000 if they are more than an `int` counts
   public void add(Batch rows) {
     if (size > Integer.MAX_VALUE - Batch.ROWS - rows.size()) {
-      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "too many rows in one partition");
+      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "too many rows to be kept together");
     }
     if (file == null && !memory.offer(rows, 0)) {
       if (memory.canSpill(types)) {

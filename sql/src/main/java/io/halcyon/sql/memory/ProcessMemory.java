@@ -122,8 +122,8 @@ public final class ProcessMemory {
             "Try again when fewer run, read fewer rows, or raise router.sql.memory-bytes-max.");
   }
 
-  /// Takes memory for the rows of temporary tables, or gives it back if the count is negative. They
-  /// stay when their statements end, and so may have only half of it.
+  /// Takes memory for temporary tables, or gives it back if the count is negative. They stay when
+  /// their statements end, and so may have only half of it.
   ///
   /// @param has what the session's have already
   /// @throws SqlError 53200 if there is none

@@ -214,7 +214,7 @@ public final class Schema {
     ChangeGuard.settle(
         authority, maker == null ? authority.role() : maker, statement, before, transaction.edit());
     CatalogLevel.require(storage, before, snapshot());
-    transaction.edit().requireRoom();
+    transaction.temporary().defined(transaction.edit().requireRoom());
     transaction.catalogChanged();
     UniqueNames.requireSince(before, snapshot());
     new Soundness(this).requireSince(before);

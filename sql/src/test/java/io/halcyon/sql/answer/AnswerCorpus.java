@@ -65,6 +65,7 @@ final class AnswerCorpus {
           "policies",
           "through",
           "partitions",
+          "shared",
           "search",
           "citext",
           "cursors",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.error.SqlError;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,5 +67,15 @@ class DeferredForeignKeyTest {
   void aTableThatIsDroppedNeedsNoParents() {
     engine.block("insert into child values (1, 0, 7)", "drop table child");
     assertThat(engine.run("select count(*) from parent")).containsExactly("0");
+  }
+
+  @Test
+  void aUniqueConstraintCannotBeDeferredHoweverItIsSaid() {
+    for (String key :
+        List.of(
+            "unique deferrable", "unique initially deferred", "primary key initially deferred")) {
+      assertThatThrownBy(() -> engine.run("create table t (a int %s)".formatted(key)))
+          .hasMessage("a deferrable unique constraint is not supported");
+    }
   }
 }

@@ -125,4 +125,25 @@ class TemporaryTableTest {
     first.clear();
     assertThat(memory.bytes()).isZero();
   }
+
+  @Test
+  void soDoTheirDefinitions() {
+    ProcessMemory memory =
+        new ProcessMemory(1 << 20, 1 << 20, new SpillSpace(SpillSpace.systemDirectory(), 0));
+    EngineRunner first = new EngineRunner(new InMemoryStorage(), memory);
+    EngineRunner second = new EngineRunner(new InMemoryStorage(), memory);
+    String create =
+        "create temporary table large (a text default '%s')".formatted("x".repeat(400_000));
+    first.run(create);
+    first.run("select 1 from large");
+    assertThatThrownBy(() -> second.run(create))
+        .hasMessage("temporary tables take too much memory");
+    second.rollback();
+
+    first.run("drop table large");
+    second.run(create + " on commit drop");
+    assertThatThrownBy(() -> second.block(create, "select 1 / 0")).hasMessage("division by zero");
+    second.rollback();
+    assertThat(memory.bytes()).isLessThan(1_000);
+  }
 }
