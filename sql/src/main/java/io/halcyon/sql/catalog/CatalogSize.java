@@ -32,7 +32,7 @@ final class CatalogSize {
     long before = base.storedBytes + temporary;
     long now = before;
     for (Descriptor object : written.values()) {
-      long more = bytes(object, own) - bytes(base.whole().find(object.id()), replaced);
+      long more = (long) bytes(object, own) - bytes(base.whole().find(object.id()), replaced);
       now += more;
       temporary += SchemaDescriptor.isTemporary(object) ? more : 0;
     }

@@ -5,6 +5,7 @@ import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.plan.PlanRecorder;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ final class Descriptions {
         to.detail("Function Call", scan.calls(), scan);
       }
       case BoundQuery.Group group -> {
-        to.describe(group.keys().isEmpty() ? "Aggregate" : "HashAggregate", rows);
+        String method = GroupStates.streams(group) ? "HashAggregate" : "GroupAggregate";
+        to.describe(group.keys().isEmpty() ? "Aggregate" : method, rows);
         to.detail("Group Key", group.keys(), group.input());
         to.detail("Filter", request.conditions(), group);
       }

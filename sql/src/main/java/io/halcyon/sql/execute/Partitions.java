@@ -196,6 +196,7 @@ final class Partitions implements BatchSource {
   public void close() {
     ended = true;
     starts = new int[0];
+    rows = Batch.SINGLE_ROW;
     input.close();
     forget();
     memory.close();

@@ -77,6 +77,7 @@ final class Subplans {
   }
 
   /// Returns whether what is opened in a context may be opened again for another row around it.
+  @SuppressWarnings("ReferenceEquality") // a real row may have no columns, too
   static boolean isForEachRow(EvaluationContext context) {
     return !context.outerRows().isEmpty() && context.outerRows().getFirst() != NO_ROW;
   }

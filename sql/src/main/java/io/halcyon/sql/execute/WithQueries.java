@@ -41,8 +41,7 @@ final class WithQueries {
     if (query instanceof BoundQuery.Changed) {
       return executor.open(query, request, context);
     }
-    boolean correlated = OuterReferences.in(query);
-    if (!isKept(definition, correlated, context)) {
+    if (!isKept(definition, context)) {
       return definition.fenced()
           ? Executor.filtered(executor.open(query, context), table, request, context)
           : executor.open(query, request, context);
@@ -52,17 +51,18 @@ final class WithQueries {
       executor.open(query, context).close();
     }
     OperatorMemory memory = executor.memory();
-    List<@Nullable Object[]> around = correlated ? context.outerRows() : List.of();
+    List<@Nullable Object[]> around = OuterReferences.in(query) ? context.outerRows() : List.of();
     BatchSource rows = Sources.lazily(() -> rows(definition, around, memory, context).read());
     return Executor.filtered(rows, table, request, context);
   }
 
-  private boolean isKept(Definition definition, boolean correlated, EvaluationContext context) {
+  private boolean isKept(Definition definition, EvaluationContext context) {
+    BoundQuery query = definition.query();
     if (definition.references() > 1) {
-      return (!correlated && !definition.inlined()) || Repeatable.hasEffects(definition.query());
+      return (!definition.inlined() && !OuterReferences.in(query)) || Repeatable.hasEffects(query);
     }
     boolean again = !rounds.isEmpty() || Subplans.isForEachRow(context);
-    return again && !correlated && Repeatable.hasEffects(definition.query());
+    return again && Repeatable.hasEffects(query) && !OuterReferences.in(query);
   }
 
   private SharedRows rows(

@@ -21,7 +21,11 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   /// operators hold, so that these do not make it write a file for each few rows.
   private static final int FLOOR_PART = 16;
 
-  /// And this much even if the process has no more. Small, as many statements may do so at once.
+  /// Such operators leave this part to what cannot go to disk, and comes after them.
+  private static final int SPARED_PART = 4;
+
+  /// An operator has this much even if the process has no more. Small, as many statements may do so
+  /// at once.
   private static final long LEAST_BYTES = 256 << 10;
 
   private static final SpillSpace NO_DISK = new SpillSpace(SpillSpace.systemDirectory(), 0);
@@ -145,7 +149,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
       return true;
     }
     long floor = process.statementBytesMax() / FLOOR_PART;
-    if (has + bytes > floor && held.get() + bytes > process.statementBytesMax()) {
+    if (has + bytes > floor && held.get() + bytes > bytesMax() - bytesMax() / SPARED_PART) {
       return false;
     }
     if (!process.offer(this, bytes)) {

@@ -224,6 +224,13 @@ class SpillTest {
   }
 
   @Test
+  void whatCanGoToDiskLeavesRoomForWhatCannot() {
+    String query =
+        "select cardinality(array(select id from many where id < 150 intersect select id from many))";
+    assertThat(spilling(query)).containsExactly("150");
+  }
+
+  @Test
   void whatCannotGoToDiskFails() {
     assertThatThrownBy(() -> tight.run("select cardinality(array_agg(t) over ()) from many"))
         .isInstanceOfSatisfying(
