@@ -121,11 +121,12 @@ public final class CycleSearch {
     List<Integer> level = new ArrayList<>();
     int first = state(0, graph.relation(start), shape);
     visit(end * STATES + first, -1, start, level);
-    for (int length = 1; length < lengthMax && !level.isEmpty(); length++) {
+    for (int length = 1; length <= lengthMax && !level.isEmpty(); length++) {
       List<Integer> next = new ArrayList<>();
       // Moments first: an edge that leaves one completes a step, another begins the next.
       int moment = closing(true, level, next, home, shape);
-      int pair = moment >= 0 ? moment : closing(false, level, next, home, shape);
+      int pair =
+          moment >= 0 || length == lengthMax ? moment : closing(false, level, next, home, shape);
       if (pair >= 0) {
         return simple(hops(pair, closedBy));
       }

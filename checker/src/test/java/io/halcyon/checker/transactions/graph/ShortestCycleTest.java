@@ -1,5 +1,7 @@
 package io.halcyon.checker.transactions.graph;
 
+import org.junit.jupiter.api.Test;
+import io.halcyon.core.runtime.Randomness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.testing.SeededTest;
@@ -57,6 +59,11 @@ class ShortestCycleTest {
 
     check(graph, NONE);
     check(graph, REAL_TIME);
+  }
+
+  @Test
+  void alsoIfRealTimeClosesItOneStepSoonerThanAnother() {
+    whatIsFoundIsShortest(Randomness.seeded(-8650242813170744602L));
   }
 
   /// Collects the simple cycles whose least transaction is the start.
