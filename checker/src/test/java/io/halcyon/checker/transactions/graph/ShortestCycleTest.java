@@ -1,9 +1,8 @@
 package io.halcyon.checker.transactions.graph;
 
-import org.junit.jupiter.api.Test;
-import io.halcyon.core.runtime.Randomness;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /// The search against all simple cycles of small graphs.
 class ShortestCycleTest {
