@@ -11,13 +11,7 @@ public final class Repeatable {
   private Repeatable() {}
 
   public static boolean is(BoundQuery query) {
-    return switch (query) {
-      case BoundQuery.Scan scan -> scan.lock() == null;
-      case BoundQuery.Changed _, BoundQuery.Working _ -> false;
-      default ->
-          QueryParts.expressions(query).stream().allMatch(Repeatable::is)
-              && QueryParts.inputs(query).stream().allMatch(input -> is(input.query()));
-    };
+    return !depends(query, true);
   }
 
   /// Returns whether it also gives the same by whatever plan it is run: nothing in it depends on
@@ -45,29 +39,33 @@ public final class Repeatable {
   }
 
   public static boolean is(BoundExpression expression) {
-    return switch (expression) {
-      case BoundExpression.Subquery subquery -> is(subquery.query());
-      case BoundExpression.Call call
-          when call.function().volatility() == Function.Volatility.VOLATILE ->
-          false;
-      default -> BoundTrees.allChildren(expression, Repeatable::is);
-    };
+    return !depends(expression, true);
   }
 
   /// Returns whether a query locks rows or calls a volatile function.
   public static boolean hasEffects(BoundQuery query) {
-    return (query instanceof BoundQuery.Scan scan && scan.lock() != null)
-        || QueryParts.expressions(query).stream().anyMatch(Repeatable::hasEffects)
-        || QueryParts.inputs(query).stream().anyMatch(input -> hasEffects(input.query()));
+    return depends(query, false);
   }
 
-  private static boolean hasEffects(BoundExpression expression) {
+  /// Returns whether it has effects or, if that is asked too, reads rows that come and go.
+  private static boolean depends(BoundQuery query, boolean onPassingRows) {
+    return switch (query) {
+      case BoundQuery.Scan scan -> scan.lock() != null;
+      case BoundQuery.Changed _, BoundQuery.Working _ -> onPassingRows;
+      default ->
+          QueryParts.expressions(query).stream().anyMatch(each -> depends(each, onPassingRows))
+              || QueryParts.inputs(query).stream()
+                  .anyMatch(input -> depends(input.query(), onPassingRows));
+    };
+  }
+
+  private static boolean depends(BoundExpression expression, boolean onPassingRows) {
     return switch (expression) {
-      case BoundExpression.Subquery subquery -> hasEffects(subquery.query());
+      case BoundExpression.Subquery subquery -> depends(subquery.query(), onPassingRows);
       case BoundExpression.Call call
           when call.function().volatility() == Function.Volatility.VOLATILE ->
           true;
-      default -> BoundTrees.anyChild(expression, Repeatable::hasEffects);
+      default -> BoundTrees.anyChild(expression, each -> depends(each, onPassingRows));
     };
   }
 }

@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// Rows to which the values of expressions are added as columns, before they are sorted and after.
 /// Used while a query is opened.
 final class AddedColumns {
-  /// In the place of a column: all rows.
-  static final int ALL = -1;
-
   private final EvaluationContext context;
   private final int width;
   private final List<OutputColumn> columns;
@@ -62,7 +59,7 @@ final class AddedColumns {
 
   /// Returns the column that has an expression's values: its own, a key's, or a new one.
   ///
-  /// @param filter the column that says for which rows it is evaluated, or {@link #ALL}
+  /// @param filter the column that says for which rows it is evaluated, or {@link Batch#NO_COLUMN}
   int place(BoundExpression value, int filter) {
     if (isColumn(value)) {
       return ((BoundExpression.Column) value).index();
@@ -77,7 +74,7 @@ final class AddedColumns {
             rows,
             batch -> {
               BooleanVector passes =
-                  filter == ALL ? null : (BooleanVector) batch.columns().get(filter);
+                  filter == Batch.NO_COLUMN ? null : (BooleanVector) batch.columns().get(filter);
               Batch input = new Batch(batch.size(), batch.columns().subList(0, width));
               Vector values = compiled.evaluate(input, passes, context);
               return Batches.beside(batch, new Batch(batch.size(), List.of(values)));
@@ -86,9 +83,9 @@ final class AddedColumns {
     return columns.size() - 1;
   }
 
-  /// The same for a condition; {@link #ALL} if there is none.
+  /// The same for a condition; {@link Batch#NO_COLUMN} if there is none.
   int filter(@Nullable BoundExpression condition) {
-    return condition == null ? ALL : place(condition, ALL);
+    return condition == null ? Batch.NO_COLUMN : place(condition, Batch.NO_COLUMN);
   }
 
   /// Returns an expression as a key that is a column.
@@ -109,7 +106,7 @@ final class AddedColumns {
 
   /// Returns what rows are grouped by as keys that are columns.
   List<SortKey> grouping(List<BoundExpression> values) {
-    return Lists.map(values, value -> place(new SortKey(value, false, false), ALL));
+    return Lists.map(values, value -> place(new SortKey(value, false, false), Batch.NO_COLUMN));
   }
 
   /// Sorts the rows by their groups and within these; they come {@link Batch#ROWS} at a time.

@@ -9,7 +9,6 @@ import io.halcyon.sql.value.Order;
 import io.halcyon.sql.value.Vector;
 import java.util.Comparator;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Joins two inputs that come in the order of a key, without keeping either: both are cut at the
@@ -128,8 +127,8 @@ final class MergeJoin implements BatchSource {
         ahead = null;
         return rows;
       }
-      ahead = rows.select(IntStream.range(within, rows.size()).toArray(), rows.size() - within);
-      return rows.select(IntStream.range(0, within).toArray(), within);
+      ahead = rows.between(within, rows.size());
+      return rows.between(0, within);
     }
 
     /// Returns how many of some keys are at or below the bound.

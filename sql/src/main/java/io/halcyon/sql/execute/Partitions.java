@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the values of window functions to rows that come in the window's order. Partitions that end
@@ -125,20 +124,20 @@ final class Partitions implements BatchSource {
     starts = Arrays.copyOf(found, count);
     int end = count == 0 ? rows.size() : starts[0];
     if (end > 0) {
-      open.add(between(0, end));
+      open.add(rows.between(0, end));
     }
   }
 
   /// Returns the partitions that begin and end in the batch, and begins to collect its last one.
   private Batch wholePartitions() {
     Page page = new Page(0, rows);
-    Batch whole = between(starts[0], starts[starts.length - 1]);
+    Batch whole = rows.between(starts[0], starts[starts.length - 1]);
     List<VectorBuilder> results = results(whole);
     for (int i = 0; i + 1 < starts.length; i++) {
       int size = starts[i + 1] - starts[i];
       compute(begin(_ -> page, starts[i], size), 0, size, results);
     }
-    open.add(between(starts[starts.length - 1], rows.size()));
+    open.add(rows.between(starts[starts.length - 1], rows.size()));
     starts = new int[0];
     return with(whole, results);
   }
@@ -178,12 +177,6 @@ final class Partitions implements BatchSource {
     List<Vector> all = new ArrayList<>(of.columns().subList(0, layout.kept()));
     results.forEach(result -> all.add(result.build()));
     return new Batch(of.size(), all);
-  }
-
-  private Batch between(int from, int to) {
-    return to - from == rows.size()
-        ? rows
-        : rows.select(IntStream.range(from, to).toArray(), to - from);
   }
 
   private void forget() {

@@ -7,7 +7,6 @@ import io.halcyon.sql.memory.Pages.Page;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of one source for any number of readers: taken from it when the first of them needs
@@ -56,11 +55,8 @@ final class SharedRows implements AutoCloseable {
         }
         Page page = kept.at(at);
         int from = at - page.first();
-        int size = page.rows().size();
         at = page.end();
-        return from == 0
-            ? page.rows()
-            : page.rows().select(IntStream.range(from, size).toArray(), size - from);
+        return page.rows().between(from, page.rows().size());
       }
 
       @Override

@@ -14,8 +14,6 @@ import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.PagedSpool;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.BooleanVector;
-import io.halcyon.sql.value.ValueLimit;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +32,10 @@ final class SortedAggregate implements AutoCloseable {
   // The rows of an aggregate with WITHIN GROUP, which has no state.
   private final @Nullable PagedSpool set;
   private @Nullable Accumulator state;
-  // The most that a state has kept, and how much of that there was no room for.
+  // The most that a state has kept.
   private long keptBytes;
-  private long overdrawn;
 
-  /// @param filter the column that says which rows count, or {@link AddedColumns#ALL}
+  /// @param filter the column that says which rows count, or {@link Batch#NO_COLUMN}
   /// @param rows get a column for each argument
   SortedAggregate(
       BoundExpression.Aggregate aggregate,
@@ -76,14 +73,11 @@ final class SortedAggregate implements AutoCloseable {
 
   /// Takes in the next rows of the group under way.
   void add(Batch rows, int from, int to) {
-    BooleanVector passes =
-        filter == AddedColumns.ALL ? null : (BooleanVector) rows.columns().get(filter);
     Vector first = skipsNulls ? rows.columns().get(RowOrder.column(arguments.getFirst())) : null;
-    int[] chosen = new int[to - from];
+    int[] chosen = rows.passing(filter, from, to);
     int count = 0;
-    for (int row = from; row < to; row++) {
-      if ((passes == null || (!passes.isNull(row) && passes.values()[row]))
-          && (first == null || !first.isNull(row))
+    for (int row : chosen) {
+      if ((first == null || !first.isNull(row))
           && (distinct == null || distinct.differs(rows, row))) {
         chosen[count++] = row;
       }
@@ -103,17 +97,12 @@ final class SortedAggregate implements AutoCloseable {
     }
   }
 
-  /// As much as one value may take is allowed in any case: the sort may have all the room, and for
-  /// these very values.
   private void keep(long bytes) {
     long more = bytes - keptBytes;
     if (more > 0) {
       keptBytes = bytes;
       if (!memory.offer(more)) {
-        overdrawn += more;
-        if (overdrawn > ValueLimit.BYTES_MAX) {
-          memory.keep(more);
-        }
+        memory.overdraw(more);
       }
     }
   }

@@ -180,10 +180,10 @@ final class Sources {
         if (rows == null || (at == 0 && rows.size() <= most)) {
           return rows;
         }
-        int[] slice = IntStream.range(at, Math.min(rows.size(), at + most)).toArray();
-        at = (at + slice.length) % rows.size();
+        Batch slice = rows.between(at, Math.min(rows.size(), at + most));
+        at = (at + slice.size()) % rows.size();
         large = at == 0 ? null : rows;
-        return rows.select(slice, slice.length);
+        return slice;
       }
 
       @Override

@@ -15,7 +15,6 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.ObjectVector;
-import io.halcyon.sql.value.ValueLimit;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,6 @@ final class StreamedGroups implements BatchSource, GroupStates.Room {
   private BatchSource made = BatchSource.ofAll(List::of);
   private boolean begun;
   private boolean full;
-  private long overdrawn;
   private @Nullable BatchSource parted;
   // Where rows of the batch under way go that have no room; null if all have.
   private int @Nullable [] refused;
@@ -146,8 +144,9 @@ final class StreamedGroups implements BatchSource, GroupStates.Room {
     // No more groups, then. Those that there are cannot go to disk, and mostly do not grow for
     // long.
     full |= canSpill && !states.keys().isEmpty();
-    overdrawn += bytes;
-    if (!full || overdrawn > ValueLimit.BYTES_MAX) {
+    if (full) {
+      memory.overdraw(bytes);
+    } else {
       memory.keep(bytes);
     }
   }

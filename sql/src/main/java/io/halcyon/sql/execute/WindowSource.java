@@ -10,6 +10,7 @@ import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.RowOrder;
 import io.halcyon.sql.memory.OperatorMemory;
+import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.window.WindowColumns;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -76,9 +77,9 @@ final class WindowSource {
     int width = windows.input().columns().size();
     AddedColumns added = new AddedColumns(rows, columns, width, context);
     List<SortKey> partition = added.grouping(sorting.partition());
-    List<SortKey> order = Lists.map(sorting.order(), key -> added.place(key, AddedColumns.ALL));
+    List<SortKey> order = Lists.map(sorting.order(), key -> added.place(key, Batch.NO_COLUMN));
     added.sort(partition, order, memory.another());
-    int key = order.isEmpty() ? WindowColumns.NONE : RowOrder.column(order.getFirst());
+    int key = order.isEmpty() ? Batch.NO_COLUMN : RowOrder.column(order.getFirst());
     List<Partitions.Call> placed =
         Lists.map(calls, i -> placed(windows.calls().get(i), key, added));
     rows =
@@ -95,10 +96,7 @@ final class WindowSource {
       BoundExpression.WindowCall call, int key, AddedColumns added) {
     int filter = added.filter(call.filter());
     List<Integer> arguments = Lists.map(call.arguments(), each -> added.place(each, filter));
-    return new Partitions.Call(
-        call,
-        new WindowColumns(
-            arguments, filter == AddedColumns.ALL ? WindowColumns.NONE : filter, key));
+    return new Partitions.Call(call, new WindowColumns(arguments, filter, key));
   }
 
   /// Returns whether a condition is true for all rows of a partition or for none, in all windows.

@@ -40,6 +40,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   // The rows that expressions were evaluated for last, and the bytes of what these made.
   private @Nullable Batch evaluated;
   private long passing;
+  private long overdrawn;
   private long heldByAStep;
   private boolean countsPages;
 
@@ -162,6 +163,20 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
     return true;
   }
 
+  /// See {@link ProcessMemory#overdraw}.
+  boolean overdraw(long bytes) {
+    boolean room = !closed && process.overdraw(bytes);
+    overdrawn += room ? bytes : 0;
+    return room;
+  }
+
+  void repay(long bytes) {
+    if (!closed && bytes > 0) {
+      overdrawn -= bytes;
+      process.repay(bytes);
+    }
+  }
+
   /// Gives back what was reserved.
   public void release(long bytes) {
     if (!closed) {
@@ -211,6 +226,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   @Override
   public void close() {
     if (!closed) {
+      repay(overdrawn);
       closed = true;
       passed();
       process.giveBack(held.getAndSet(0));

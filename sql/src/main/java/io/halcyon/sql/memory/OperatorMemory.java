@@ -20,6 +20,7 @@ public final class OperatorMemory implements AutoCloseable {
   private long held;
   // Of what is held: what is not used yet.
   private long ahead;
+  private long overdrawn;
 
   OperatorMemory(MemoryBudget budget, LongConsumer spilled, int level) {
     this.budget = budget;
@@ -100,10 +101,25 @@ public final class OperatorMemory implements AutoCloseable {
     }
   }
 
+  /// Reserves room for a state that grows and cannot go to disk, after {@link #offer} has refused.
+  /// What can go to disk may have all the room, and for these very values; so the states of a
+  /// process may together take as much more as one value may.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError 53200 if there is none
+  public void overdraw(long bytes) {
+    if (budget.overdraw(bytes)) {
+      overdrawn += bytes;
+    } else {
+      keep(bytes);
+    }
+  }
+
   /// Gives back the memory, not the files.
   public void release() {
     budget.release(held);
+    budget.repay(overdrawn);
     held = 0;
+    overdrawn = 0;
     ahead = 0;
   }
 

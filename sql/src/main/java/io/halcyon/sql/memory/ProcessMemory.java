@@ -28,6 +28,7 @@ public final class ProcessMemory {
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong temporary = new AtomicLong();
   private final AtomicLong passing = new AtomicLong();
+  private final AtomicLong overdrawn = new AtomicLong();
   private final Set<MemoryBudget> holders = ConcurrentHashMap.newKeySet();
 
   /// @param bytesMax what all statements may keep together
@@ -156,6 +157,20 @@ public final class ProcessMemory {
 
   void passed(long count) {
     passing.addAndGet(-count);
+  }
+
+  /// Takes memory beyond the budget if there is some: for all together as much as one value may
+  /// take.
+  boolean overdraw(long count) {
+    if (overdrawn.addAndGet(count) > ValueLimit.BYTES_MAX) {
+      repay(count);
+      return false;
+    }
+    return true;
+  }
+
+  void repay(long count) {
+    overdrawn.addAndGet(-count);
   }
 
   void giveBack(long count) {

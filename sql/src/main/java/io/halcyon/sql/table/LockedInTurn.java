@@ -3,7 +3,6 @@ package io.halcyon.sql.table;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.value.Batch;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// `FOR UPDATE` and `FOR SHARE` of rows that are searched for: locks no more of them than are
@@ -40,7 +39,7 @@ final class LockedInTurn implements BatchSource {
         return null;
       }
       int count = (int) Math.min(rows.size() - from, wanted > 0 ? wanted : Long.MAX_VALUE);
-      Batch taken = locker.taken(rows.select(IntStream.range(from, from + count).toArray(), count));
+      Batch taken = locker.taken(rows.between(from, from + count));
       from += count;
       wanted -= taken.size();
       if (taken.size() > 0) {

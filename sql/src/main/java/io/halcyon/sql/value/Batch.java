@@ -1,13 +1,18 @@
 package io.halcyon.sql.value;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Rows, column by column. All columns have `size` rows; there may be rows without any column.
 public record Batch(int size, List<Vector> columns) {
   /// How many rows a batch usually holds: few enough for a column to stay in the first-level cache.
   public static final int ROWS = 1024;
+
+  /// In the place of a column's number.
+  public static final int NO_COLUMN = -1;
 
   /// One row without columns: what a query without `FROM` is evaluated over.
   public static final Batch SINGLE_ROW = new Batch(1, List.of());
@@ -24,6 +29,26 @@ public record Batch(int size, List<Vector> columns) {
       selected.add(absent == null ? column.select(rows, count) : absent.first(count));
     }
     return new Batch(count, selected);
+  }
+
+  /// Returns the rows from one up to, and without, another.
+  public Batch between(int from, int to) {
+    return to - from == size ? this : select(IntStream.range(from, to).toArray(), to - from);
+  }
+
+  /// Returns which rows from one up to another have true in a column of booleans.
+  ///
+  /// @param filter the column, or {@link #NO_COLUMN} for all these rows
+  public int[] passing(int filter, int from, int to) {
+    BooleanVector passes = filter == NO_COLUMN ? null : (BooleanVector) columns.get(filter);
+    int[] rows = new int[to - from];
+    int count = 0;
+    for (int row = from; row < to; row++) {
+      if (passes == null || (!passes.isNull(row) && passes.values()[row])) {
+        rows[count++] = row;
+      }
+    }
+    return count == rows.length ? rows : Arrays.copyOf(rows, count);
   }
 
   /// Returns one row's values.

@@ -11,7 +11,6 @@ import io.halcyon.sql.memory.FreshValues;
 import io.halcyon.sql.memory.OperatorMemory;
 import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.BooleanVector;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
@@ -180,17 +179,8 @@ final class FramedAggregate implements WindowFunctions {
   }
 
   private void take(Accumulator accumulator, Batch page, int from, int to) {
-    BooleanVector passes =
-        columns.filter() == WindowColumns.NONE
-            ? null
-            : (BooleanVector) page.columns().get(columns.filter());
-    int[] rows = new int[to - from];
-    int count = 0;
-    for (int row = from; row < to; row++) {
-      if (passes == null || (!passes.isNull(row) && passes.values()[row])) {
-        rows[count++] = row;
-      }
-    }
+    int[] rows = page.passing(columns.filter(), from, to);
+    int count = rows.length;
     if (count > 0) {
       Vector[] taken = new Vector[columns.arguments().size()];
       for (int i = 0; i < taken.length; i++) {

@@ -34,18 +34,32 @@ final class Frames {
   private final EvaluationContext context;
   private final long startOffset;
   private final long endOffset;
-  private final @Nullable Object startValue;
-  private final @Nullable Object endValue;
+  private final @Nullable InRange startTest;
+  private final @Nullable InRange endTest;
 
   /// @param key the column of the order's first key
   Frames(BoundWindow window, int key, EvaluationContext context) {
     this.window = window;
     this.key = key;
     this.context = context;
-    this.startValue = offset(window.frame().start(), "starting");
-    this.endValue = offset(window.frame().end(), "ending");
+    Object startValue = offset(window.frame().start(), "starting");
+    Object endValue = offset(window.frame().end(), "ending");
     this.startOffset = rows(window.frame().start(), startValue, "starting");
     this.endOffset = rows(window.frame().end(), endValue, "ending");
+    this.startTest = test(window.frame().start(), startValue, true);
+    this.endTest = test(window.frame().end(), endValue, false);
+  }
+
+  /// Returns how an edge is found by value; null if it is not.
+  private @Nullable InRange test(BoundWindow.End end, @Nullable Object offset, boolean first) {
+    Function inRange = end.inRange();
+    if (inRange == null || offset == null) {
+      return null;
+    }
+    SortKey order = window.order().getFirst();
+    boolean back = end.kind() == BoundKind.OFFSET_PRECEDING;
+    return new InRange(
+        inRange, order, offset, back != order.descending(), first == order.descending());
   }
 
   private @Nullable Object offset(BoundWindow.End end, String which) {
@@ -155,7 +169,7 @@ final class Frames {
         case OFFSET_PRECEDING, OFFSET_FOLLOWING -> {
           boolean back = edge.kind() == BoundKind.OFFSET_PRECEDING;
           if (window.frame().unit() == FrameUnit.RANGE) {
-            search(from, back, edges);
+            search(from, edges);
           } else {
             long far = Math.min(first ? startOffset : endOffset, partition.size());
             count(from, back ? -far : far, edges);
@@ -178,18 +192,11 @@ final class Frames {
     }
 
     /// Finds edges by value: all rows search at a time, each by halving what is left.
-    private void search(int from, boolean back, int[] low) {
+    private void search(int from, int[] low) {
       int[] high = new int[low.length];
       bound(from, low, high);
-      SortKey order = window.order().getFirst();
-      Carrier carrier = order.expression().type().carrier();
-      InRange test =
-          new InRange(
-              Objects.requireNonNull(edge.inRange()),
-              order,
-              Objects.requireNonNull(first ? startValue : endValue),
-              back != order.descending(),
-              first == order.descending());
+      Carrier carrier = window.order().getFirst().expression().type().carrier();
+      InRange test = Objects.requireNonNull(first ? startTest : endTest);
       Vector own =
           partition.values(
               key, carrier, IntStream.range(from, from + low.length).toArray(), low.length);

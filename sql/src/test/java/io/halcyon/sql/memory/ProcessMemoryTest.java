@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.value.ValueLimit;
 import java.nio.file.Path;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -89,5 +90,17 @@ class ProcessMemoryTest {
     MemoryBudget only = process.statement(() -> false);
     only.reserve(900);
     failsWith("53200", () -> only.reserve(1));
+  }
+
+  @Test
+  void allStatementsShareWhatMayBeOverdrawnUntilTheyEnd() {
+    MemoryBudget first = process.statement(() -> false);
+    first.operator(_ -> {}).overdraw(ValueLimit.BYTES_MAX);
+    OperatorMemory other = process.statement(() -> false).operator(_ -> {});
+    failsWith("53200", () -> other.overdraw(2000));
+    first.close();
+    other.overdraw(ValueLimit.BYTES_MAX);
+    other.release();
+    assertThatCode(() -> other.overdraw(ValueLimit.BYTES_MAX)).doesNotThrowAnyException();
   }
 }
