@@ -53,6 +53,22 @@ class RecordedFormatIT {
           "CREATE ROLE auditor BYPASSRLS",
           "CREATE TABLE wide AS SELECT repeat('w', 1100000) AS v");
 
+  private static final String MARKS =
+      """
+      CREATE TABLE marks (a int);
+      CREATE FUNCTION seat() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        IF tg_op = 'DELETE' THEN INSERT INTO seats TABLE was; ELSE INSERT INTO seats VALUES (length(tg_op)); END IF;
+        RETURN NULL;
+      END $$;
+      """;
+
+  private static final List<String> OF_LEVEL_SEVEN =
+      List.of(
+          "CREATE TABLE seats (n int UNIQUE INITIALLY DEFERRED)",
+          "CREATE CONSTRAINT TRIGGER late AFTER INSERT ON marks INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION seat()",
+          "CREATE TRIGGER gone AFTER DELETE ON marks REFERENCING OLD TABLE AS was EXECUTE FUNCTION seat()",
+          "CREATE TRIGGER emptied AFTER TRUNCATE ON marks EXECUTE FUNCTION seat()");
+
   @TempDir Path directory;
 
   private EmbeddedCluster cluster() throws IOException {
@@ -60,7 +76,8 @@ class RecordedFormatIT {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, Levels.DATABASES, Levels.INVERTED_INDEXES, Levels.VALUES_APART})
+  @ValueSource(
+      ints = {1, Levels.DATABASES, Levels.INVERTED_INDEXES, Levels.VALUES_APART, Levels.DEFERRALS})
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
     try (EmbeddedCluster cluster = cluster()) {
@@ -105,10 +122,18 @@ class RecordedFormatIT {
       }
       if (level < Levels.VALUES_APART) {
         refusedUntilFinalized(sql, OF_LEVEL_SIX.toArray(String[]::new));
+      }
+      if (level < Levels.DEFERRALS) {
+        refusedUntilFinalized(
+            sql, OF_LEVEL_SEVEN.stream().map(each -> MARKS + each).toArray(String[]::new));
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        writeLevelSeven(sql);
+      }
+      if (level < Levels.VALUES_APART) {
         writeLevelSix(sql);
       }
+      readLevelSeven(sql);
       if (level < Levels.INVERTED_INDEXES) {
         INVERTED.forEach(sql::update);
       }
@@ -127,6 +152,20 @@ class RecordedFormatIT {
           .extracting(row -> row.getString(0))
           .containsExactly("3sx!");
     }
+  }
+
+  private static void writeLevelSeven(SqlClient sql) {
+    sql.update(MARKS + String.join(";", OF_LEVEL_SEVEN));
+  }
+
+  private static void readLevelSeven(SqlClient sql) {
+    sql.update(
+        "INSERT INTO seats VALUES (6), (6); INSERT INTO marks VALUES (1); DELETE FROM seats");
+    sql.update("DELETE FROM marks");
+    sql.update("TRUNCATE marks");
+    assertThat(sql.query("SELECT n FROM seats ORDER BY n"))
+        .extracting(row -> row.getLong(0))
+        .containsExactly(1L, 6L, 8L);
   }
 
   private static void writeLevelSix(SqlClient sql) {
@@ -243,6 +282,7 @@ class RecordedFormatIT {
     writeDatabase(sql);
     INVERTED.forEach(sql::update);
     writeLevelSix(sql);
+    writeLevelSeven(sql);
   }
 
   private void pack(Path archive) throws IOException {

@@ -51,8 +51,8 @@ public final class TransactionStorage implements Storage {
   }
 
   @Override
-  public boolean hasInvertedIndexes() {
-    return bulk.level() >= Levels.INVERTED_INDEXES;
+  public int level() {
+    return bulk.level();
   }
 
   @Override

@@ -42,8 +42,12 @@ public record Levels(int oldest, int newest) {
   /// full-text search and `citext`.
   public static final int VALUES_APART = 6;
 
+  /// From this level on the catalog may have unique constraints and triggers that wait for the
+  /// commit, triggers of `TRUNCATE`, and transition tables.
+  public static final int DEFERRALS = 7;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, VALUES_APART);
+  public static final Levels BUILD = new Levels(1, DEFERRALS);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {

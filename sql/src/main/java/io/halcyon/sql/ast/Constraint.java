@@ -15,6 +15,16 @@ public record Constraint(Position at, @Nullable String name, Body body, Attribut
       boolean notValid,
       boolean noInherit) {
     public static final Attributes NONE = new Attributes(null, null, false, false);
+
+    /// Returns whether it is `DEFERRABLE`, which `INITIALLY DEFERRED` implies.
+    public boolean mayWait() {
+      return waits() || Boolean.TRUE.equals(deferrable);
+    }
+
+    /// Returns whether it is `INITIALLY DEFERRED`.
+    public boolean waits() {
+      return Boolean.TRUE.equals(initiallyDeferred);
+    }
   }
 
   /// What the constraint says. Those of a column have an empty list of columns.

@@ -71,6 +71,13 @@ final class BindContext {
     return targets == null || view != 0 ? null : session.services().variable(name, required, at);
   }
 
+  /// Returns the transition table that a name means, as far as variables are known; else null.
+  BoundQuery.@Nullable Given transitionTable(List<String> name) {
+    return targets == null || view != 0 || name.size() > 1
+        ? null
+        : session.services().transitionTable(name.getFirst());
+  }
+
   /// Returns what `$number` stands for: in the body of a function its argument.
   BoundExpression parameter(int number, Position at) {
     BoundExpression argument = variable(List.of("$" + number), true, at);

@@ -3,6 +3,7 @@ package io.halcyon.sql.bind;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -194,6 +195,9 @@ public sealed interface BoundQuery {
       return columns;
     }
   }
+
+  /// Rows that are at hand when a statement is bound: a trigger's transition table.
+  record Given(String name, List<OutputColumn> columns, List<Batch> rows) implements BoundQuery {}
 
   /// The rows for which a condition is true.
   record Filter(BoundQuery input, BoundExpression condition) implements BoundQuery {

@@ -90,6 +90,11 @@ public final class ChangeBinder {
   }
 
   private Destination destination(QualifiedName name, @Nullable Command command) {
+    if (context.transitionTable(name.parts()) != null) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "relation \"%s\" cannot be the target of a modifying statement".formatted(name.last()));
+    }
     RelationDescriptor found = context.catalog.changed(0, name.parts());
     if (found == null) {
       throw new SqlError(

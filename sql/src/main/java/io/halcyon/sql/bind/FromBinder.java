@@ -209,8 +209,10 @@ final class FromBinder {
     String known = alias == null ? name.getLast() : alias;
     if (name.size() == 1) {
       BoundQuery common = queries.commonTable(name.getFirst(), relation.at(), scope);
+      common = common == null ? context.transitionTable(name) : common;
       if (common != null) {
-        locking.refuse(known, "a WITH query");
+        locking.refuse(
+            known, common instanceof BoundQuery.Given ? "a named tuplestore" : "a WITH query");
         context.expansion.make(1 + common.columns().size(), relation.at());
         if (common instanceof BoundQuery.CommonTable table) {
           context.expansion.read(table.definition());

@@ -89,7 +89,11 @@ final class InnerRewriting {
       return query;
     }
     return switch (query) {
-      case BoundQuery.SingleRow _, BoundQuery.Scan _, BoundQuery.Changed _, BoundQuery.Working _ ->
+      case BoundQuery.SingleRow _,
+          BoundQuery.Scan _,
+          BoundQuery.Changed _,
+          BoundQuery.Given _,
+          BoundQuery.Working _ ->
           query;
       case BoundQuery.Rows(var columns, var rows) ->
           new BoundQuery.Rows(columns, rows.stream().map(row -> all(row, levels)).toList());

@@ -35,6 +35,7 @@ final class QueryParts {
           BoundQuery.Scan _,
           BoundQuery.FunctionScan _,
           BoundQuery.Changed _,
+          BoundQuery.Given _,
           BoundQuery.Working _ ->
           List.of();
     };
@@ -83,6 +84,7 @@ final class QueryParts {
           BoundQuery.CommonTable _,
           BoundQuery.Recursion _,
           BoundQuery.Changed _,
+          BoundQuery.Given _,
           BoundQuery.Working _,
           BoundQuery.Barrier _,
           BoundQuery.Distinct _,

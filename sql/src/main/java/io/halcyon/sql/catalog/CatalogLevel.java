@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
-  static final int NEWEST = 6;
+  static final int NEWEST = 7;
 
+  private static final int POLICIES = 6;
   private static final int INVERTED = 4;
 
   private CatalogLevel() {}
@@ -41,8 +42,7 @@ public final class CatalogLevel {
   /// @throws SqlError 55000
   public static void require(
       Storage storage, CatalogSnapshot before, Collection<Descriptor> objects) {
-    int known = storage.hasValuesApart() ? NEWEST : storage.hasInvertedIndexes() ? INVERTED : 0;
-    if (highest(objects) > known && highest(objects) > highest(before.whole().all())) {
+    if (highest(objects) > storage.level() && highest(objects) > highest(before.whole().all())) {
       throw tooLow();
     }
   }
@@ -72,20 +72,24 @@ public final class CatalogLevel {
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
-      case TableDescriptor table when !table.security().equals(RowSecurity.NONE) -> NEWEST;
-      case TableDescriptor table when types(table).anyMatch(CatalogLevel::isNew) -> NEWEST;
-      case DomainDescriptor domain when isNew(domain.type()) -> NEWEST;
-      case ViewDescriptor view when Lists.any(view.types(), CatalogLevel::isNew) -> NEWEST;
+      case TableDescriptor table
+          when Lists.any(table.indexes(), IndexDescriptor::deferrable)
+              || Lists.any(table.triggers(), CatalogLevel::isNew) ->
+          NEWEST;
+      case TableDescriptor table when !table.security().equals(RowSecurity.NONE) -> POLICIES;
+      case TableDescriptor table when types(table).anyMatch(CatalogLevel::isNew) -> POLICIES;
+      case DomainDescriptor domain when isNew(domain.type()) -> POLICIES;
+      case ViewDescriptor view when Lists.any(view.types(), CatalogLevel::isNew) -> POLICIES;
       case FunctionDescriptor function
           when isNew(function.result())
               || Lists.any(function.parameters(), each -> isNew(each.type())) ->
-          NEWEST;
-      case ViewDescriptor view when !view.written().isEmpty() -> NEWEST;
+          POLICIES;
+      case ViewDescriptor view when !view.written().isEmpty() -> POLICIES;
       case RoleDescriptor role
           when role.is(RoleDescriptor.Attribute.BYPASS_ROW_SECURITY)
               || role.is(RoleDescriptor.Attribute.NO_INHERIT)
               || role.validUntil() != null ->
-          NEWEST;
+          POLICIES;
       case TableDescriptor table when Lists.any(table.indexes(), IndexDescriptor::inverted) ->
           INVERTED;
       case FunctionDescriptor function
@@ -101,6 +105,12 @@ public final class CatalogLevel {
         table.indexes().stream()
             .flatMap(index -> index.parts().stream())
             .mapToInt(IndexDescriptor.Part::type));
+  }
+
+  private static boolean isNew(TriggerDescriptor trigger) {
+    return trigger.constraint()
+        || trigger.readsTransitions()
+        || trigger.events().contains(TriggerDescriptor.Event.TRUNCATE);
   }
 
   /// Returns whether a type, by OID, is one whose values earlier levels cannot store.

@@ -29,7 +29,8 @@ public record ForeignKeyDescriptor(
     boolean initiallyDeferred,
     boolean validated,
     boolean childDisabled,
-    boolean parentDisabled) {
+    boolean parentDisabled)
+    implements Deferrable {
   public ForeignKeyDescriptor {
     columns = List.copyOf(columns);
     referenced = List.copyOf(referenced);

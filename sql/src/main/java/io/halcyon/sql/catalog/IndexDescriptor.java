@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param partCount how many do, one after the other. If they are the columns by which rows are
 ///   distributed, entries are where their rows are (the index is *local*), else it is *global*
 /// @param storage the number of the keys of its entries; 0 for that of its table
+/// @param deferrable whether rows of one transaction may share a unique key for a while
 public record IndexDescriptor(
     int id,
     int number,
@@ -36,7 +37,10 @@ public record IndexDescriptor(
     int partCount,
     State state,
     @Nullable String comment,
-    int storage) {
+    int storage,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean deferrable,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean initiallyDeferred)
+    implements Deferrable {
   public static final int PRIMARY = 1;
 
   public IndexDescriptor {
@@ -73,7 +77,9 @@ public record IndexDescriptor(
         partCount,
         state,
         comment,
-        0);
+        0,
+        false,
+        false);
   }
 
   /// How far a schema change has come with it.
@@ -171,65 +177,53 @@ public record IndexDescriptor(
               return text == null ? part : change.apply(part, text);
             })
             .toList();
+    return with(name, others, newPredicate, comment, storage);
+  }
+
+  public IndexDescriptor named(String newName) {
+    return with(newName, parts, predicate, comment, storage);
+  }
+
+  public IndexDescriptor commented(@Nullable String text) {
+    return with(name, parts, predicate, text, storage);
+  }
+
+  /// Returns the same index with its entries under another number; 0 for that of its table.
+  public IndexDescriptor storedUnder(int newStorage) {
+    return with(name, parts, predicate, comment, newStorage);
+  }
+
+  private IndexDescriptor with(
+      String newName,
+      List<Part> newParts,
+      @Nullable String newPredicate,
+      @Nullable String newComment,
+      int newStorage) {
     return new IndexDescriptor(
         id,
         number,
-        name,
+        newName,
         unique,
         constraint,
         nullsNotDistinct,
-        others,
+        newParts,
         include,
         newPredicate,
         partFrom,
         partCount,
         state,
-        comment,
-        storage);
+        newComment,
+        newStorage,
+        deferrable,
+        initiallyDeferred);
   }
 
-  public IndexDescriptor named(String newName) {
-    return new IndexDescriptor(
-        id,
-        number,
-        newName,
-        unique,
-        constraint,
-        nullsNotDistinct,
-        parts,
-        include,
-        predicate,
-        partFrom,
-        partCount,
-        state,
-        comment,
-        storage);
-  }
-
-  public IndexDescriptor commented(@Nullable String text) {
+  /// Returns the same index as a constraint's.
+  public IndexDescriptor asConstraint(boolean mayWait, boolean waits) {
     return new IndexDescriptor(
         id,
         number,
         name,
-        unique,
-        constraint,
-        nullsNotDistinct,
-        parts,
-        include,
-        predicate,
-        partFrom,
-        partCount,
-        state,
-        text,
-        storage);
-  }
-
-  /// Returns the same index as a constraint's.
-  public IndexDescriptor asConstraint(String newName) {
-    return new IndexDescriptor(
-        id,
-        number,
-        newName,
         unique,
         true,
         nullsNotDistinct,
@@ -240,25 +234,13 @@ public record IndexDescriptor(
         partCount,
         state,
         comment,
-        storage);
+        storage,
+        mayWait,
+        waits);
   }
 
-  /// Returns the same index with its entries under another number; 0 for that of its table.
-  public IndexDescriptor storedUnder(int newStorage) {
-    return new IndexDescriptor(
-        id,
-        number,
-        name,
-        unique,
-        constraint,
-        nullsNotDistinct,
-        parts,
-        include,
-        predicate,
-        partFrom,
-        partCount,
-        state,
-        comment,
-        newStorage);
+  /// Returns whether no two rows have the same key at any time.
+  public boolean alwaysUnique() {
+    return unique && !deferrable;
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// @param eachRow whether for each row, not once for a statement
 /// @param columns ids of those of which an `UPDATE` must name one; empty for any
 /// @param condition `WHEN`, over `old` and `new`; null for always
+/// @param constraint whether it counts among the table's constraints; only such a one can wait
+/// @param oldTable by what name its function reads all rows of the statement as they were; null for
+///   none
+/// @param newTable likewise, as they are now
 public record TriggerDescriptor(
     int id,
     String name,
@@ -24,12 +29,19 @@ public record TriggerDescriptor(
     @Nullable String condition,
     List<String> arguments,
     boolean enabled,
-    @Nullable String comment) {
+    @Nullable String comment,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean constraint,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean deferrable,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean initiallyDeferred,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String oldTable,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String newTable)
+    implements Deferrable {
   /// What is done to rows, in the order in which PostgreSQL lists it.
   public enum Event {
     INSERT,
     DELETE,
-    UPDATE
+    UPDATE,
+    TRUNCATE
   }
 
   public TriggerDescriptor {
@@ -39,39 +51,52 @@ public record TriggerDescriptor(
   }
 
   public TriggerDescriptor with(String newName, boolean isEnabled, @Nullable String newComment) {
+    return with(id, newName, function, condition, isEnabled, newComment);
+  }
+
+  private TriggerDescriptor with(
+      int newId,
+      String newName,
+      int newFunction,
+      @Nullable String newCondition,
+      boolean isEnabled,
+      @Nullable String newComment) {
     return new TriggerDescriptor(
-        id,
+        newId,
         newName,
-        function,
+        newFunction,
         before,
         eachRow,
         events,
         columns,
-        condition,
+        newCondition,
         arguments,
         isEnabled,
-        newComment);
+        newComment,
+        constraint,
+        deferrable,
+        initiallyDeferred,
+        oldTable,
+        newTable);
   }
 
   /// Returns it with other ids for itself and its function.
   public TriggerDescriptor renumbered(IntUnaryOperator ids) {
-    return new TriggerDescriptor(
-        ids.applyAsInt(id),
+    return with(ids.applyAsInt(id), name, ids.applyAsInt(function), condition, enabled, comment);
+  }
+
+  TriggerDescriptor respelled(UnaryOperator<String> respelled) {
+    return with(
+        id,
         name,
-        ids.applyAsInt(function),
-        before,
-        eachRow,
-        events,
-        columns,
-        condition,
-        arguments,
+        function,
+        condition == null ? null : respelled.apply(condition),
         enabled,
         comment);
   }
 
-  TriggerDescriptor respelled(UnaryOperator<String> respelled) {
-    String text = condition == null ? null : respelled.apply(condition);
-    return new TriggerDescriptor(
-        id, name, function, before, eachRow, events, columns, text, arguments, enabled, comment);
+  /// Returns whether its function may read all rows that a statement has changed.
+  public boolean readsTransitions() {
+    return oldTable != null || newTable != null;
   }
 }

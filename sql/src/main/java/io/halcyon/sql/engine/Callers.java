@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -103,16 +104,35 @@ final class Callers {
     if (statement.isQuery() || running.isEmpty()) {
       return;
     }
-    if (any(each -> each.called != null && each.called.reach() != Reach.WRITES)) {
-      throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "a statement that changes anything is not allowed in a non-volatile function");
-    }
+    admitChange();
     if (!statement.changesRows() && any(each -> each.called != null && each.usesTables)) {
       throw SqlError.unsupported(
               "this statement in a trigger, or in a function whose caller uses tables,")
           .withHint("Call the function by itself: SELECT f().");
     }
+  }
+
+  /// Requires that the functions that are running may change anything.
+  void admitChange() {
+    if (any(each -> each.called != null && each.called.reach() != Reach.WRITES)) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a statement that changes anything is not allowed in a non-volatile function");
+    }
+  }
+
+  /// Does what reads no rows itself, and may call triggers.
+  void ofTriggers(SessionContext context, Runnable work) {
+    Caller caller =
+        new Caller(true, Reach.WRITES, context, new OvertakenScans(MemoryBudget.alone(0)));
+    caller.settled = true;
+    var _ =
+        run(
+            caller,
+            () -> {
+              work.run();
+              return true;
+            });
   }
 
   /// Has the innermost statement call a function.

@@ -75,7 +75,9 @@ public interface EngineSession extends AutoCloseable {
   void detach(Rows rows);
 
   /// Commits. Whatever it throws, the transaction is over.
-  void commit();
+  ///
+  /// @param context is asked for if constraints have waited
+  void commit(Supplier<SessionContext> context);
 
   /// Ends the transaction without effect.
   void rollback();

@@ -20,6 +20,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.Changes;
+import io.halcyon.sql.table.Deferrals;
 import io.halcyon.sql.table.StoredTables;
 import io.halcyon.sql.table.TableLayout;
 import java.time.Duration;
@@ -76,7 +77,14 @@ public final class EngineTransaction {
     this.layouts = committed;
     this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
     this.tables.searchAside(this::aside);
-    this.changes = new Changes(storage, this::snapshot, this::used, tables, mode.isolation());
+    this.changes =
+        new Changes(
+            storage,
+            this::snapshot,
+            this::used,
+            tables,
+            mode.isolation(),
+            new Deferrals(() -> engine.memory().statement(() -> false)));
   }
 
   /// Returns the layout of a table that is read or written.
@@ -134,20 +142,20 @@ public final class EngineTransaction {
   void savepoint(String name) {
     storage.savepoint(name);
     edit.savepoint(name);
-    changes.savepoint(name);
+    changes.deferrals().savepoint(name);
   }
 
   void rollbackTo(String name) {
     storage.rollbackTo(name);
     edit.rollbackTo(name);
-    changes.rollbackTo(name);
+    changes.deferrals().rollbackTo(name);
     catalogChanged();
   }
 
   void release(String name) {
     storage.release(name);
     edit.release(name);
-    changes.release(name);
+    changes.deferrals().release(name);
   }
 
   /// A statement begins: it goes by the newest catalog that is known at its snapshot.
@@ -338,6 +346,7 @@ public final class EngineTransaction {
   /// Ends it, without effect unless it has committed.
   void end() {
     drafts.close();
+    changes.deferrals().close();
     try {
       storage.rollback();
     } finally {

@@ -1,9 +1,12 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.Deferrable;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class NamedConstraints {
   private NamedConstraints() {}
 
-  /// Returns the ids of deferrable foreign keys.
+  /// Returns the ids of those that are deferrable.
   ///
   /// @param searchPath the schemas to look in for a name without one
   /// @throws SqlError if there is none of a name, or one that is to be deferred cannot be
@@ -61,19 +64,17 @@ final class NamedConstraints {
           || table.schema() != schema.id()) {
         continue;
       }
-      for (ForeignKeyDescriptor key : table.foreignKeys()) {
-        if (key.name().equals(name)) {
-          any = true;
-          fixed |= !key.deferrable();
-          if (key.deferrable()) {
-            found.add(key.id());
-          }
+      List<Deferrable> constraints = new ArrayList<>(table.foreignKeys());
+      constraints.addAll(Lists.filter(table.indexes(), IndexDescriptor::constraint));
+      constraints.addAll(Lists.filter(table.triggers(), TriggerDescriptor::constraint));
+      for (Deferrable each : Lists.filter(constraints, each -> each.name().equals(name))) {
+        any = true;
+        fixed |= !each.deferrable();
+        if (each.deferrable()) {
+          found.add(each.id());
         }
       }
-      boolean other =
-          table.checks().stream().anyMatch(check -> check.name().equals(name))
-              || table.indexes().stream()
-                  .anyMatch(index -> index.constraint() && index.name().equals(name));
+      boolean other = table.checks().stream().anyMatch(check -> check.name().equals(name));
       any |= other;
       fixed |= other;
     }

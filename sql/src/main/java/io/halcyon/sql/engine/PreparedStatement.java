@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableStatement;
@@ -174,7 +175,7 @@ record PreparedStatement(
   Reach allowed() {
     return switch (meaning) {
       case OfQuery _ -> onlyReads() ? Reach.READS : Reach.WRITES;
-      case OfChange _ -> Reach.WRITES;
+      case OfChange _, OfSchema(DataStatement.Truncate _) -> Reach.WRITES;
       case OfExplain(var explained, _) -> explained.allowed();
       case OfTableAs _, OfRefresh _ -> Reach.READS;
       case OfLock _, OfSchema _, OfJob _, OfAnalyze _ -> Reach.NONE;

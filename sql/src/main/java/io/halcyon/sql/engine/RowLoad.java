@@ -96,11 +96,12 @@ public final class RowLoad implements AutoCloseable {
   }
 
   /// Returns what inserts rows into a table; null unless that is new, or seems empty, and no
-  /// function may come between its rows.
+  /// function may come between its rows, and no unique constraint waits.
   static @Nullable RowLoad ifEmpty(
       EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
     Routines routines = transaction.snapshot().routines();
     if (Lists.any(table.triggers(), TriggerDescriptor::enabled)
+        || Lists.any(table.indexes(), transaction.changes().deferrals()::deferred)
         || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
         || transaction.callers().holdSnapshot()) {
       return null;

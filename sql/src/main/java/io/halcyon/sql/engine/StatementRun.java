@@ -1,6 +1,7 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.access.Tables;
+import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.engine.Callers.Caller;
@@ -106,6 +107,12 @@ record StatementRun(
       case PreparedStatement.OfLock _ -> Outcome.of("LOCK TABLE");
       case PreparedStatement.OfAnalyze(var analyze) ->
           new AnalyzeRunner(engine, context, session::isCancelled).run(analyze, now);
+      case PreparedStatement.OfSchema(DataStatement.Truncate truncate) -> {
+        now.changes().statement(evaluation);
+        String tag = session.changeSchema(truncate, now, context);
+        now.changes().statementEnded();
+        yield Outcome.of(tag);
+      }
       case PreparedStatement.OfSchema(var change) ->
           Outcome.of(session.changeSchema(change, now, context));
       case PreparedStatement.OfJob(var order) -> {

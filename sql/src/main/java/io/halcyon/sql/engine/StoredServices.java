@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
@@ -426,6 +427,11 @@ final class StoredServices extends CatalogServices {
   @Override
   public boolean superuser() {
     return Objects.requireNonNull(authority).isSuperuser();
+  }
+
+  @Override
+  public BoundQuery.@Nullable Given transitionTable(String name) {
+    return above.transitionTable(name);
   }
 
   @Override

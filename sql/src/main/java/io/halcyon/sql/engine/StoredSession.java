@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
@@ -20,6 +21,7 @@ import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.table.RowWork;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,6 @@ final class StoredSession implements EngineSession {
   private final StoredServices services;
   private final TemporaryTables temporary;
   private final OpenStatements open = new OpenStatements();
-  private @Nullable SessionContext last;
   // Whether the transaction has seen or done nothing that a later snapshot would not have.
   private boolean blank;
   private int depth;
@@ -162,7 +163,6 @@ final class StoredSession implements EngineSession {
       }
       PreparedStatement statement = claimed(cached, now, above);
       SessionContext context = served(above, now);
-      last = context;
       statement.requireParameters(parameters.length);
       if (alone && !losses.again()) {
         presumptions.begins(statement, now);
@@ -221,7 +221,6 @@ final class StoredSession implements EngineSession {
         // The name may mean another one by now.
       }
       SessionContext context = served(above, now);
-      last = context;
       Callers.Caller copy =
           new Callers.Caller(true, Reach.WRITES, above, new OvertakenScans(MemoryBudget.alone(0)));
       RowSink sink = now.callers().run(copy, () -> TableSink.open(now, table, columns, context));
@@ -294,20 +293,19 @@ final class StoredSession implements EngineSession {
   }
 
   @Override
-  public void commit() {
+  public void commit(Supplier<SessionContext> above) {
     EngineTransaction now = transaction;
     try {
       guarded(() -> {
+        if (now != null && now.changes().anyDeferred()) {
+          checking(now, above.get(), now.changes()::committing);
+        }
         open.committing();
         if (now == null) {
           notifications().committing(null, mode.readOnly());
           notifications().committed(0);
           open.committed();
           return true;
-        }
-        SessionContext context = last;
-        if (context != null) {
-          now.changes().committing(() -> Executor.contextWithoutTables(context));
         }
         temporary.committing(now);
         notifications().committing(now.storage(), now.mode().readOnly());
@@ -327,7 +325,6 @@ final class StoredSession implements EngineSession {
   private void over() {
     EngineTransaction now = transaction;
     transaction = null;
-    last = null;
     services.ended();
     begun = false;
     alone = false;
@@ -383,17 +380,24 @@ final class StoredSession implements EngineSession {
     guarded(() -> {
       EngineTransaction now = transaction();
       blank = false;
-      SessionContext context = served(above, now);
-      List<String> path = now.view(context).searchPath();
-      now.changes()
-          .setConstraints(
-              names.isEmpty()
-                  ? null
-                  : NamedConstraints.of(names, deferred, now.confirmedSnapshot(), path),
-              deferred,
-              Executor.contextWithoutTables(context));
+      List<Integer> ids =
+          names.isEmpty()
+              ? null
+              : NamedConstraints.of(
+                  names, deferred, now.confirmedSnapshot(), now.view(above).searchPath());
+      now.callers().admitChange();
+      checking(now, above, context -> now.changes().setConstraints(ids, deferred, context));
       return true;
     });
+  }
+
+  /// Checks constraints as a statement of its own would, which may call triggers.
+  private void checking(
+      EngineTransaction now, SessionContext above, Consumer<EvaluationContext> checks) {
+    open.settle();
+    EvaluationContext context = Executor.contextWithoutTables(served(above, now));
+    now.tables().onlyReads(now.mode().readOnly());
+    now.callers().ofTriggers(above, () -> checks.accept(context));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RowChecks;
@@ -53,6 +54,11 @@ final class Upsert {
     this.update = conflict.update();
     this.context = context;
     this.arbiters = arbiters(conflict);
+    if (Lists.any(arbiters, IndexDescriptor::deferrable)) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
+    }
   }
 
   private List<IndexDescriptor> arbiters(BoundChange.Conflict conflict) {

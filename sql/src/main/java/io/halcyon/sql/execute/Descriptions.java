@@ -58,6 +58,7 @@ final class Descriptions {
           to.describe("CTE Scan", rows);
       case BoundQuery.Changed changed -> to.describe("CTE Scan on " + changed.name(), rows);
       case BoundQuery.Recursion _ -> to.describe("Recursive Union", rows);
+      case BoundQuery.Given _ -> to.describe("Named Tuplestore Scan", rows);
       case BoundQuery.Working _ -> to.describe("WorkTable Scan", rows);
       case BoundQuery.Filter _,
           BoundQuery.Barrier _,

@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.Join.Kind;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -100,6 +101,7 @@ final class Estimates {
   private static double unfiltered(BoundQuery query, Tables tables) {
     return switch (query) {
       case BoundQuery.SingleRow _ -> 1;
+      case BoundQuery.Given given -> given.rows().stream().mapToLong(Batch::size).sum();
       case BoundQuery.Rows rows -> rows.rows().size();
       case BoundQuery.DistinctOn distinct -> rows(distinct.input(), List.of(), tables);
       case BoundQuery.Group group ->

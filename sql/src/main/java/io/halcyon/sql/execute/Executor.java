@@ -216,6 +216,7 @@ public final class Executor implements EvaluationContext.Subqueries {
       case BoundQuery.Recursion recursion ->
           filtered(withQueries.open(recursion, context), query, request, context);
       case BoundQuery.Working rows -> filtered(withQueries.open(rows), query, request, context);
+      case BoundQuery.Given given -> filtered(Sources.of(given.rows()), query, request, context);
       case BoundQuery.Changed rows ->
           filtered(Sources.lazily(() -> Sources.of(changes.rows(rows))), query, request, context);
     };

@@ -29,6 +29,7 @@ public record BodyWords(Reach reach, Set<String> calls) {
           "grant",
           "revoke",
           "comment",
+          "constraints",
           "refresh",
           "analyze",
           "reassign");

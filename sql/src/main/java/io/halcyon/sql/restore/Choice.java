@@ -260,7 +260,7 @@ final class Choice {
     }
     IndexDescriptor index =
         now.indexes().stream()
-            .filter(i -> i.unique() && i.isPublic() && i.predicate() == null)
+            .filter(i -> i.alwaysUnique() && i.isPublic() && i.predicate() == null)
             .filter(i -> columns.size() == key.referenced().size())
             .filter(i -> i.columns().size() == columns.size() && i.columns().containsAll(columns))
             .findFirst()

@@ -170,7 +170,9 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.partCount(),
         old.state(),
         old.comment(),
-        old.storage() == 0 ? 0 : number(old.storage()));
+        old.storage() == 0 ? 0 : number(old.storage()),
+        old.deferrable(),
+        old.initiallyDeferred());
   }
 
   private CheckDescriptor check(CheckDescriptor old) {

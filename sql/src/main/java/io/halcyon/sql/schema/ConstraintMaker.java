@@ -20,8 +20,8 @@ import io.halcyon.sql.table.ReferringTypes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Puts constraints on a table.
@@ -186,14 +186,13 @@ final class ConstraintMaker {
           "cannot use an existing index in CREATE TABLE",
           constraint.at());
     }
-    requireImmediate(constraint);
+    requireImmediateIfPrimary(constraint, key);
   }
 
-  static void requireImmediate(Constraint constraint) {
-    // INITIALLY DEFERRED implies DEFERRABLE.
-    if (Boolean.TRUE.equals(constraint.attributes().deferrable())
-        || Boolean.TRUE.equals(constraint.attributes().initiallyDeferred())) {
-      throw SqlError.unsupported("a deferrable unique constraint", constraint.at());
+  static void requireImmediateIfPrimary(Constraint constraint, Constraint.Key key) {
+    if (key.primary() && constraint.attributes().mayWait()) {
+      throw SqlError.unsupported("a deferrable primary key", constraint.at())
+          .withHint("Rows are stored by it. Declare the columns NOT NULL and UNIQUE DEFERRABLE.");
     }
   }
 
@@ -211,24 +210,29 @@ final class ConstraintMaker {
     for (String name : key.parameters().include()) {
       include.add(column(name, constraint.at()).id());
     }
-    String name = name(constraint, key.columns(), "key");
+    String name =
+        name(
+            constraint,
+            Stream.concat(key.columns().stream(), key.parameters().include().stream()).toList(),
+            "key");
     IndexDescriptor index =
         IndexMaker.placed(
             table,
             new IndexDescriptor(
-                schema.newId(),
-                table.nextIndex(),
-                name,
-                true,
-                true,
-                key.nullsNotDistinct(),
-                parts,
-                include,
-                null,
-                0,
-                1,
-                IndexDescriptor.State.PUBLIC,
-                null));
+                    schema.newId(),
+                    table.nextIndex(),
+                    name,
+                    true,
+                    true,
+                    key.nullsNotDistinct(),
+                    parts,
+                    include,
+                    null,
+                    0,
+                    1,
+                    IndexDescriptor.State.PUBLIC,
+                    null)
+                .asConstraint(constraint.attributes().mayWait(), constraint.attributes().waits()));
     requireKeyTypes(index);
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.add(index);
@@ -319,7 +323,6 @@ final class ConstraintMaker {
     }
     requireActionsPossible(key, columns);
     Constraint.Attributes attributes = constraint.attributes();
-    boolean initially = Boolean.TRUE.equals(attributes.initiallyDeferred());
     ForeignKeyDescriptor made =
         new ForeignKeyDescriptor(
             schema.newId(),
@@ -334,8 +337,8 @@ final class ConstraintMaker {
             key.onDelete().columns().stream()
                 .map(column -> column(column, constraint.at()).id())
                 .toList(),
-            initially || Boolean.TRUE.equals(attributes.deferrable()),
-            initially,
+            attributes.mayWait(),
+            attributes.waits(),
             validated,
             false,
             false);
@@ -433,7 +436,7 @@ final class ConstraintMaker {
               && index.predicate() == null
               && new HashSet<>(index.columns()).equals(new HashSet<>(columns))
               && index.parts().size() == columns.size();
-      if (fits && found == null) {
+      if (fits && (found == null || found.deferrable())) {
         found = index;
       }
     }
@@ -444,6 +447,16 @@ final class ConstraintMaker {
               .formatted(parent.name()),
           at);
     }
-    return Objects.requireNonNull(found);
+    if (found.deferrable()) {
+      throw referredDeferrable(parent);
+    }
+    return found;
+  }
+
+  static SqlError referredDeferrable(TableDescriptor parent) {
+    return new SqlError(
+        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot use a deferrable unique constraint for referenced table \"%s\""
+            .formatted(parent.name()));
   }
 }

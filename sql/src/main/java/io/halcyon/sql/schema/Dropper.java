@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
@@ -416,6 +417,8 @@ final class Dropper {
         tables.add(child);
       }
     }
+    tables.forEach(table -> schema.authority().requireOn(Privilege.TRUNCATE, table.id()));
+    tables.forEach(schema.transaction().changes().triggered()::truncating);
     for (TableDescriptor table : tables) {
       if (truncate.restartIdentity()) {
         restartSequences(table);

@@ -82,6 +82,7 @@ final class IndexMaker {
             SqlState.UNDEFINED_COLUMN, "column \"%s\" does not exist".formatted(name));
       }
       include.add(column.id());
+      names.add(name);
     }
     Expression where = create.where();
     String predicate =
@@ -193,6 +194,8 @@ final class IndexMaker {
         length,
         index.state(),
         index.comment(),
-        index.storage());
+        index.storage(),
+        index.deferrable(),
+        index.initiallyDeferred());
   }
 }

@@ -71,11 +71,18 @@ final class KeyChanger {
 
   /// `ADD UNIQUE USING INDEX`, which writes nothing, and `ADD PRIMARY KEY USING INDEX`.
   void adopt(TableDescriptor table, Constraint constraint, Constraint.Key key) {
-    ConstraintMaker.requireImmediate(constraint);
+    ConstraintMaker.requireImmediateIfPrimary(constraint, key);
     IndexDescriptor index = fitForKey(table, String.valueOf(key.index()), constraint.at());
     String name = constraint.name() == null ? index.name() : constraint.name();
     if (!key.primary()) {
-      schema.put(table.changingIndex(index.number(), known -> known.asConstraint(name)));
+      Constraint.Attributes said = constraint.attributes();
+      if (said.mayWait() && isReferredTo(table, index)) {
+        throw ConstraintMaker.referredDeferrable(table);
+      }
+      schema.put(
+          table.changingIndex(
+              index.number(),
+              known -> known.named(name).asConstraint(said.mayWait(), said.waits())));
       return;
     }
     requireNoKey(table, constraint);
@@ -97,6 +104,12 @@ final class KeyChanger {
         schema.snapshot().table(table.id()),
         new Constraint(constraint.at(), name, spelled, constraint.attributes()),
         spelled);
+  }
+
+  private boolean isReferredTo(TableDescriptor table, IndexDescriptor index) {
+    return schema.snapshot().referring(table.id()).stream()
+        .flatMap(child -> child.foreignKeys().stream())
+        .anyMatch(key -> key.table() == table.id() && key.index() == index.number());
   }
 
   private IndexDescriptor fitForKey(TableDescriptor table, String name, Position at) {

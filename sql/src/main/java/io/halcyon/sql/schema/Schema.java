@@ -206,6 +206,7 @@ public final class Schema {
                       .replaceAll("(?<!^)([A-Z])", " $1")
                       .toUpperCase(java.util.Locale.ROOT));
         };
+    transaction.changes().deferrals().requireUnaffected(before, snapshot(), tag);
     tellCascades();
     if (plan != null) {
       plan.settle(this);

@@ -36,6 +36,12 @@ record TriggerMaker(Schema schema) {
     if (old != null && !create.orReplace()) {
       throw taken(create.name(), table);
     }
+    if (old != null && old.constraint()) {
+      throw new SqlError(
+          SqlState.DUPLICATE_OBJECT,
+          "trigger \"%s\" for relation \"%s\" is a constraint trigger"
+              .formatted(old.name(), table.name()));
+    }
     Set<Event> events = EnumSet.noneOf(Event.class);
     List<Integer> columns = new ArrayList<>();
     for (RoutineStatement.TriggerEvent event : create.events()) {
@@ -48,6 +54,7 @@ record TriggerMaker(Schema schema) {
         columns.add(column.id());
       }
     }
+    TransitionNames transitions = TransitionNames.of(create);
     TriggerDescriptor made =
         new TriggerDescriptor(
             old == null ? schema.newId() : old.id(),
@@ -60,23 +67,30 @@ record TriggerMaker(Schema schema) {
             condition(create, events, table),
             Lists.map(create.arguments(), word -> ((Option.Text) word).text()),
             true,
-            old == null ? null : old.comment());
+            old == null ? null : old.comment(),
+            create.constraint(),
+            create.attributes().mayWait(),
+            create.attributes().waits(),
+            transitions.oldTable(),
+            transitions.newTable());
     schema.put(table.replacing(old, made));
     return "CREATE TRIGGER";
   }
 
   private static void requireSupported(RoutineStatement.CreateTrigger create) {
-    if (create.constraint()) {
-      throw SqlError.unsupported("a constraint trigger", create.at());
+    if (create.constraint() && create.orReplace()) {
+      throw SqlError.unsupported("CREATE OR REPLACE CONSTRAINT TRIGGER", create.at());
+    }
+    if (create.from() != null) {
+      throw SqlError.unsupported("a constraint trigger with FROM", create.at());
     }
     if (create.timing().equals("INSTEAD OF")) {
       throw SqlError.unsupported("a trigger INSTEAD OF a change", create.at());
     }
-    if (Lists.any(create.events(), each -> each.event().equals("TRUNCATE"))) {
-      throw SqlError.unsupported("a trigger of TRUNCATE", create.at());
-    }
-    if (!create.transitions().isEmpty()) {
-      throw SqlError.unsupported("a trigger with transition tables", create.at());
+    if (create.forEachRow()
+        && Lists.any(create.events(), each -> each.event().equals("TRUNCATE"))) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED, "TRUNCATE FOR EACH ROW triggers are not supported");
     }
   }
 
@@ -141,7 +155,7 @@ record TriggerMaker(Schema schema) {
     return found;
   }
 
-  private static SqlError wrong(String message) {
+  static SqlError wrong(String message) {
     return new SqlError(SqlState.INVALID_OBJECT_DEFINITION, message);
   }
 

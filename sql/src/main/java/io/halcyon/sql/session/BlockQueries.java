@@ -177,7 +177,8 @@ final class BlockQueries {
     }
     // What is kept in the catalog as text must not depend on them.
     boolean lasting = statement instanceof TableStatement.CreateTableAs as && as.materializedView();
-    SessionContext context = session.context(withVariables && !lasting ? variables : null);
+    SessionContext context =
+        session.context(lasting ? null : withVariables ? variables : variables.onlyTables());
     Prepared prepared = prepare(session.engine(), statement, using, context);
     return session.engine().execute(prepared, using.stream().map(Typed::value).toArray(), context);
   }

@@ -165,6 +165,8 @@ final class FunctionRunner {
             .toList();
     var _ = variables.declare("old", columns, firing.old());
     var _ = variables.declare("new", columns, firing.now());
+    variables.declareTable(trigger.oldTable(), columns, firing.transitions().old());
+    variables.declareTable(trigger.newTable(), columns, firing.transitions().now());
     Map.of(
             "tg_op", firing.event().name(),
             "tg_when", trigger.before() ? "BEFORE" : "AFTER",

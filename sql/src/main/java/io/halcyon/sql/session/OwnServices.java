@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.engine.EngineSession;
@@ -35,6 +36,11 @@ final class OwnServices implements SessionServices {
     this.settings = session.settings();
     this.identity = session.identity();
     this.acting = settings.parsed().acting();
+  }
+
+  @Override
+  public BoundQuery.@Nullable Given transitionTable(String name) {
+    return variables == null ? null : variables.table(name);
   }
 
   @Override

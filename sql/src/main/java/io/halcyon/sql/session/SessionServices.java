@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.Routine;
@@ -280,6 +281,12 @@ public interface SessionServices {
   ///
   /// @param required whether the name can mean nothing else: then a missing field is an error
   default @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
+    return null;
+  }
+
+  /// Returns a transition table of the trigger that the statement is in; null if it has none of
+  /// that name.
+  default BoundQuery.@Nullable Given transitionTable(String name) {
     return null;
   }
 

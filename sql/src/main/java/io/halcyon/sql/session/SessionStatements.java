@@ -139,6 +139,9 @@ final class SessionStatements {
             set.names().stream().map(QualifiedName::parts).toList(),
             set.deferred(),
             session.context());
+    if (!within) {
+      session.tellNotices(client());
+    }
     done("SET CONSTRAINTS");
   }
 

@@ -405,7 +405,7 @@ public final class SqlSession implements AutoCloseable {
     boolean committed = false;
     // Unlike in PostgreSQL, this is where rows are written and others are waited for.
     try (var _ = watch()) {
-      engine.commit();
+      engine.commit(this::context);
       committed = true;
     } finally {
       over(committed);

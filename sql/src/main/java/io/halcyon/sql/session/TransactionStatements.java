@@ -102,6 +102,7 @@ final class TransactionStatements {
       case IMPLICIT, BLOCK -> {
         if (wantsCommit) {
           session.commit();
+          session.tellNotices(client);
         } else {
           session.rollback();
         }

@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -11,6 +12,7 @@ import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Batch;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -30,6 +32,7 @@ final class Variables {
   private final MemoryBudget memory;
   private final boolean yieldToColumns;
   private final Deque<Level> levels = new ArrayDeque<>();
+  private Map<String, BoundQuery.Given> tables = Map.of();
 
   /// Those of one block or loop.
   private record Level(@Nullable String label, Map<String, Variable> variables) {}
@@ -106,6 +109,25 @@ final class Variables {
     } finally {
       levels.pop().variables().values().forEach(this::clear);
     }
+  }
+
+  /// Declares a transition table; nothing if it has no name.
+  void declareTable(@Nullable String name, List<OutputColumn> columns, List<Batch> rows) {
+    if (name != null) {
+      tables = new HashMap<>(tables);
+      tables.put(name, new BoundQuery.Given(name, columns, rows));
+    }
+  }
+
+  BoundQuery.@Nullable Given table(String name) {
+    return tables.get(name);
+  }
+
+  /// Returns what a statement knows that was put together as a text: the tables.
+  Variables onlyTables() {
+    Variables known = new Variables(memory, yieldToColumns);
+    known.tables = tables;
+    return known;
   }
 
   void declare(String name, Variable variable) {

@@ -61,8 +61,8 @@ public interface Storage {
   /// Returns whether all routers know of databases: not while the cluster works at an older level.
   boolean hasDatabases();
 
-  /// Returns whether all know of inverted indexes, and of what came with their level.
-  boolean hasInvertedIndexes();
+  /// Returns the level of compatibility that the cluster works at (docs/adr/0028).
+  int level();
 
   /// Returns whether all know of rows with values apart, and of what came with their level.
   boolean hasValuesApart();

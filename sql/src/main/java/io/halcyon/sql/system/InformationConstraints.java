@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Deferrable;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -82,6 +83,7 @@ final class InformationConstraints {
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
       if (index.constraint()) {
         constraint(table, index.name(), index.primary() ? "PRIMARY KEY" : "UNIQUE");
+        deferral(index);
         if (!index.primary()) {
           var _ = rows.set("nulls_distinct", index.nullsNotDistinct() ? "NO" : "YES");
         }
@@ -89,9 +91,7 @@ final class InformationConstraints {
     }
     for (ForeignKeyDescriptor key : table.foreignKeys()) {
       constraint(table, key.name(), "FOREIGN KEY");
-      var _ =
-          rows.set("is_deferrable", key.deferrable() ? "YES" : "NO")
-              .set("initially_deferred", key.initiallyDeferred() ? "YES" : "NO");
+      deferral(key);
     }
     table.checks().forEach(check -> constraint(table, check.name(), "CHECK"));
     for (ColumnDescriptor column : SystemTexts.visible(table)) {
@@ -99,6 +99,12 @@ final class InformationConstraints {
         constraint(table, notNull(table, column), "CHECK");
       }
     }
+  }
+
+  private void deferral(Deferrable constraint) {
+    var _ =
+        rows.set("is_deferrable", constraint.deferrable() ? "YES" : "NO")
+            .set("initially_deferred", constraint.initiallyDeferred() ? "YES" : "NO");
   }
 
   /// Returns the name that PostgreSQL's view gives what has none.

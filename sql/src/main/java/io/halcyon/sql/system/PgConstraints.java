@@ -1,13 +1,16 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
+import io.halcyon.sql.catalog.Deferrable;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -64,7 +67,8 @@ final class PgConstraints {
             .set("indclass", vector(Types.OID, collations.stream().map(_ -> 0L).toList()))
             .set("indexprs", expressions.isEmpty() ? null : String.join(", ", expressions))
             .set("indpred", index.predicate())
-            .all(true, "indimmediate", "indisready", "indislive")
+            .set("indimmediate", !index.deferrable())
+            .all(true, "indisready", "indislive")
             .all(false, "indisexclusion", "indisclustered", "indcheckxmin", "indisreplident");
   }
 
@@ -106,7 +110,13 @@ final class PgConstraints {
           String type = index.primary() ? "p" : "u";
           constraint(rows, SystemTexts.constraintId(index), index.name(), type, table);
           var _ = rows.set("conindid", index.id()).set("conkey", numbers(index.columns()));
+          deferral(rows, index);
         }
+      }
+      for (TriggerDescriptor trigger :
+          Lists.filter(table.triggers(), TriggerDescriptor::constraint)) {
+        constraint(rows, trigger.id(), trigger.name(), "t", table);
+        deferral(rows, trigger);
       }
       for (CheckDescriptor check : table.checks()) {
         constraint(rows, check.id(), check.name(), "c", table);
@@ -119,6 +129,7 @@ final class PgConstraints {
       for (ForeignKeyDescriptor key : table.foreignKeys()) {
         constraint(rows, key.id(), key.name(), "f", table);
         foreignKey(rows, key, catalog);
+        deferral(rows, key);
       }
     }
   }
@@ -145,6 +156,12 @@ final class PgConstraints {
             .set("connoinherit", !type.equals("c"));
   }
 
+  private static void deferral(SystemRows rows, Deferrable constraint) {
+    var _ =
+        rows.set("condeferrable", constraint.deferrable())
+            .set("condeferred", constraint.initiallyDeferred());
+  }
+
   private static void foreignKey(
       SystemRows rows, ForeignKeyDescriptor key, CatalogSnapshot catalog) {
     IndexDescriptor index = catalog.table(key.table()).indexNumbered(key.index());
@@ -152,8 +169,6 @@ final class PgConstraints {
     var _ =
         rows.set("conindid", index == null ? 0 : index.id())
             .set("conkey", numbers(key.columns()))
-            .set("condeferrable", key.deferrable())
-            .set("condeferred", key.initiallyDeferred())
             .set("convalidated", key.validated())
             .set("confrelid", key.table())
             .set("confupdtype", action(key.onUpdate()))

@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
@@ -27,6 +28,7 @@ public final class PgTriggers {
   private static final int INSERT = 4;
   private static final int DELETE = 8;
   private static final int UPDATE = 16;
+  private static final int TRUNCATE = 32;
 
   private PgTriggers() {}
 
@@ -68,6 +70,7 @@ public final class PgTriggers {
             case INSERT -> INSERT;
             case DELETE -> DELETE;
             case UPDATE -> UPDATE;
+            case TRUNCATE -> TRUNCATE;
           };
     }
     var _ =
@@ -79,14 +82,21 @@ public final class PgTriggers {
             .set("tgtype", type)
             .set("tgenabled", trigger.enabled() ? "O" : "D")
             .set("tgnargs", trigger.arguments().size())
-            .all(false, "tgisinternal", "tgdeferrable", "tginitdeferred")
-            .all(0, "tgparentid", "tgconstrrelid", "tgconstrindid", "tgconstraint");
+            .set("tgisinternal", false)
+            .set("tgdeferrable", trigger.deferrable())
+            .set("tginitdeferred", trigger.initiallyDeferred())
+            .set("tgconstraint", trigger.constraint() ? trigger.id() : 0)
+            .set("tgoldtable", trigger.oldTable())
+            .set("tgnewtable", trigger.newTable())
+            .all(0, "tgparentid", "tgconstrrelid", "tgconstrindid");
   }
 
   private static void standard(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     CatalogView reader = new CatalogView(catalog, session.searchPath(), Map.of());
     for (TriggerText text : TriggerText.all(catalog)) {
-      for (TriggerDescriptor.Event event : text.events()) {
+      // The standard knows no TRUNCATE.
+      for (TriggerDescriptor.Event event :
+          Lists.filter(text.events(), each -> each != TriggerDescriptor.Event.TRUNCATE)) {
         var _ =
             rows.next()
                 .all(session.database(), "trigger_catalog", "event_object_catalog")
@@ -100,7 +110,9 @@ public final class PgTriggers {
                 .set("action_condition", text.condition(reader))
                 .set("action_statement", text.action(reader))
                 .set("action_orientation", text.orientation())
-                .set("action_timing", text.timing());
+                .set("action_timing", text.timing())
+                .set("action_reference_old_table", text.trigger().oldTable())
+                .set("action_reference_new_table", text.trigger().newTable());
       }
     }
   }

@@ -18,6 +18,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
@@ -345,6 +346,11 @@ public final class SystemTexts {
           return key(table, index);
         }
       }
+      for (TriggerDescriptor trigger : table.triggers()) {
+        if (trigger.constraint() && trigger.id() == oid) {
+          return "TRIGGER" + trigger.deferral();
+        }
+      }
       for (CheckDescriptor check : table.checks()) {
         if (check.id() == oid) {
           return "CHECK (("
@@ -368,7 +374,8 @@ public final class SystemTexts {
         + (index.nullsNotDistinct() ? "NULLS NOT DISTINCT (" : "(")
         + String.join(", ", names(table, index.columns()))
         + ")"
-        + include(table, index);
+        + include(table, index)
+        + index.deferral();
   }
 
   /// Returns the condition of a domain with `VALUE` as PostgreSQL writes it.
@@ -398,8 +405,7 @@ public final class SystemTexts {
         + (key.setColumns().isEmpty()
             ? ""
             : " (" + String.join(", ", names(table, key.setColumns())) + ")")
-        + (key.deferrable() ? " DEFERRABLE" : "")
-        + (key.initiallyDeferred() ? " INITIALLY DEFERRED" : "")
+        + key.deferral()
         + (key.validated() ? "" : " NOT VALID");
   }
 

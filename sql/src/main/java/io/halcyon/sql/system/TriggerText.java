@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
@@ -55,21 +56,43 @@ record TriggerText(TableDescriptor table, TriggerDescriptor trigger) {
 
   /// Returns the statement that would make it.
   String definition(boolean brief, CatalogView reader) {
-    List<String> columns =
-        trigger.columns().stream().map(id -> QuotedName.of(table.columnById(id).name())).toList();
     String condition = condition(reader);
-    return "CREATE TRIGGER %s %s %s%s ON %s FOR EACH %s %s%s"
+    return "CREATE %sTRIGGER %s %s %s ON %s %sFOR EACH %s %s%s"
         .formatted(
+            trigger.constraint() ? "CONSTRAINT " : "",
             QuotedName.of(trigger.name()),
             timing(),
-            events().stream().map(Event::name).collect(Collectors.joining(" OR ")),
-            columns.isEmpty() ? "" : " OF " + String.join(", ", columns),
+            String.join(" OR ", Lists.map(events(), this::event)),
             QuotedName.along(
                 brief ? reader.searchPath() : List.of(),
                 reader.snapshot().schemaName(table.schema()),
                 table.name()),
+            trigger.constraint() ? deferral() : transitions(),
             orientation(),
             condition == null ? "" : "WHEN (" + condition + ") ",
             action(reader));
+  }
+
+  private String event(Event event) {
+    List<String> columns =
+        Lists.map(trigger.columns(), id -> QuotedName.of(table.columnById(id).name()));
+    return event == Event.UPDATE && !columns.isEmpty()
+        ? "UPDATE OF " + String.join(", ", columns)
+        : event.name();
+  }
+
+  private String deferral() {
+    return (trigger.deferrable() ? "" : "NOT ")
+        + "DEFERRABLE INITIALLY "
+        + (trigger.initiallyDeferred() ? "DEFERRED " : "IMMEDIATE ");
+  }
+
+  private String transitions() {
+    String both = transition("OLD", trigger.oldTable()) + transition("NEW", trigger.newTable());
+    return both.isEmpty() ? "" : "REFERENCING " + both;
+  }
+
+  private static String transition(String which, @Nullable String name) {
+    return name == null ? "" : which + " TABLE AS " + QuotedName.of(name) + " ";
   }
 }

@@ -48,6 +48,8 @@ public final class Changes {
   private final StoredTables tables;
   private final Isolation isolation;
   private final HeldWrites writes;
+  private final Deferrals deferrals;
+  private final DisplacedEntries displaced;
   private final ForeignKeys foreignKeys = new ForeignKeys(this);
   private final Triggers triggers = new Triggers(this);
   // The statements that wait for a function to return, the innermost first.
@@ -67,13 +69,16 @@ public final class Changes {
       Supplier<CatalogSnapshot> catalog,
       LongFunction<TableLayout> layouts,
       StoredTables tables,
-      Isolation isolation) {
+      Isolation isolation,
+      Deferrals deferrals) {
     this.transaction = transaction;
     this.writes = new HeldWrites(transaction, tables);
     this.catalog = catalog;
     this.layouts = layouts;
     this.tables = tables;
     this.isolation = isolation;
+    this.deferrals = deferrals;
+    this.displaced = new DisplacedEntries(writes, due -> now.displaced.add(due), this::moving);
   }
 
   /// Says whether the transaction may have more statements than one.
@@ -127,6 +132,8 @@ public final class Changes {
       seeLatest();
       due.run();
     }
+    now.displaced.forEach(deferrals::runOrKeep);
+    now.displaced.clear();
     foreignKeys.statementEnded();
     settled.run();
     StatementChanges.drain(now.afterRows);
@@ -199,6 +206,11 @@ public final class Changes {
     }
   }
 
+  private void moving(int table) {
+    writing(catalog.get().table(table), null);
+    seeLatest();
+  }
+
   /// Returns what makes the changes that statements ask for.
   public Triggers triggered() {
     return triggers;
@@ -212,32 +224,21 @@ public final class Changes {
     return now;
   }
 
+  public Deferrals deferrals() {
+    return deferrals;
+  }
+
   /// Says which constraints wait for the commit, and checks what does not any more.
   ///
-  /// @param keys ids of foreign keys; null for all
+  /// @param constraints their ids; null for all
   public void setConstraints(
-      @Nullable Collection<Integer> keys, boolean deferred, EvaluationContext newContext) {
-    context = newContext;
-    if (keys == null) {
-      foreignKeys.modes().setAll(deferred);
-    } else {
-      foreignKeys.modes().set(keys, deferred);
-    }
+      @Nullable Collection<Integer> constraints, boolean deferred, EvaluationContext newContext) {
+    deferrals.set(constraints, deferred);
     if (!deferred) {
+      statement(newContext);
+      deferrals.run(false);
       foreignKeys.modesChanged();
     }
-  }
-
-  public void savepoint(String name) {
-    foreignKeys.modes().savepoint(name);
-  }
-
-  public void rollbackTo(String name) {
-    foreignKeys.modes().rollbackTo(name);
-  }
-
-  public void release(String name) {
-    foreignKeys.modes().release(name);
   }
 
   /// Returns the tables whose rows were changed so far.
@@ -276,15 +277,16 @@ public final class Changes {
     return foreignKeys.childrenLoaded(table, rows);
   }
 
-  /// The transaction is about to commit.
-  ///
-  /// @param newContext is asked for only if anything was deferred
-  public void committing(Supplier<EvaluationContext> newContext) {
-    if (foreignKeys.anyDeferred()) {
-      context = newContext.get();
-      writers.clear();
-      foreignKeys.committing();
-    }
+  /// Returns whether anything waits for the commit.
+  public boolean anyDeferred() {
+    return deferrals.any() || foreignKeys.anyDeferred();
+  }
+
+  /// The transaction is about to commit: does all that waits for it.
+  public void committing(EvaluationContext newContext) {
+    statement(newContext);
+    deferrals.run(true);
+    foreignKeys.committing();
   }
 
   /// Inserts rows, as wide as the table; no trigger fires.
@@ -422,7 +424,7 @@ public final class Changes {
             (_, known) ->
                 known != null && known.layout().equals(layout)
                     ? known
-                    : new TableWriter(writes, layout, schemaOf(table), context())));
+                    : new TableWriter(writes, displaced, layout, schemaOf(table), context())));
   }
 
   /// Returns a table with the stored values of its rows as one column more.

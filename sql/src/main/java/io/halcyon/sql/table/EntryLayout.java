@@ -145,9 +145,10 @@ final class EntryLayout {
   }
 
   /// Returns by what entries are ordered: the parts, then the rest of the primary key. Entries of a
-  /// unique index that lack that rest have no others to be told from.
+  /// unique index that lack that rest have no others to be told from, unless these are {@linkplain
+  /// DisplacedEntries displaced}.
   List<KeyPart> order() {
-    return order;
+    return index.deferrable() ? parts : order;
   }
 
   /// Returns whether entries hold a column of the table, by ordinal.
@@ -184,6 +185,15 @@ final class EntryLayout {
   /// @param row all columns of the table
   /// @param expressions values of the index's expressions for the row
   byte[] key(@Nullable Object[] row, @Nullable Object[] expressions) {
+    return key(row, expressions, index.unique());
+  }
+
+  /// Returns where a row's entry of a deferrable index can be; such a one has no expressions.
+  DisplacedEntries.Places places(@Nullable Object[] row) {
+    return new DisplacedEntries.Places(key(row, row, true), key(row, row, false));
+  }
+
+  private byte[] key(@Nullable Object[] row, @Nullable Object[] expressions, boolean shared) {
     KeyEncoder key = prefix();
     int partStart = 0;
     int partEnd = 0;
@@ -191,7 +201,7 @@ final class EntryLayout {
     try {
       int start = key.length();
       for (int i = 0; i < order.size(); i++) {
-        if (i == parts.size() && index.unique() && (!anyNull || index.nullsNotDistinct())) {
+        if (i == parts.size() && shared && (!anyNull || index.nullsNotDistinct())) {
           break;
         }
         KeyPart part = order.get(i);

@@ -49,7 +49,6 @@ final class ForeignKeys {
   private final List<Check> ofTransaction = new ArrayList<>();
   // The parents that were only looked at so far, with the constraints.
   private final Set<List<Object>> unheld = new HashSet<>();
-  private final ConstraintModes modes = new ConstraintModes();
 
   /// Something to be looked at later.
   ///
@@ -86,7 +85,7 @@ final class ForeignKeys {
       List<Check> open = checks(child, key, null, rows);
       if (key.table() != child.id()) {
         open = withoutParent(open);
-        if (!open.isEmpty() && !modes.deferred(key)) {
+        if (!open.isEmpty() && !changes.deferrals().deferred(key)) {
           throw violations.missing(open.getFirst());
         }
       }
@@ -157,7 +156,7 @@ final class ForeignKeys {
   }
 
   private void note(Check check) {
-    (modes.deferred(check.key()) ? ofTransaction : ofStatement).add(check);
+    (changes.deferrals().deferred(check.key()) ? ofTransaction : ofStatement).add(check);
   }
 
   /// Rows of a table are gone, or are now others.
@@ -287,15 +286,13 @@ final class ForeignKeys {
     return others;
   }
 
-  /// Returns which constraints wait for the commit.
-  ConstraintModes modes() {
-    return modes;
-  }
-
   /// Makes those checks that were deferred and do not wait any more. They are made once more at the
   /// commit, for a rollback to a savepoint may undo what has satisfied them.
   void modesChanged() {
-    make(ofTransaction.stream().filter(check -> !modes.deferred(check.key())).toList());
+    make(
+        ofTransaction.stream()
+            .filter(check -> !changes.deferrals().deferred(check.key()))
+            .toList());
   }
 
   boolean anyDeferred() {

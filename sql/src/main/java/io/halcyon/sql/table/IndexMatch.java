@@ -124,7 +124,7 @@ record IndexMatch(
 
   /// Returns whether each value of the equalities is that of at most one row.
   boolean unique() {
-    return layout.index().unique()
+    return layout.index().alwaysUnique()
         && equal.size() == layout.parts().size()
         && !Lists.any(equal, point -> point.kind() == Comparison.Kind.IS_NULL);
   }

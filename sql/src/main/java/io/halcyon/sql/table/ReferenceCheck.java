@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.statistics.KnownStatistics;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -38,11 +39,16 @@ record ReferenceCheck(
     StoredTables tables = new StoredTables(snapshot, layouts, statistics, _ -> {});
     Changes checks =
         new Changes(
-            snapshot, () -> catalog, layouts, tables, TransactionMode.Isolation.SERIALIZABLE);
+            snapshot,
+            () -> catalog,
+            layouts,
+            tables,
+            TransactionMode.Isolation.SERIALIZABLE,
+            new Deferrals(() -> MemoryBudget.alone(0)));
     checks.statement(context);
     checks.checkForeignKey(child, key, rows);
     checks.statementEnded();
-    checks.committing(() -> context);
+    checks.committing(context);
   }
 
   /// Requires that all rows have their parents.

@@ -1,10 +1,14 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.sql.session.Firing;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntConsumer;
 
@@ -13,6 +17,12 @@ import java.util.function.IntConsumer;
 final class StatementChanges {
   /// What foreign keys do about rows that went.
   final Deque<Runnable> consequences = new ArrayDeque<>(0);
+
+  /// The checks of its {@linkplain DisplacedEntries displaced entries}.
+  final List<Deferrals.Due> displaced = new ArrayList<>(0);
+
+  /// The rows that it has changed, by table and event, where triggers read them.
+  final Map<List<Object>, Firing.Transitions> transitions = new HashMap<>();
 
   /// Calls of triggers.
   final Deque<Runnable> afterRows = new ArrayDeque<>(0);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows of one table in one statement: checks them, and keeps every index in step. Foreign
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// were, one column wider: their stored values. Owned by the session's thread.
 final class TableWriter {
   private final EntryWrites writes;
+  private final @Nullable DisplacedEntries displaced;
   private final TableLayout layout;
   private final String schema;
   private final EvaluationContext context;
@@ -49,7 +51,18 @@ final class TableWriter {
   /// The entries of an index for the rows of a batch: null where a row has none.
   private record Keys(Entries entries, List<byte @Nullable []> keys) {}
 
+  /// A writer for which no constraint waits.
   TableWriter(EntryWrites writes, TableLayout layout, String schema, EvaluationContext context) {
+    this(writes, null, layout, schema, context);
+  }
+
+  TableWriter(
+      EntryWrites writes,
+      @Nullable DisplacedEntries displaced,
+      TableLayout layout,
+      String schema,
+      EvaluationContext context) {
+    this.displaced = displaced;
     this.writes = writes;
     this.layout = layout;
     this.schema = schema;
@@ -80,7 +93,7 @@ final class TableWriter {
   void insert(Batch rows) {
     check(rows);
     List<Keys> keys = keys(rows, false);
-    requireAbsent(keys, rows, null);
+    claim(keys, rows, null);
     put(keys, rows);
     inverted.forEach(index -> index.insert(rows, writes));
   }
@@ -155,10 +168,11 @@ final class TableWriter {
     check(after);
     List<Keys> old = keys(before, true);
     List<Keys> now = keys(after, false);
+    now.replaceAll(each -> staying(each, after, old));
     for (Keys ofIndex : old) {
       removeMoved(ofIndex, find(now, ofIndex.entries()), before);
     }
-    requireAbsent(now, after, old);
+    claim(now, after, old);
     for (Keys ofIndex : now) {
       put(ofIndex, find(old, ofIndex.entries()), before, after);
     }
@@ -267,11 +281,54 @@ final class TableWriter {
   private List<Keys> keys(Batch rows, boolean removing) {
     List<Keys> keys = new ArrayList<>(indexes.size());
     for (Entries entries : indexes) {
-      if (removing || !entries.removesOnly()) {
+      if (displaced != null && mayWait(entries)) {
+        // New keys are found when old ones have been given up.
+        keys.add(
+            new Keys(
+                entries,
+                removing
+                    ? displaced.located(places(entries, rows))
+                    : Arrays.asList(new byte[rows.size()][])));
+      } else if (removing || !entries.removesOnly()) {
         keys.add(keys(entries, rows));
       }
     }
     return keys;
+  }
+
+  private boolean mayWait(Entries entries) {
+    return displaced != null && entries.layout().index().deferrable();
+  }
+
+  private static List<DisplacedEntries.Places> places(Entries entries, Batch rows) {
+    return IntStream.range(0, rows.size())
+        .mapToObj(row -> entries.layout().places(rows.row(row)))
+        .toList();
+  }
+
+  /// Of a deferrable index only those keys are known at first that stay.
+  private Keys staying(Keys now, Batch rows, List<Keys> old) {
+    Keys before = mayWait(now.entries()) ? find(old, now.entries()) : null;
+    return before == null
+        ? now
+        : new Keys(
+            now.entries(), DisplacedEntries.staying(places(now.entries(), rows), before.keys()));
+  }
+
+  /// Requires that rows may have their keys, and finds the missing ones of deferrable indexes.
+  private void claim(List<Keys> keys, Batch rows, @Nullable List<Keys> old) {
+    requireAbsent(Lists.filter(keys, each -> !mayWait(each.entries())), rows, old);
+    for (Keys each : keys) {
+      Entries entries = each.entries();
+      if (displaced != null && mayWait(entries)) {
+        displaced.place(
+            entries.layout(),
+            places(entries, rows),
+            each.keys(),
+            row -> values(entries, rows, row),
+            values -> duplicate(entries.layout(), values));
+      }
+    }
   }
 
   private Keys keys(Entries entries, Batch rows) {
@@ -350,21 +407,33 @@ final class TableWriter {
   }
 
   private SqlError duplicate(Entries entries, Batch rows, int row) {
-    EntryLayout of = entries.layout();
-    String name = of.index().name();
-    Batch one = narrowed(rows).select(new int[] {row}, 1);
-    List<String> names = new ArrayList<>();
-    @Nullable Object[] values = new @Nullable Object[of.parts().size()];
+    return duplicate(entries.layout(), values(entries, rows, row));
+  }
+
+  /// Returns what a row's key is made of.
+  private @Nullable Object[] values(Entries entries, Batch rows, int row) {
+    Batch one = narrowed(rows).between(row, row + 1);
+    List<EntryLayout.KeyPart> parts = entries.layout().parts();
+    @Nullable Object[] values = new @Nullable Object[parts.size()];
     for (int i = 0; i < values.length; i++) {
-      EntryLayout.KeyPart part = of.parts().get(i);
-      if (part.ordinal() >= 0) {
-        names.add(layout.table().columns().get(part.ordinal()).name());
-        values[i] = one.columns().get(part.ordinal()).get(0);
-      } else {
-        names.add(String.valueOf(of.index().parts().get(i).expression()));
-        values[i] = entries.expressions().get(part.expression()).evaluate(one, context).get(0);
-      }
+      EntryLayout.KeyPart part = parts.get(i);
+      values[i] =
+          part.ordinal() >= 0
+              ? one.columns().get(part.ordinal()).get(0)
+              : entries.expressions().get(part.expression()).evaluate(one, context).get(0);
     }
+    return values;
+  }
+
+  private SqlError duplicate(EntryLayout of, @Nullable Object[] values) {
+    String name = of.index().name();
+    List<String> names =
+        Lists.map(
+            of.index().parts(),
+            part ->
+                part.column() == 0
+                    ? String.valueOf(part.expression())
+                    : layout.table().columnById(part.column()).name());
     List<SqlType> types = of.parts().stream().map(EntryLayout.KeyPart::type).toList();
     return new SqlError(
             SqlState.UNIQUE_VIOLATION,

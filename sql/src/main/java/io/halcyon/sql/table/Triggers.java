@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.session.Firing;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -48,18 +49,32 @@ public final class Triggers {
     if (table.triggers().isEmpty() || !changes.now().begun.add(List.of(table.id(), event))) {
       return;
     }
+    // What has begun last ends first.
+    begin(table, event, assigned).reversed().forEach(changes.now().afterStatement::addFirst);
+  }
+
+  /// As {@link #statement}, for one of the tables that `TRUNCATE` is about to empty.
+  public void truncating(TableDescriptor table) {
+    changes.now().afterStatement.addAll(begin(table, Event.TRUNCATE, Set.of()));
+  }
+
+  /// Fires those before a statement, and returns those after it.
+  private List<Runnable> begin(TableDescriptor table, Event event, Set<Integer> assigned) {
     List<Runnable> later = new ArrayList<>();
     for (TriggerDescriptor trigger : of(table, event, assigned, false)) {
       Runnable call =
-          () -> fire(new Firing(trigger, event, table, changes.schemaOf(table), null, null));
+          () -> {
+            if (holds(trigger, table, null, null)) {
+              var _ = call(firing(trigger, event, table, null, null));
+            }
+          };
       if (trigger.before()) {
         call.run();
       } else {
         later.add(call);
       }
     }
-    // What has begun last ends first.
-    later.reversed().forEach(changes.now().afterStatement::addFirst);
+    return later;
   }
 
   /// Inserts rows, and returns those that were.
@@ -214,6 +229,18 @@ public final class Triggers {
       Set<Integer> assigned,
       @Nullable Batch old,
       @Nullable Batch now) {
+    if (Lists.any(
+        table.triggers(), each -> each.readsTransitions() && each.events().contains(event))) {
+      Firing.Transitions all =
+          changes
+              .now()
+              .transitions
+              .computeIfAbsent(
+                  List.of(table.id(), event),
+                  _ -> new Firing.Transitions(new ArrayList<>(), new ArrayList<>()));
+      note(table, old, all.old());
+      note(table, now, all.now());
+    }
     List<TriggerDescriptor> triggers =
         Lists.filter(of(table, event, assigned, true), each -> !each.before());
     if (triggers.isEmpty()) {
@@ -226,16 +253,65 @@ public final class Triggers {
         .add(() -> {
           for (int row = 0; row < size; row++) {
             for (TriggerDescriptor trigger : triggers) {
-              var _ =
-                  forRow(
-                      trigger,
-                      event,
-                      table,
-                      old == null ? null : old.row(row),
-                      now == null ? null : now.row(row));
+              afterRow(
+                  trigger,
+                  event,
+                  table,
+                  old == null ? null : old.row(row),
+                  now == null ? null : now.row(row));
             }
           }
         });
+  }
+
+  private static void note(TableDescriptor table, @Nullable Batch rows, List<Batch> all) {
+    if (rows != null && rows.size() > 0) {
+      all.add(
+          new Batch(
+              rows.size(), Arrays.stream(shown(table)).mapToObj(rows.columns()::get).toList()));
+    }
+  }
+
+  private void afterRow(
+      TriggerDescriptor trigger,
+      Event event,
+      TableDescriptor table,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] now) {
+    if (!holds(trigger, table, old, now)) {
+      return;
+    }
+    Firing firing = firing(trigger, event, table, old, now);
+    if (changes.deferrals().deferred(trigger)) {
+      long bytes = bytes(firing.old()) + bytes(firing.now());
+      changes
+          .deferrals()
+          .runOrKeep(new Deferrals.Due(trigger, table.id(), bytes, () -> callLate(firing)));
+    } else {
+      var _ = call(firing);
+    }
+  }
+
+  private static long bytes(@Nullable Object @Nullable [] row) {
+    return row == null ? 0 : Footprint.of(row);
+  }
+
+  /// Names may be others by now, and the trigger gone.
+  private void callLate(Firing was) {
+    TableDescriptor table = changes.catalog().table(was.table().id());
+    for (TriggerDescriptor trigger :
+        Lists.filter(table.triggers(), each -> each.id() == was.trigger().id())) {
+      var _ =
+          call(
+              new Firing(
+                  trigger,
+                  was.event(),
+                  table,
+                  changes.schemaOf(table),
+                  was.old(),
+                  was.now(),
+                  was.transitions()));
+    }
   }
 
   /// Fires a trigger for a row, if its condition holds; returns the row to go on with, or null.
@@ -249,16 +325,10 @@ public final class Triggers {
     if (!holds(trigger, table, old, now)) {
       return given;
     }
-    int[] shown =
-        IntStream.range(0, table.columns().size())
-            .filter(i -> !table.columns().get(i).hidden())
-            .toArray();
-    Firing firing =
-        new Firing(
-            trigger, event, table, changes.schemaOf(table), pick(old, shown), pick(now, shown));
-    if (!(call(firing) instanceof Object[] returned)) {
+    if (!(call(firing(trigger, event, table, old, now)) instanceof Object[] returned)) {
       return null;
     }
+    int[] shown = shown(table);
     @Nullable Object[] row = Arrays.copyOf(given, table.columns().size());
     for (int i = 0; i < shown.length; i++) {
       row[shown[i]] = returned[i];
@@ -266,10 +336,34 @@ public final class Triggers {
     return row;
   }
 
-  private void fire(Firing ofStatement) {
-    if (holds(ofStatement.trigger(), ofStatement.table(), null, null)) {
-      var _ = call(ofStatement);
-    }
+  private static int[] shown(TableDescriptor table) {
+    return IntStream.range(0, table.columns().size())
+        .filter(i -> !table.columns().get(i).hidden())
+        .toArray();
+  }
+
+  private Firing firing(
+      TriggerDescriptor trigger,
+      Event event,
+      TableDescriptor table,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] now) {
+    int[] shown = shown(table);
+    Firing.Transitions transitions =
+        trigger.readsTransitions()
+            ? changes
+                .now()
+                .transitions
+                .getOrDefault(List.of(table.id(), event), Firing.Transitions.NONE)
+            : Firing.Transitions.NONE;
+    return new Firing(
+        trigger,
+        event,
+        table,
+        changes.schemaOf(table),
+        pick(old, shown),
+        pick(now, shown),
+        transitions);
   }
 
   private @Nullable Object call(Firing firing) {

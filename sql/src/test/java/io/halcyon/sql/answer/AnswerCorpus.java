@@ -66,6 +66,8 @@ final class AnswerCorpus {
           "through",
           "partitions",
           "shared",
+          "deferred",
+          "transitions",
           "search",
           "citext",
           "cursors",

@@ -165,7 +165,7 @@ final class EngineRunner {
           default -> rows = rows(sql);
         }
       }
-      session.commit();
+      session.commit(() -> context);
       done = true;
       return rows;
     } finally {

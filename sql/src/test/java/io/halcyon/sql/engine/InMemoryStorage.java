@@ -151,8 +151,8 @@ final class InMemoryStorage implements Storage {
   }
 
   @Override
-  public boolean hasInvertedIndexes() {
-    return true;
+  public int level() {
+    return Integer.MAX_VALUE;
   }
 
   /// Without versions nothing can be rolled back.

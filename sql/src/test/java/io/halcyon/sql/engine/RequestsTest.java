@@ -43,7 +43,7 @@ class RequestsTest {
         .isOne();
     assertThat(session.executeEach(insert, ids(100, 110), CONTEXT)).as("one is there").isEmpty();
 
-    session.commit();
+    session.commit(() -> CONTEXT);
     assertThat(runner.run("select count(*) from t")).containsExactly("101");
   }
 
@@ -57,7 +57,7 @@ class RequestsTest {
     run.run();
     assertThat(requests(run)).isZero();
 
-    session.commit();
+    session.commit(() -> CONTEXT);
     assertThat(runner.run("select count(*) from log")).containsExactly("2");
   }
 

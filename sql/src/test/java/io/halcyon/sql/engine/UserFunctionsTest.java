@@ -58,9 +58,8 @@ class UserFunctionsTest {
         "alter table t add check (twice(n) > 0)",
         "alter table t add g int generated always as (twice(n)) stored",
         "create domain d as int check (twice(value) > 0)",
-        "create trigger x before truncate on t execute function same()",
-        "create constraint trigger x after insert on t for each row execute function same()",
-        "create trigger x after insert on t referencing new table as added execute function same()"
+        "create constraint trigger x after insert on t from t for each row execute function same()",
+        "create table d (id int primary key deferrable)"
       })
   void whatIsMissingIsRefusedAndNotIgnored(String statement) {
     fails(session, statement, "0A000");

@@ -104,7 +104,7 @@ public final class Floor {
 
   /// Returns whether `member` is in the floor set, oneself included.
   public boolean has(Incarnation member) {
-    return member.equals(self) || find(member) != null;
+    return find(member) != null || member.equals(self);
   }
 
   /// Returns all members, oneself included.
