@@ -43,7 +43,8 @@ public record Levels(int oldest, int newest) {
   public static final int VALUES_APART = 6;
 
   /// From this level on the catalog may have unique constraints and triggers that wait for the
-  /// commit, triggers of `TRUNCATE`, and transition tables.
+  /// commit, triggers of `TRUNCATE`, transition tables, and calls of functions in checks, indexes
+  /// and generated columns.
   public static final int DEFERRALS = 7;
 
   /// What this build can.

@@ -3,6 +3,7 @@ package io.halcyon.sql.bind;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the calls of functions that users have made. Stateless.
@@ -12,32 +13,38 @@ public final class UserCalls {
   /// Returns the ids of those that a query calls.
   public static Set<Integer> in(BoundQuery query) {
     Set<Integer> ids = new HashSet<>();
-    collect(query, ids);
+    visit(query, each -> note(each, ids));
     return ids;
   }
 
   /// Returns the ids of those that expressions call; nulls are passed over.
   public static Set<Integer> in(List<? extends @Nullable BoundExpression> expressions) {
     Set<Integer> ids = new HashSet<>();
-    expressions.forEach(each -> collect(each, ids));
+    expressions.forEach(whole -> visit(whole, each -> note(each, ids)));
     return ids;
   }
 
-  private static void collect(BoundQuery query, Set<Integer> ids) {
-    QueryParts.expressions(query).forEach(each -> collect(each, ids));
-    QueryParts.inputs(query).forEach(input -> collect(input.query(), ids));
-  }
-
-  private static void collect(@Nullable BoundExpression expression, Set<Integer> ids) {
-    if (expression == null) {
-      return;
-    }
+  private static void note(BoundExpression expression, Set<Integer> ids) {
     if (expression instanceof BoundExpression.Call call && call.function().isOfUsers()) {
       ids.add(call.function().id());
     }
-    if (expression instanceof BoundExpression.Subquery subquery) {
-      collect(subquery.query(), ids);
+  }
+
+  /// Hands out all expressions of a query, and all that these are made of.
+  public static void visit(BoundQuery query, Consumer<BoundExpression> visitor) {
+    QueryParts.expressions(query).forEach(each -> visit(each, visitor));
+    QueryParts.inputs(query).forEach(input -> visit(input.query(), visitor));
+  }
+
+  private static void visit(
+      @Nullable BoundExpression expression, Consumer<BoundExpression> visitor) {
+    if (expression == null) {
+      return;
     }
-    BoundTrees.children(expression).forEach(child -> collect(child, ids));
+    visitor.accept(expression);
+    if (expression instanceof BoundExpression.Subquery subquery) {
+      visit(subquery.query(), visitor);
+    }
+    BoundTrees.children(expression).forEach(child -> visit(child, visitor));
   }
 }

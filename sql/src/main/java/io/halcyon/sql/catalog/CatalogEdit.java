@@ -90,9 +90,10 @@ public final class CatalogEdit {
       return;
     }
     CatalogChange first = new CatalogChange(base, committed);
-    State moved = over(first, state);
+    State moved = over(first, committed, state);
     Map<State, State> known = new HashMap<>();
-    savepoints.replaceAll(saved -> known.computeIfAbsent(saved, _ -> over(first, saved)));
+    savepoints.replaceAll(
+        saved -> known.computeIfAbsent(saved, _ -> over(first, committed, saved)));
     base = committed;
     restore(moved);
   }
@@ -101,21 +102,31 @@ public final class CatalogEdit {
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001
   public void requireIndependentOf(CatalogSnapshot committed) {
-    var _ = over(new CatalogChange(base, committed), new State(written, removed));
+    var _ = over(new CatalogChange(base, committed), committed, new State(written, removed));
   }
 
-  private State over(CatalogChange first, State state) {
+  private State over(CatalogChange first, CatalogSnapshot committed, State state) {
     if (state.isEmpty()) {
       return new State(Map.of(), Set.of());
     }
-    CatalogChange own =
-        new CatalogChange(base, base.with(state.written().values(), state.removed()));
+    CatalogSnapshot changed = base.with(state.written().values(), state.removed());
+    CatalogChange own = new CatalogChange(base, changed);
     Set<Integer> ids = new HashSet<>(state.written().keySet());
     ids.addAll(state.removed());
     own.requireIndependentOf(first, ids);
     Map<Integer, Descriptor> merged = new TreeMap<>(state.written());
     merged.replaceAll((_, descriptor) -> own.over(first, descriptor));
+    requireSameFunctions(changed, committed, committed.with(merged.values(), state.removed()));
     return new State(merged, Set.copyOf(state.removed()));
+  }
+
+  /// One may have stored results of a function that the other has changed.
+  private static void requireSameFunctions(
+      CatalogSnapshot one, CatalogSnapshot other, CatalogSnapshot both) {
+    if (new PinnedFunctions(one).outdatedIn(both) != null
+        || new PinnedFunctions(other).outdatedIn(both) != null) {
+      throw CatalogStore.changedMeanwhile();
+    }
   }
 
   public void savepoint(String name) {

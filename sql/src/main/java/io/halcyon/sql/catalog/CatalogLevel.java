@@ -47,6 +47,15 @@ public final class CatalogLevel {
     }
   }
 
+  /// Requires that all routers know how checks, indexes and generated columns call functions.
+  ///
+  /// @throws SqlError 55000
+  public static void requireSealedCalls(Storage storage) {
+    if (storage.level() < NEWEST) {
+      throw tooLow();
+    }
+  }
+
   private static int highest(Collection<Descriptor> objects) {
     return objects.stream().mapToInt(CatalogLevel::of).max().orElse(0);
   }

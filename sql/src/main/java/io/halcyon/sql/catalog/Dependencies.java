@@ -155,10 +155,7 @@ public final class Dependencies {
       for (Policy policy : table.security().policies()) {
         policy.conditions().forEach(condition -> texts.add(condition.text()));
       }
-      for (IndexDescriptor index : table.indexes()) {
-        texts.add(index.predicate());
-        index.parts().forEach(part -> texts.add(part.expression()));
-      }
+      table.indexes().forEach(index -> texts.addAll(index.texts()));
     }
     if (object instanceof DomainDescriptor domain) {
       texts.add(domain.defaultText());

@@ -5,9 +5,11 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An index of a table; its rows themselves are the primary one.
@@ -150,6 +152,13 @@ public record IndexDescriptor(
   /// Returns the columns of its key; 0 for expressions.
   public List<Integer> columns() {
     return parts.stream().map(Part::column).toList();
+  }
+
+  /// Returns its expressions and its predicate, as SQL.
+  public List<String> texts() {
+    return Stream.concat(parts.stream().map(Part::expression), Stream.ofNullable(predicate))
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   /// Returns it with the types of its expressions found anew.

@@ -159,17 +159,25 @@ public final class Routines {
     return column.type().declaredAs(null);
   }
 
-  /// Any function of a name that a body has may be meant there.
-  private Reach reach(FunctionDescriptor function) {
-    Reach reach = function.reach();
+  /// Returns all that a body may call, directly or not: any of a name that it has may be meant.
+  List<FunctionDescriptor> calledBy(FunctionDescriptor function) {
+    List<FunctionDescriptor> found = new ArrayList<>();
     Set<String> seen = new HashSet<>(function.calls());
     Deque<String> left = new ArrayDeque<>(seen);
     for (String name = left.poll(); name != null; name = left.poll()) {
       for (FunctionDescriptor called : byName.getOrDefault(name, List.of())) {
-        reach = reach.max(called.reach());
+        found.add(called);
         called.calls().stream().filter(seen::add).forEach(left::add);
       }
     }
+    return found;
+  }
+
+  private Reach reach(FunctionDescriptor function) {
+    Reach reach =
+        calledBy(function).stream()
+            .map(FunctionDescriptor::reach)
+            .reduce(function.reach(), Reach::max);
     return function.volatility() == Function.Volatility.VOLATILE ? reach : reach.min(Reach.READS);
   }
 }

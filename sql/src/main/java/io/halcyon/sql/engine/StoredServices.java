@@ -17,6 +17,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.PrivilegeQuestion;
@@ -80,6 +81,15 @@ final class StoredServices extends CatalogServices {
             engine.notifications(),
             database,
             engine.config().statementBytesMax());
+  }
+
+  @Override
+  public SessionContext sealed(TableDescriptor table) {
+    return SealedCalls.of(Objects.requireNonNull(seen()).snapshot(), table, this::memory);
+  }
+
+  private MemoryBudget memory() {
+    return engine.memory().statement(cancelled);
   }
 
   AdvisoryLocks locks() {
@@ -160,7 +170,9 @@ final class StoredServices extends CatalogServices {
             if (index.id() == oid) {
               Objects.requireNonNull(authority).requireOwner(table.id());
               String schema = look.snapshot().schemaName(table.schema());
-              EvaluationContext context = Executor.contextWithoutTables(SessionContext.FOR_TEXTS);
+              EvaluationContext context =
+                  Executor.contextWithoutTables(
+                      SealedCalls.of(look.snapshot(), table, this::memory));
               new IndexEntries(look.layout(table.id()), index.number(), schema, context)
                   .check(look.storage(), this::requireNotCancelled);
               return;

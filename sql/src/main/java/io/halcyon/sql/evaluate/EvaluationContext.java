@@ -35,6 +35,11 @@ public record EvaluationContext(
     }
   }
 
+  /// Returns the same in another session.
+  public EvaluationContext in(SessionContext other) {
+    return new EvaluationContext(other, parameters, subqueries, outerRows, room);
+  }
+
   /// Returns the context for a query within an expression, evaluated for one row.
   public EvaluationContext within(@Nullable Object[] row) {
     List<@Nullable Object[]> rows = new ArrayList<>();

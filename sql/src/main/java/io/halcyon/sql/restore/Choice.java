@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -92,6 +93,14 @@ final class Choice {
           || table.triggers().stream().anyMatch(each -> each.function() == function.id())) {
         function(table, function);
       }
+    }
+    if (!new PinnedFunctions(saved)
+        .meaning(table)
+        .equals(new PinnedFunctions(target).meaning(table))) {
+      throw new SqlError(
+          SqlState.INVALID_FUNCTION_DEFINITION,
+          "%s has stored results of functions that are others in the cluster: make them as they were"
+              .formatted(named(table.schema(), table.name())));
     }
     for (Descriptor object : saved.all()) {
       if (object instanceof SequenceDescriptor sequence && sequence.ownerTable() == table.id()) {

@@ -11,6 +11,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -147,7 +148,10 @@ final class DomainMaker {
                   schema.session())
               .condition(condition);
       Texts.requireNoSubquery(bound, "check constraint");
-      Soundness.requireNoCalls(List.of(bound));
+      if (!UserCalls.in(List.of(bound)).isEmpty()) {
+        throw SqlError.unsupported("a user's function in the check of a domain")
+            .withHint("Write its expression there, or check the columns of tables.");
+      }
     } catch (SqlError e) {
       throw e.nowhere();
     }

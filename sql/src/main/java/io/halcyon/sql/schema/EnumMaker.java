@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
@@ -140,6 +141,14 @@ final class EnumMaker {
     Label old = labels.get(at);
     labels.set(at, new Label(old.id(), rename.newValue(), old.place()));
     CatalogSnapshot before = schema.snapshot();
+    for (TableDescriptor table : before.having(found)) {
+      if (!new PinnedFunctions(before).of(table).isEmpty()) {
+        throw SqlError.unsupported(
+                "renaming a label that functions may see whose results \"%s\" has stored"
+                    .formatted(table.name()))
+            .withHint("Drop its indexes and generated columns that call functions first.");
+      }
+    }
     changed(found.with(labels));
     for (Descriptor object : before.all()) {
       if (object instanceof TableDescriptor table) {

@@ -9,11 +9,13 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoutineLookup;
@@ -85,6 +87,7 @@ record FunctionEditor(Schema schema) {
       case TableDescriptor table -> {
         TableLayout layout = Soundness.layout(table, schema.snapshot());
         List<@Nullable BoundExpression> all = new ArrayList<>(layout.defaults());
+        all.addAll(layout.invariants());
         table.triggers().forEach(trigger -> all.add(layout.conditionOf(trigger)));
         Set<Integer> called = new HashSet<>(UserCalls.in(all));
         for (BoundQuery condition : new PoliciesOf(schema).bind(table, schema.snapshot())) {
@@ -179,7 +182,7 @@ record FunctionEditor(Schema schema) {
 
   /// Removes a function.
   ///
-  /// @param cascade whether the triggers, views and defaults go, too, that call it
+  /// @param cascade whether the triggers, views, defaults, checks and indexes go, too, that call it
   void remove(FunctionDescriptor function, boolean cascade) {
     String what = "function " + schema.snapshot().routines().described(function);
     List<Descriptor> callers = callers(function);
@@ -220,16 +223,28 @@ record FunctionEditor(Schema schema) {
       }
     }
     for (ColumnDescriptor column : table.columns()) {
-      if (calls.test(column.defaultText())) {
+      // A generated column keeps it from going, unless its table goes too.
+      if (column.generated() != ColumnDescriptor.Generated.STORED
+          && calls.test(column.defaultText())) {
         parts.add("default value for column %s of table %s".formatted(column.name(), table.name()));
         left = left.changing(column.id(), known -> known.withDefault(null, known.generated()));
       }
     }
+    for (CheckDescriptor check :
+        Lists.filter(table.checks(), each -> calls.test(each.condition()))) {
+      parts.add("constraint %s on table %s".formatted(check.name(), table.name()));
+      left = left.withChecks(Lists.filter(left.checks(), each -> each.id() != check.id()));
+    }
+    List<IndexDescriptor> indexes =
+        Lists.filter(table.indexes(), index -> Lists.any(index.texts(), calls::test));
+    indexes.forEach(index -> parts.add("index " + index.name()));
     if (!cascade || parts.isEmpty()) {
       return parts;
     }
     parts.forEach(schema::cascadesTo);
     schema.transaction().edit().put(left.next());
+    indexes.forEach(
+        index -> new Dropper(schema).remove(schema.snapshot().table(table.id()), index));
     return List.of();
   }
 }

@@ -1,18 +1,19 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.Query;
-import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
-import io.halcyon.sql.bind.UserCalls;
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -35,6 +36,15 @@ record Soundness(Schema schema) {
   /// @throws SqlError 2BP01
   void requireSince(CatalogSnapshot before) {
     CatalogSnapshot after = schema.snapshot();
+    String outdated = new PinnedFunctions(before).outdatedIn(after);
+    if (outdated != null) {
+      throw new SqlError(
+              SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot change a function whose results are stored in " + outdated)
+          .withDetail("That goes for all that it may call, and for new ones of their names.")
+          .withHint(
+              "Drop that first, and make it again afterwards; or give the function another name.");
+    }
     boolean all = before.all().stream().anyMatch(old -> concernsAll(old, after.find(old.id())));
     for (Descriptor now : after.all()) {
       Descriptor old = before.find(now.id());
@@ -44,7 +54,7 @@ record Soundness(Schema schema) {
           && broken == null
           && !after.routines().isEmpty()
           && now instanceof TableDescriptor table) {
-        requireNoCalls(layout(table, after).invariants());
+        requireFitForStoring(table, after);
       }
       if (broken != null && (old == null || problem(old, before) == null)) {
         throw new SqlError(
@@ -94,11 +104,17 @@ record Soundness(Schema schema) {
     return TableLayout.of(table, RowExpressions.over(names, session, relation), session);
   }
 
-  /// A function can be replaced, and what is stored would not follow; nor can jobs call one.
-  static void requireNoCalls(List<? extends @Nullable BoundExpression> invariants) {
-    if (!UserCalls.in(invariants).isEmpty()) {
-      throw SqlError.unsupported("a user's function in a check, an index or a generated column")
-          .withHint("Write its expression there, or have a trigger call it.");
+  private void requireFitForStoring(TableDescriptor table, CatalogSnapshot catalog) {
+    if (layout(table, catalog).callsFunctions()) {
+      CatalogLevel.requireSealedCalls(schema.storage());
+    }
+    for (FunctionDescriptor function : new PinnedFunctions(catalog).of(table)) {
+      // What it would EXECUTE cannot be pinned.
+      if (function.reach() == Reach.WRITES) {
+        throw SqlError.unsupported(
+            "an index or a generated column that calls function \"%s\", which seems to change or execute something,"
+                .formatted(function.name()));
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.role.SessionRights;
 import io.halcyon.sql.statistics.TableStatistics;
@@ -297,6 +298,12 @@ public interface SessionServices {
   ///   columns; for a trigger the values of the row to go on with, or null
   default @Nullable Object call(
       int function, @Nullable Object[] arguments, @Nullable Firing firing) {
+    throw SqlError.unsupported("a user's function outside of a session");
+  }
+
+  /// Returns the context in which a table's checks, indexes and generated columns call users'
+  /// functions: they come to the same there, whoever asks and when.
+  default SessionContext sealed(TableDescriptor table) {
     throw SqlError.unsupported("a user's function outside of a session");
   }
 

@@ -2,6 +2,18 @@ package io.halcyon.sql.session;
 
 /// What a session needs of time. Thread-safe.
 public interface Timeouts {
+  /// For a session whose time nobody watches.
+  Timeouts NEVER =
+      new Timeouts() {
+        @Override
+        public Watch watch(long millis, Runnable late) {
+          return () -> {};
+        }
+
+        @Override
+        public void pause(int attempt) {}
+      };
+
   /// Calls something unless it is closed in time.
   ///
   /// @param millis 0 for never

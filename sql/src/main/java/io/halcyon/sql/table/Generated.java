@@ -25,7 +25,10 @@ public final class Generated {
         if (columns == null) {
           columns = new ArrayList<>(rows.columns());
         }
-        columns.set(i, CompiledExpression.of(value, rows.columns().size()).evaluate(rows, context));
+        columns.set(
+            i,
+            CompiledExpression.of(value, rows.columns().size())
+                .evaluate(rows, layout.ofInvariants(context)));
       }
     }
     return columns == null ? rows : new Batch(rows.size(), columns);

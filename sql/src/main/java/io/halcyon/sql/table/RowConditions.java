@@ -26,6 +26,7 @@ public final class RowConditions {
   private final TableDescriptor table;
   private final String schema;
   private final EvaluationContext context;
+  private final EvaluationContext ofChecks;
   private final Predicate<ColumnDescriptor> columns;
   private final Map<Integer, DomainCheck> domains = new TreeMap<>();
   private final List<Check> checks = new ArrayList<>();
@@ -43,6 +44,7 @@ public final class RowConditions {
     this.table = layout.table();
     this.schema = schema;
     this.context = context;
+    this.ofChecks = layout.ofInvariants(context);
     this.columns = columns;
     layout
         .domains()
@@ -113,7 +115,7 @@ public final class RowConditions {
       }
     }
     for (Check check : checks) {
-      BooleanVector met = (BooleanVector) check.condition().evaluate(rows, context);
+      BooleanVector met = (BooleanVector) check.condition().evaluate(rows, ofChecks);
       for (int row = 0; row < rows.size(); row++) {
         if (!met.isNull(row) && !met.values()[row]) {
           return new Flaw(row, check.constraint().name(), true);

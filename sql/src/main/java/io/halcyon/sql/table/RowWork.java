@@ -9,6 +9,7 @@ import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
+import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.TableDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -216,6 +217,9 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
                 object instanceof TableDescriptor table ? table.unversioned() : object));
       }
     }
+    new PinnedFunctions(catalog)
+        .meaning(after())
+        .forEach(each -> digest.update(each.getBytes(StandardCharsets.UTF_8)));
     // What a constant default has come to may differ from one run of the statement to the next.
     after()
         .columns()

@@ -4,10 +4,12 @@ import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.session.SessionContext;
@@ -32,6 +34,7 @@ public final class TableLayout {
   private final List<@Nullable BoundExpression> defaults;
   private final List<BoundExpression> checks;
   private final Set<Integer> loose;
+  private final boolean callsFunctions;
   // of columns of domains, by where they are
   private final Map<Integer, List<BoundExpression>> domains;
   // by the triggers' ids
@@ -84,6 +87,17 @@ public final class TableLayout {
     this.defaults = defaults;
     this.checks = checks;
     this.loose = NamedRow.looseColumns(this);
+    this.callsFunctions = !UserCalls.in(invariants()).isEmpty();
+  }
+
+  /// Returns whether any of its {@link #invariants} calls a user's function.
+  public boolean callsFunctions() {
+    return callsFunctions;
+  }
+
+  /// Returns the context in which its {@link #invariants} are evaluated for a statement.
+  EvaluationContext ofInvariants(EvaluationContext statement) {
+    return callsFunctions ? statement.in(statement.session().services().sealed(table)) : statement;
   }
 
   /// See {@link NamedRow#looseColumns}.

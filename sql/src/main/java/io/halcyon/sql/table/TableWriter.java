@@ -34,6 +34,7 @@ final class TableWriter {
   private final TableLayout layout;
   private final String schema;
   private final EvaluationContext context;
+  private final EvaluationContext ofKeys;
   private final RowConditions conditions;
   private final List<Entries> indexes = new ArrayList<>();
   private final List<TermEntries> inverted = new ArrayList<>();
@@ -67,11 +68,12 @@ final class TableWriter {
     this.layout = layout;
     this.schema = schema;
     this.context = context;
+    this.ofKeys = layout.ofInvariants(context);
     int width = layout.table().columns().size();
     this.conditions = RowConditions.all(layout, schema, context);
     for (IndexLayout index : layout.indexes()) {
       if (index.index().inverted()) {
-        inverted.add(new TermEntries(index, context));
+        inverted.add(new TermEntries(index, ofKeys));
         continue;
       }
       BoundExpression predicate = index.predicate();
@@ -336,9 +338,9 @@ final class TableWriter {
     BooleanVector has =
         entries.predicate() == null
             ? null
-            : (BooleanVector) entries.predicate().evaluate(columns, context);
+            : (BooleanVector) entries.predicate().evaluate(columns, ofKeys);
     List<Vector> values =
-        Lists.map(entries.expressions(), each -> each.evaluate(columns, has, context));
+        Lists.map(entries.expressions(), each -> each.evaluate(columns, has, ofKeys));
     List<byte @Nullable []> keys = new ArrayList<>(rows.size());
     for (int row = 0; row < rows.size(); row++) {
       if (has != null && !Boolean.TRUE.equals(has.get(row))) {
@@ -420,7 +422,7 @@ final class TableWriter {
       values[i] =
           part.ordinal() >= 0
               ? one.columns().get(part.ordinal()).get(0)
-              : entries.expressions().get(part.expression()).evaluate(one, context).get(0);
+              : entries.expressions().get(part.expression()).evaluate(one, ofKeys).get(0);
     }
     return values;
   }

@@ -24,17 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A session over keys in memory, with what its client is told.
 public final class SessionRunner implements Client {
-  private static final Timeouts NEVER =
-      new Timeouts() {
-        @Override
-        public Watch watch(long millis, Runnable late) {
-          return () -> {};
-        }
-
-        @Override
-        public void pause(int attempt) {}
-      };
-
   private final List<OutputColumn> columns = new ArrayList<>();
   private final List<List<@Nullable String>> texts = new ArrayList<>();
   final List<String> notices = new ArrayList<>();
@@ -83,7 +72,7 @@ public final class SessionRunner implements Client {
             new Settings(user, settings),
             new Identity(user, "halcyon", DatabaseDescriptor.FIRST_ID, 1, proved, Oversight.NONE),
             () -> 0,
-            NEVER,
+            Timeouts.NEVER,
             Sessions.NONE,
             memory);
   }

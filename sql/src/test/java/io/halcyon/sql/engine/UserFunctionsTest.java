@@ -54,9 +54,6 @@ class UserFunctionsTest {
         "alter default privileges revoke execute on functions from public",
         "create function f(anyelement) returns int language sql as 'select 1'",
         "create function f(t) returns int language sql as 'select 1'",
-        "create index on t (twice(n))",
-        "alter table t add check (twice(n) > 0)",
-        "alter table t add g int generated always as (twice(n)) stored",
         "create domain d as int check (twice(value) > 0)",
         "create constraint trigger x after insert on t from t for each row execute function same()",
         "create table d (id int primary key deferrable)"

@@ -261,6 +261,20 @@ class SchemaJobsIT {
   }
 
   @Test
+  void anIndexIsBuiltAnewIfItsFunctionIsReplacedMeanwhile() throws Exception {
+    String function = "create or replace function f(i int) returns int immutable return i + %d";
+    run(other, function.formatted(0));
+    try (Connection block = connect(cluster.routerPostgresAddress())) {
+      Future<?> change = waitingFor(block, "create index t_f on t (f(v)) where id < 100");
+      run(other, function.formatted(1));
+      run(block, "commit");
+      change.get();
+    }
+    assertThat(ask("select id from t where f(v) = 8 and id < 100")).isEqualTo("7");
+    run(other, "select bt_index_check('t_f')");
+  }
+
+  @Test
   void aJobThatIsCancelledChangesNothing() throws Exception {
     Future<?> change = halted("alter table t alter v type text using v + " + HALTING);
     String job = lastJob("job_id");

@@ -1,0 +1,106 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The users' functions whose results a table has stored, in indexes or generated columns, and all
+/// that these may call. They must stay as they are for as long as that is so (docs/adr/0085).
+///
+/// Texts are not bound for this: any function of a name that is called counts.
+///
+/// @param catalog of one database
+public record PinnedFunctions(CatalogSnapshot catalog) {
+  /// An index or a generated column.
+  ///
+  /// @param id of the index; of a column its negative
+  /// @param what it is, in words
+  private record Stored(int id, String what, List<String> texts) {}
+
+  private static List<Stored> stored(TableDescriptor table) {
+    List<Stored> all = new ArrayList<>();
+    for (IndexDescriptor index : table.indexes()) {
+      all.add(new Stored(index.id(), "index " + index.name(), index.texts()));
+    }
+    for (ColumnDescriptor column : table.columns()) {
+      String text = column.defaultText();
+      if (column.generated() == ColumnDescriptor.Generated.STORED && text != null) {
+        all.add(
+            new Stored(
+                -column.id(),
+                "column %s of table %s".formatted(column.name(), table.name()),
+                List.of(text)));
+      }
+    }
+    return Lists.filter(all, each -> !each.texts().isEmpty());
+  }
+
+  /// Returns those of a table.
+  public List<FunctionDescriptor> of(TableDescriptor table) {
+    return calledBy(stored(table).stream().flatMap(each -> each.texts().stream()).toList());
+  }
+
+  private List<FunctionDescriptor> calledBy(List<String> texts) {
+    if (texts.isEmpty()) {
+      return List.of();
+    }
+    Set<FunctionDescriptor> found = new LinkedHashSet<>();
+    for (FunctionDescriptor function : catalog.routines().all()) {
+      if (Lists.any(texts, text -> Dependencies.calls(text, function, catalog))) {
+        found.add(function);
+        found.addAll(catalog.routines().calledBy(function));
+      }
+    }
+    return List.copyOf(found);
+  }
+
+  /// Returns all that decides what those of a table return; equal in any catalog where they are the
+  /// same.
+  public Set<String> meaning(TableDescriptor table) {
+    return meaning(of(table));
+  }
+
+  private Set<String> meaning(List<FunctionDescriptor> functions) {
+    Set<String> meaning = new TreeSet<>();
+    for (FunctionDescriptor each : functions) {
+      meaning.add(
+          List.of(
+                  catalog.schemaName(each.schema()),
+                  catalog.routines().described(each),
+                  Lists.map(each.parameters(), given -> given.name() + "=" + given.defaultText()),
+                  each.strict(),
+                  each.volatility(),
+                  new TreeMap<>(each.settings()),
+                  each.body())
+              .toString());
+    }
+    return meaning;
+  }
+
+  /// Returns in words what is stored here, and in another catalog too, where it would be computed
+  /// otherwise; null if there is nothing such.
+  public @Nullable String outdatedIn(CatalogSnapshot other) {
+    if (catalog.routines().all().equals(other.routines().all())) {
+      return null;
+    }
+    PinnedFunctions theirs = new PinnedFunctions(other);
+    for (Descriptor object : catalog.all()) {
+      if (object instanceof TableDescriptor table
+          && other.find(table.id()) instanceof TableDescriptor same) {
+        Set<Integer> kept = Set.copyOf(Lists.map(stored(same), Stored::id));
+        for (Stored each : Lists.filter(stored(table), each -> kept.contains(each.id()))) {
+          if (!meaning(calledBy(each.texts()))
+              .equals(theirs.meaning(theirs.calledBy(each.texts())))) {
+            return each.what();
+          }
+        }
+      }
+    }
+    return null;
+  }
+}
