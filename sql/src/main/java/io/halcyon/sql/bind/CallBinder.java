@@ -166,7 +166,7 @@ final class CallBinder {
       isCast =
           pathway instanceof Casts.Pathway.Relabel
               || (pathway instanceof Casts.Pathway.InputOutput
-                  && !(operand.type().equals(Types.RECORD) && target.category() == 'S'));
+                  && !(operand.type().isRow() && target.category() == 'S'));
     }
     return isCast ? coercion.toTarget(operand, target, -1, Cast.Context.EXPLICIT, call.at()) : null;
   }
@@ -327,7 +327,7 @@ final class CallBinder {
           solved instanceof Polymorphism.Solution solution ? solution.result() : output.type();
       fields.add(new TypeDetails.Field(output.name(), type));
     }
-    return fields.size() > 1 ? result.withFields(fields) : result;
+    return fields.size() > 1 && !result.isComposite() ? result.withFields(fields) : result;
   }
 
   private BoundExpression defaultOf(Function function, int index) {

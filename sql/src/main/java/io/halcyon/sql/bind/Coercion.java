@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -11,6 +12,7 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +69,9 @@ final class Coercion {
       }
       return new BoundExpression.TextConversion(at, target, -1, operand);
     }
+    if (target.isComposite() && operand instanceof BoundExpression.RowConstructor row) {
+      return row(row, target, context, at);
+    }
     @Nullable Pathway pathway = Casts.pathway(from, target, context);
     if (pathway == null) {
       throw new SqlError(
@@ -75,6 +80,33 @@ final class Coercion {
           at);
     }
     return follow(pathway, operand, target, modifier, context == Cast.Context.EXPLICIT, at);
+  }
+
+  /// `coerce_record_to_complex`.
+  private BoundExpression row(
+      BoundExpression.RowConstructor row, SqlType target, Cast.Context context, Position at) {
+    List<TypeDetails.Field> fields = target.fields();
+    String refusal = "cannot cast type record to " + target;
+    if (row.fields().size() != fields.size()) {
+      throw new SqlError(SqlState.CANNOT_COERCE, refusal, at)
+          .withDetail(
+              "Input has too %s columns."
+                  .formatted(row.fields().size() < fields.size() ? "few" : "many"));
+    }
+    List<BoundExpression> converted = new ArrayList<>();
+    for (TypeDetails.Field field : fields) {
+      BoundExpression given = row.fields().get(converted.size());
+      BoundExpression value = toTarget(given, field.type(), field.modifier(), context, given.at());
+      if (value == null) {
+        throw new SqlError(SqlState.CANNOT_COERCE, refusal, at)
+            .withDetail(
+                "Cannot cast type %s to %s in column %d."
+                    .formatted(given.type(), field.type(), converted.size() + 1));
+      }
+      converted.add(value);
+    }
+    return new BoundExpression.RowConstructor(
+        row.at(), target, -1, List.copyOf(converted), Lists.map(fields, TypeDetails.Field::name));
   }
 
   private static boolean isOpen(SqlType target) {

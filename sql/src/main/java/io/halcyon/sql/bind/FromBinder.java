@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
@@ -351,12 +352,11 @@ final class FromBinder {
 
   private static List<OutputColumn> columnsOf(
       BoundExpression call, String name, Expression written) {
+    if (call.type().details() instanceof TypeDetails.Fields(var fields)) {
+      return Lists.map(
+          fields, field -> new OutputColumn(field.name(), field.type(), field.modifier()));
+    }
     if (call instanceof BoundExpression.Call bound) {
-      if (call.type().details() instanceof TypeDetails.Fields(var fields)) {
-        return fields.stream()
-            .map(field -> new OutputColumn(field.name(), field.type(), -1))
-            .toList();
-      }
       List<Function.Output> outputs = bound.function().outputs();
       if (outputs.size() == 1) {
         return List.of(new OutputColumn(outputs.getFirst().name(), call.type(), -1));

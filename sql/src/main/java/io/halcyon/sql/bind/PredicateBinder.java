@@ -282,7 +282,7 @@ final class PredicateBinder {
     types.add(operand.type());
     constants.forEach(constant -> types.add(constant.type()));
     @Nullable SqlType common = CommonType.of(types);
-    if (common == null || common.equals(Types.RECORD) || Types.arrayOf(common) == null) {
+    if (common == null || common.isRow() || Types.arrayOf(common) == null) {
       return null;
     }
     SqlType arrayType = java.util.Objects.requireNonNull(Types.arrayOf(common));

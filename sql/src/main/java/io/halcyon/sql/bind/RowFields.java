@@ -138,6 +138,7 @@ final class RowFields {
   /// @param index of the field, counted from 0
   static BoundExpression select(BoundExpression row, Field field, int index) {
     BoundExpression at = new BoundExpression.Constant(row.at(), Types.INT4, -1, index);
-    return new BoundExpression.Call(row.at(), FIELD, field.type(), -1, List.of(row, at), false);
+    return new BoundExpression.Call(
+        row.at(), FIELD, field.type(), field.modifier(), List.of(row, at), false);
   }
 }

@@ -107,7 +107,9 @@ final class SetCalls {
 
   private static List<OutputColumn> columnsOf(BoundExpression.Call call) {
     return call.type().details() instanceof TypeDetails.Fields(var fields)
-        ? fields.stream().map(field -> new OutputColumn(field.name(), field.type(), -1)).toList()
+        ? fields.stream()
+            .map(field -> new OutputColumn(field.name(), field.type(), field.modifier()))
+            .toList()
         : List.of(new OutputColumn(call.function().name(), call.type(), call.modifier()));
   }
 

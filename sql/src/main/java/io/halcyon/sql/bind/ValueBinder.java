@@ -134,6 +134,16 @@ final class ValueBinder {
 
   /// Binds subscripts.
   BoundExpression indirection(Expression.Indirection indirection) {
+    // What comes before a field, or is one, is a value of its own.
+    List<Accessor> path = indirection.path();
+    for (int cut = path.size() - 1; cut > 0; cut--) {
+      if (path.get(cut) instanceof Accessor.Field || path.get(cut - 1) instanceof Accessor.Field) {
+        Expression first =
+            new Expression.Indirection(indirection.at(), indirection.base(), path.subList(0, cut));
+        return indirection(
+            new Expression.Indirection(indirection.at(), first, path.subList(cut, path.size())));
+      }
+    }
     BoundExpression base = expressions.bind(indirection.base());
     BoundExpression.RowConstructor row = RowFields.constructor(base);
     if (row != null
@@ -154,6 +164,11 @@ final class ValueBinder {
     for (Accessor accessor : indirection.path()) {
       switch (accessor) {
         case Accessor.Element _, Accessor.Slice _ -> subscripts.add(accessor);
+        case Accessor.Field(String name) when base.type().isComposite() ->
+            throw new SqlError(
+                SqlState.UNDEFINED_COLUMN,
+                "column \"%s\" not found in data type %s".formatted(name, base.type()),
+                BoundTrees.start(base));
         case Accessor.Field(String name) ->
             throw new SqlError(
                 base.type().equals(Types.RECORD)

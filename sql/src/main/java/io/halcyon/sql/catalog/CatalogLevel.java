@@ -81,6 +81,10 @@ public final class CatalogLevel {
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
+      case CompositeDescriptor _ -> NEWEST;
+      case FunctionDescriptor function
+          when Lists.any(function.parameters(), each -> RowTypes.relation(each.type()) != 0) ->
+          NEWEST;
       case TableDescriptor table
           when Lists.any(table.indexes(), IndexDescriptor::deferrable)
               || Lists.any(table.triggers(), CatalogLevel::isNew) ->

@@ -92,7 +92,7 @@ public final class CatalogSnapshot {
       byId.values().removeIf(object -> !isSeenIn(scope, object));
     }
     byId.values().forEach(this::fileEnum);
-    byId.values().forEach(this::fileDomain);
+    byId.values().forEach(this::fileOverEnums);
     byId.replaceAll((_, descriptor) ->
         descriptor instanceof TableDescriptor table ? table.resolved(ownTypes::get) : descriptor);
     byId.values().forEach(this::file);
@@ -202,19 +202,24 @@ public final class CatalogSnapshot {
 
   private void fileEnum(Descriptor descriptor) {
     if (descriptor instanceof EnumDescriptor listed) {
-      SqlType type = listed.type();
-      types.put(new Name(listed.schema(), listed.name()), listed);
-      ownTypes.put(type.oid(), type);
-      ownTypes.put(type.arrayOid(), Objects.requireNonNull(Types.arrayOf(type)));
+      file(listed, listed.type());
     }
   }
 
-  /// Domains may be over enums.
-  private void fileDomain(Descriptor descriptor) {
+  private void fileOverEnums(Descriptor descriptor) {
+    if (descriptor instanceof CompositeDescriptor composite) {
+      file(composite, composite.type(this::type));
+    }
     if (descriptor instanceof DomainDescriptor domain) {
       types.put(new Name(domain.schema(), domain.name()), domain);
       ownTypes.put(domain.id(), domain.type(type(domain.type()), schemaName(domain.schema())));
     }
+  }
+
+  private void file(OwnType own, SqlType type) {
+    types.put(new Name(own.schema(), own.name()), own);
+    ownTypes.put(type.oid(), type);
+    ownTypes.put(type.arrayOid(), Objects.requireNonNull(Types.arrayOf(type)));
   }
 
   private void file(Descriptor descriptor) {
@@ -335,6 +340,9 @@ public final class CatalogSnapshot {
 
   /// Returns a type, built in or not; null if there is none of that OID.
   public @Nullable SqlType findType(int oid) {
+    if (RowTypes.relation(oid) != 0) {
+      return RowTypes.find(oid, this);
+    }
     SqlType builtIn = Types.find(oid);
     return builtIn == null ? ownTypes.get(oid) : builtIn;
   }
@@ -397,10 +405,12 @@ public final class CatalogSnapshot {
     return reached;
   }
 
-  /// Returns whether a name is taken in a schema, by a relation or an index.
+  /// Returns whether a name is taken in a schema, by a relation, an index or a composite type.
   public boolean taken(int schema, String name) {
     Name wanted = new Name(schema, name);
-    return relations.containsKey(wanted) || indexes.containsKey(wanted);
+    return relations.containsKey(wanted)
+        || indexes.containsKey(wanted)
+        || types.get(wanted) instanceof CompositeDescriptor;
   }
 
   /// Returns a relation as the binder sees it.

@@ -217,11 +217,16 @@ public final class CatalogView implements Catalog {
     if (own != null) {
       return snapshot.type(own.id());
     }
+    if (find(name) instanceof Descriptor relation) {
+      return RowTypes.of(relation, snapshot);
+    }
     // As PostgreSQL names the types of arrays.
     List<String> element = new ArrayList<>(name);
     element.set(name.size() - 1, name.getLast().substring(1));
-    return name.getLast().startsWith("_") && ownType(element) instanceof EnumDescriptor listed
-        ? Types.arrayOf(listed.type())
+    return name.getLast().startsWith("_")
+            && ownType(element) instanceof OwnType of
+            && !(of instanceof DomainDescriptor)
+        ? Types.arrayOf(snapshot.type(of.id()))
         : null;
   }
 

@@ -107,7 +107,8 @@ public final class Dependencies {
           .forEach(found -> ids.add((int) Long.parseLong(found.group(1))));
     }
     if (object instanceof FunctionDescriptor function) {
-      ids.addAll(List.of(function.schema(), function.rowsOf()));
+      ids.add(function.schema());
+      ids.addAll(function.relations());
     }
     if (object instanceof TableDescriptor table) {
       table.triggers().forEach(trigger -> ids.add(trigger.function()));
@@ -138,6 +139,7 @@ public final class Dependencies {
       case TableDescriptor table -> table.columns().stream().anyMatch(type::isOf);
       case ViewDescriptor view -> view.types().stream().anyMatch(type::is);
       case DomainDescriptor domain -> type.is(domain.type());
+      case CompositeDescriptor composite -> composite.has(type);
       case FunctionDescriptor function -> function.has(type);
       default -> false;
     };

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = SequenceDescriptor.class, name = "sequence"),
   @JsonSubTypes.Type(value = EnumDescriptor.class, name = "enum"),
   @JsonSubTypes.Type(value = DomainDescriptor.class, name = "domain"),
+  @JsonSubTypes.Type(value = CompositeDescriptor.class, name = "composite"),
   @JsonSubTypes.Type(value = FunctionDescriptor.class, name = "function"),
   @JsonSubTypes.Type(value = RoleDescriptor.class, name = "role")
 })

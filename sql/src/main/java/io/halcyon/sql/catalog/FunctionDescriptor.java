@@ -5,6 +5,7 @@ import io.halcyon.sql.function.Function.Volatility;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A function or procedure that a user has made (docs/adr/0072, 0075). Its body is text, whose
@@ -104,6 +105,15 @@ public record FunctionDescriptor(
   /// Returns whether it returns what its parameters have in the end.
   public boolean givesParameters() {
     return parameters.stream().anyMatch(each -> each.mode().gives());
+  }
+
+  /// Returns the ids of the relations whose rows it takes or returns.
+  public List<Integer> relations() {
+    return Stream.concat(
+            Stream.of(rowsOf), parameters.stream().map(each -> RowTypes.relation(each.type())))
+        .filter(id -> id != 0)
+        .distinct()
+        .toList();
   }
 
   /// Returns whether it takes or returns a type.

@@ -3,7 +3,8 @@ package io.halcyon.sql.catalog;
 import org.jspecify.annotations.Nullable;
 
 /// A type that users have made.
-public sealed interface OwnType extends Descriptor permits EnumDescriptor, DomainDescriptor {
+public sealed interface OwnType extends Descriptor
+    permits EnumDescriptor, DomainDescriptor, CompositeDescriptor {
   /// Returns the id of its schema.
   int schema();
 

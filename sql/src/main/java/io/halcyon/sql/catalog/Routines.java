@@ -121,6 +121,13 @@ public final class Routines {
           .forEach(column ->
               outputs.add(new OutputColumn(column.name(), column.type(), column.modifier())));
     }
+    SqlType result = catalog.type(function.result());
+    if (outputs.isEmpty()) {
+      result
+          .fields()
+          .forEach(
+              field -> outputs.add(new OutputColumn(field.name(), field.type(), field.modifier())));
+    }
     List<OutputColumn> results =
         outputs.isEmpty() ? List.of(column(function.name(), function.result())) : outputs;
     Function signature =
@@ -133,7 +140,9 @@ public final class Routines {
             function.strict(),
             function.returnsSet(),
             function.volatility(),
-            results.size() == 1 ? plain(results.getFirst()) : Types.RECORD,
+            results.size() == 1
+                ? plain(results.getFirst())
+                : result.isComposite() ? result : Types.RECORD,
             Lists.map(inputs, Routines::plain),
             Lists.map(outputs, each -> new Function.Output(each.name(), plain(each))),
             Lists.map(inputs, OutputColumn::name),

@@ -92,7 +92,7 @@ final class Compiler {
       case BoundExpression.Or(_, var operands) -> new LogicNode(compileAll(operands), false);
       case BoundExpression.Not(_, var operand) -> TruthNodes.not(compile(operand));
       case BoundExpression.IsNull isNull -> {
-        boolean row = isNull.operand().type().equals(Types.RECORD);
+        boolean row = isNull.operand().type().isRow();
         yield row
             ? TruthNodes.rowIsNull(compile(isNull.operand()), isNull.negated())
             : TruthNodes.isNull(compile(isNull.operand()), isNull.negated());

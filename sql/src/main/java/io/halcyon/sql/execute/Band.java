@@ -97,7 +97,7 @@ record Band(@Nullable Bound lower, @Nullable Bound upper) implements Partners {
   /// changes, local times are not in the order of their instants.
   private static boolean ascendTogether(SqlType left, SqlType right, EvaluationContext context) {
     if (left.equals(right)) {
-      return Order.exists(left) && !left.equals(Types.JSONB) && !left.equals(Types.RECORD);
+      return Order.exists(left) && !left.equals(Types.JSONB) && !left.isRow();
     }
     if (Implied.TIMES.contains(left) && Implied.TIMES.contains(right)) {
       return left.equals(Types.DATE)

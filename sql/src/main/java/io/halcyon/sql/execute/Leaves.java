@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Rows that a query brings along: `VALUES`, and functions that return sets. Stateless.
@@ -91,22 +90,15 @@ final class Leaves {
   }
 
   private static int setWidth(BoundExpression call) {
-    return call instanceof BoundExpression.Call bound
-        ? Math.max(1, bound.function().outputs().size())
-        : 1;
+    return Math.max(1, call.type().fields().size());
   }
 
   private static Iterator<@Nullable Object[]> set(
       BoundExpression expression, EvaluationContext context) {
     if (!(expression instanceof BoundExpression.Call call) || !call.function().returnsSet()) {
-      List<@Nullable Object[]> one = new ArrayList<>();
-      Object value = CompiledExpression.value(expression, context);
-      int width = setWidth(expression);
-      one.add(
-          width == 1
-              ? new @Nullable Object[] {value}
-              : value instanceof Row row ? row.values() : new @Nullable Object[width]);
-      return one.iterator();
+      return List.<@Nullable Object[]>of(
+              spread(expression, CompiledExpression.value(expression, context)))
+          .iterator();
     }
     @Nullable Object[] arguments = new @Nullable Object[call.arguments().size()];
     boolean anyNull = false;
@@ -117,9 +109,8 @@ final class Leaves {
     if (anyNull && call.function().strict()) {
       return Collections.emptyIterator();
     }
-    boolean wide = setWidth(call) > 1;
     Iterator<? extends @Nullable Object> rows =
-        Kernels.rows(call.function()).apply(arguments, context.session()).iterator();
+        Kernels.rows(call.function(), call.type()).apply(arguments, context.session()).iterator();
     return new Iterator<>() {
       @Override
       public boolean hasNext() {
@@ -128,11 +119,21 @@ final class Leaves {
 
       @Override
       public @Nullable Object[] next() {
-        Object row = rows.next();
-        return wide
-            ? (@Nullable Object[]) Objects.requireNonNull(row)
-            : new @Nullable Object[] {row};
+        return spread(call, rows.next());
       }
+    };
+  }
+
+  /// Returns the columns that a call's value makes.
+  private static @Nullable Object[] spread(BoundExpression call, @Nullable Object value) {
+    int fields = call.type().fields().size();
+    if (fields == 0) {
+      return new @Nullable Object[] {value};
+    }
+    return switch (value) {
+      case null -> new @Nullable Object[fields];
+      case Row row -> row.values();
+      default -> (@Nullable Object[]) value;
     };
   }
 }

@@ -78,7 +78,14 @@ public final class Casts {
     if (cast != null) {
       return context.compareTo(cast.context()) >= 0 ? of(cast) : null;
     }
-    if (target.isArray() && source.isArray() && !Types.isVector(target)) {
+    if (source.isComposite() && target.equals(Types.RECORD)) {
+      return new Pathway.Relabel();
+    }
+    // Field by field, if the binder knows them.
+    if (source.equals(Types.RECORD) && target.isComposite()) {
+      return new Pathway.InputOutput();
+    }
+    if (isArray(target) && isArray(source) && !Types.isVector(target)) {
       @Nullable Pathway element =
           pathway(Types.elementOf(source), Types.elementOf(target), context);
       if (element != null) {
@@ -116,5 +123,10 @@ public final class Casts {
     return cast != null
         && cast.method() == Cast.Method.BINARY
         && cast.context() == Cast.Context.IMPLICIT;
+  }
+
+  /// Also `record[]`, which counts among the pseudo-types.
+  private static boolean isArray(SqlType type) {
+    return type.isArray() || type.elementOid() == Types.RECORD.oid();
   }
 }

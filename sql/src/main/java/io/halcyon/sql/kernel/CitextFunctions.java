@@ -1,6 +1,7 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.LetterCase;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +21,7 @@ final class CitextFunctions {
       table.any("citext_" + name, (a, session) -> ofText.apply(withFlags(a, 3), session));
     }
     for (String name : List.of("regexp_matches", "regexp_split_to_table")) {
-      RowFunction.Rows ofText = Objects.requireNonNull(table.rows(name));
+      RowFunction.Rows ofText = Objects.requireNonNull(table.rows(name, Types.TEXT));
       table.rows("citext_" + name, (a, session) -> ofText.apply(withFlags(a, 3), session));
     }
     RowFunction replace = Objects.requireNonNull(table.function("textregexreplace"));

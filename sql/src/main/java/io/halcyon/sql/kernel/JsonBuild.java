@@ -25,7 +25,7 @@ public final class JsonBuild {
 
   /// Returns whether a type's JSON is an array or object by its nature.
   public static boolean isStructured(SqlType type) {
-    return type.isArray() || type.equals(Types.RECORD);
+    return type.isArray() || type.isRow();
   }
 
   /// Appends a value as `json` text.

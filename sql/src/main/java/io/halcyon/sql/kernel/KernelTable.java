@@ -1,9 +1,11 @@
 package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.SqlType;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What is known by which of PostgreSQL's internal names. Filled once, then only read.
@@ -11,7 +13,7 @@ public final class KernelTable {
   private final Map<String, Kernel> kernels = new HashMap<>();
   private final Map<String, RowFunction> functions = new HashMap<>();
   private final Map<String, RowFunction.Typed> typed = new HashMap<>();
-  private final Map<String, RowFunction.Rows> sets = new HashMap<>();
+  private final Map<String, Function<SqlType, RowFunction.Rows>> sets = new HashMap<>();
 
   KernelTable() {}
 
@@ -27,8 +29,9 @@ public final class KernelTable {
     return typed.get(name);
   }
 
-  RowFunction.@Nullable Rows rows(String name) {
-    return sets.get(name);
+  RowFunction.@Nullable Rows rows(String name, SqlType result) {
+    Function<SqlType, RowFunction.Rows> set = sets.get(name);
+    return set == null ? null : set.apply(result);
   }
 
   boolean has(String name) {
@@ -55,6 +58,11 @@ public final class KernelTable {
 
   /// Defines a function that returns rows.
   void rows(String name, RowFunction.Rows function) {
+    typedRows(name, _ -> function);
+  }
+
+  /// Defines one whose rows depend on their type.
+  void typedRows(String name, Function<SqlType, RowFunction.Rows> function) {
     require(sets.put(name, function) == null, name);
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -87,12 +88,12 @@ public final class Kernels {
   /// Returns what a function does that returns rows.
   ///
   /// @throws SqlError if it is not implemented (0A000)
-  public static RowFunction.Rows rows(Function function) {
+  public static RowFunction.Rows rows(Function function, SqlType result) {
     if (function.isOfUsers()) {
       return (arguments, session) ->
           (List<?>) Objects.requireNonNull(session.services().call(function.id(), arguments, null));
     }
-    RowFunction.@Nullable Rows rows = TABLE.rows(function.implementation());
+    RowFunction.@Nullable Rows rows = TABLE.rows(function.implementation(), result);
     if (rows == null) {
       throw SqlError.unsupported("function " + function.signature());
     }

@@ -1,12 +1,16 @@
 package io.halcyon.sql.kernel;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.Fitted;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
@@ -16,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// What the binder makes of assignments to parts of values, and of records made of JSON. SQL cannot
@@ -29,7 +34,13 @@ final class PartFunctions {
   static void define(KernelTable table) {
     table.typed("array_assign", types -> (a, _) -> assigned(Types.elementOf(types.result()), a));
     table.any("jsonb_assign", (a, _) -> assigned((Json) a[0], a, 2));
-    table.typed("json_record_member", types -> member(table, types));
+    table.typed(
+        "json_record_member", types -> member(table, types.arguments().getFirst(), types.result()));
+    for (SqlType json : List.of(Types.JSON, Types.JSONB)) {
+      table.typed(
+          json.name() + "_populate_record", types -> populated(table, json, types.result()));
+      table.typedRows(json.name() + "_populate_recordset", type -> populatedSet(table, json, type));
+    }
   }
 
   /// @param a the array, the value, and subscripts
@@ -131,12 +142,55 @@ final class PartFunctions {
   }
 
   /// Returns what reads a member of an object of `json` or `jsonb` as a value of the call's type.
-  private static RowFunction member(KernelTable table, CallTypes types) {
-    String of = types.arguments().getFirst().name();
+  /// Returns a row with the members of an object; a field that it has none for is as in another
+  /// row.
+  private static RowFunction populated(KernelTable table, SqlType json, SqlType type) {
+    if (!type.isComposite()) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "first argument of %s_populate_record must be a row type".formatted(json));
+    }
+    List<TypeDetails.Field> fields = type.fields();
+    RowFunction present = Objects.requireNonNull(table.function(json.name() + "_object_field"));
+    List<RowFunction> members = Lists.map(fields, field -> member(table, json, field.type()));
+    return (a, session) -> {
+      if (a[1] == null) {
+        return a[0];
+      }
+      @Nullable Object[] values =
+          a[0] instanceof Row base ? base.values().clone() : new @Nullable Object[fields.size()];
+      for (int i = 0; i < values.length; i++) {
+        TypeDetails.Field field = fields.get(i);
+        @Nullable Object[] asked = {a[1], field.name()};
+        Object value = members.get(i).apply(asked, session);
+        if (value != null) {
+          values[i] = Fitted.to(field.type(), field.modifier(), value, session);
+        } else if (values[i] != null && present.apply(asked, session) != null) {
+          values[i] = null;
+        }
+      }
+      return Row.of(type, values);
+    };
+  }
+
+  private static RowFunction.Rows populatedSet(KernelTable table, SqlType json, SqlType type) {
+    RowFunction one = populated(table, json, type);
+    RowFunction.Rows elements =
+        Objects.requireNonNull(table.rows(json.name() + "_array_elements", json));
+    return (a, session) -> {
+      Iterable<?> objects = a[1] == null ? List.of() : elements.apply(new Object[] {a[1]}, session);
+      return () ->
+          StreamSupport.stream(objects.spliterator(), false)
+              .map(object -> one.apply(new @Nullable Object[] {a[0], object}, session))
+              .iterator();
+    };
+  }
+
+  private static RowFunction member(KernelTable table, SqlType document, SqlType type) {
+    String of = document.name();
     RowFunction kind = Objects.requireNonNull(table.function(of + "_typeof"));
     RowFunction text = Objects.requireNonNull(table.function(of + "_object_field_text"));
     RowFunction field = Objects.requireNonNull(table.function(of + "_object_field"));
-    SqlType type = types.result();
     return (a, session) -> {
       if (!"object".equals(kind.apply(a, session))) {
         throw Failures.invalidParameter("cannot make a record of JSON that is no object");
@@ -148,10 +202,7 @@ final class PartFunctions {
         return TextFormats.read(type, -1, plain, session);
       }
       String json =
-          TextFormats.write(
-              types.arguments().getFirst(),
-              Objects.requireNonNull(field.apply(a, session)),
-              session);
+          TextFormats.write(document, Objects.requireNonNull(field.apply(a, session)), session);
       return type.isArray()
           ? value(type, (Json) TextFormats.read(Types.JSONB, -1, json, session), session)
           : TextFormats.read(type, -1, json, session);

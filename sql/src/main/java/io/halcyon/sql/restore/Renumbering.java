@@ -2,6 +2,7 @@ package io.halcyon.sql.restore;
 
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -53,7 +54,12 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
       case SequenceDescriptor sequence -> sequence(sequence);
       case TableDescriptor table -> table(table);
       // Of a whole catalog only, whose objects keep their ids.
-      case ViewDescriptor _, FunctionDescriptor _, RoleDescriptor _, DatabaseDescriptor _ -> object;
+      case ViewDescriptor _,
+          CompositeDescriptor _,
+          FunctionDescriptor _,
+          RoleDescriptor _,
+          DatabaseDescriptor _ ->
+          object;
     };
   }
 

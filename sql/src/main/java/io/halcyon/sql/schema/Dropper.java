@@ -130,7 +130,7 @@ final class Dropper {
     dependents.addAll(
         new FunctionEditor(schema)
             .removeWith(
-                each -> each.rowsOf() == relation.id() && !together.contains(each.id()),
+                each -> each.relations().contains(relation.id()) && !together.contains(each.id()),
                 relation.described(),
                 cascade));
     dependents.addAll(new PoliciesOf(schema).removeWith(relation, cascade, together));

@@ -19,6 +19,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Language;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -176,7 +177,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
           new Parameter(
               Objects.requireNonNullElse(written.name(), ""),
               mode,
-              type.declaredOid(),
+              mode.gives() ? given(type, written.type()) : type.declaredOid(),
               defaultOf(written, mode, type)));
     }
     if (!create.returnsTable().isEmpty() && Lists.any(all, each -> each.mode().gives())) {
@@ -187,7 +188,8 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         .returnsTable()
         .forEach(column ->
             all.add(
-                new Parameter(column.name(), Mode.TABLE, type(column.type()).declaredOid(), null)));
+                new Parameter(
+                    column.name(), Mode.TABLE, given(type(column.type()), column.type()), null)));
     if (all.size() > PARAMETERS_MAX) {
       throw new SqlError(
           SqlState.TOO_MANY_ARGUMENTS,
@@ -219,10 +221,6 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
   }
 
   private SqlType type(TypeName name) {
-    if (isRelation(name)) {
-      throw SqlError.unsupported("a row of a table as a parameter", name.at())
-          .withHint("Pass its columns, or to_jsonb() of it.");
-    }
     SqlType type = new TypeBinder(schema.view()).bind(name).type();
     if (type.category() == 'P' || type.equals(Types.UNKNOWN)) {
       throw SqlError.unsupported(
@@ -231,10 +229,20 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     return type;
   }
 
+  /// Rows go out as the one result only, whose fields are the columns of a call.
+  private static int given(SqlType type, TypeName name) {
+    if (type.isComposite() || RowTypes.relation(type.oid()) != 0) {
+      throw SqlError.unsupported(
+          "the type %s among the results of a function".formatted(type), name.at());
+    }
+    return type.declaredOid();
+  }
+
   private boolean isRelation(TypeName name) {
     List<String> parts = name.name().parts();
+    SqlType type = schema.view().type(parts);
     return !name.percentType()
-        && schema.view().type(parts) == null
+        && (type == null || RowTypes.relation(type.oid()) != 0)
         && schema.view().find(parts) != null;
   }
 
@@ -267,7 +275,8 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     }
     SqlType type = new TypeBinder(schema.view()).bind(returns).type();
     boolean special = (type.equals(Types.VOID) || type.equals(Types.TRIGGER)) && !returns.setOf();
-    return new Result(special ? type.oid() : type(returns).declaredOid(), 0);
+    return new Result(
+        special || type.isComposite() ? type.oid() : given(type(returns), returns), 0);
   }
 
   /// Only the grammar of the body is checked, and not even that while a dump is restored.

@@ -187,6 +187,8 @@ public final class Schema {
           case ObjectStatement.DropDatabase drop -> new DatabaseMaker(this).drop(drop, implicit);
           case ObjectStatement.CreateSchema create -> createSchema(create);
           case ObjectStatement.CreateDomain create -> new DomainMaker(this).create(create);
+          case ObjectStatement.CreateType(_, var name, ObjectStatement.CompositeType body) ->
+              new CompositeMaker(this).create(name, body);
           case ObjectStatement.CreateType create -> new EnumMaker(this).create(create);
           case ObjectStatement.AddEnumValue add -> new EnumMaker(this).add(add);
           case ObjectStatement.RenameEnumValue rename -> new EnumMaker(this).rename(rename);

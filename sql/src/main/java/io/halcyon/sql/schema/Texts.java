@@ -13,6 +13,7 @@ import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
@@ -161,6 +162,11 @@ final class Texts {
   private static QualifiedName withSchema(QualifiedName name, CatalogView view) {
     OwnType own = view.ownType(name.parts());
     SqlType meant = view.type(name.parts());
+    // Nothing would keep the table from being renamed or dropped.
+    if (meant != null && RowTypes.relation(meant.oid()) != 0) {
+      throw SqlError.unsupported(
+          "the type of a table's rows in a view, a default, a check or an index", name.at());
+    }
     return own == null || meant == null || !own.is(meant.declaredOid())
         ? name
         : new QualifiedName(

@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -109,6 +110,9 @@ final class TypeEditor {
         dependents.add("type " + domain.name() + on);
         dependents.addAll(dependents(domain));
       }
+      if (other instanceof CompositeDescriptor composite && composite.has(type)) {
+        dependents.add("composite type " + composite.name() + on);
+      }
       if (other instanceof TableDescriptor table) {
         for (ColumnDescriptor column : table.columns()) {
           if (type.is(column.declaredType())) {
@@ -131,6 +135,11 @@ final class TypeEditor {
       if (other instanceof DomainDescriptor domain && type.is(domain.type())) {
         schema.cascadesTo("type " + domain.name());
         remove(domain, true, at);
+      }
+      // Its attributes cannot change.
+      if (other instanceof CompositeDescriptor composite && composite.has(type)) {
+        schema.cascadesTo("composite type " + composite.name());
+        remove(composite, true, at);
       }
     }
     for (TableDescriptor table : schema.snapshot().having(type)) {

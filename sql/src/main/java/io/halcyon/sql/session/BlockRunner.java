@@ -100,7 +100,7 @@ final class BlockRunner {
     declare(declaration, columns, isRow);
   }
 
-  /// Tables are no types here, but for this.
+  /// Temporary tables are no types, but for this.
   private List<OutputColumn> columnsOfTable(String name, SqlError noType) {
     if (!noType.sqlState().equals(SqlState.UNDEFINED_OBJECT)) {
       throw noType;
@@ -116,8 +116,12 @@ final class BlockRunner {
       Step.Declaration declaration, @Nullable List<OutputColumn> columns, boolean isRow) {
     String initial = declaration.initial();
     Typed value = initial == null ? new Typed(Types.TEXT, null) : queries.value(initial);
-    if (columns == null || isRow) {
-      Variables.Composite row = new Variables.Composite(columns);
+    boolean composite = columns != null && !isRow && columns.getFirst().type().isComposite();
+    if (columns == null || isRow || composite) {
+      Variables.Composite row =
+          composite
+              ? Variables.Composite.of(Objects.requireNonNull(columns).getFirst().type())
+              : new Variables.Composite(columns);
       variables.declare(declaration.name(), row);
       if (initial != null) {
         queries.assign(row, value);

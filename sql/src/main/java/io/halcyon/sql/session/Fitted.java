@@ -10,10 +10,10 @@ import io.halcyon.sql.type.SqlType;
 import java.util.Objects;
 
 /// Makes values fit the modifiers of their types: lengths, precisions. Stateless.
-final class Fitted {
+public final class Fitted {
   private Fitted() {}
 
-  static Object to(SqlType type, int modifier, Object value, SessionContext context) {
+  public static Object to(SqlType type, int modifier, Object value, SessionContext context) {
     if (modifier < 0) {
       return value;
     }

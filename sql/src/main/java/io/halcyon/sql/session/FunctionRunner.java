@@ -125,7 +125,10 @@ final class FunctionRunner {
     for (int i = 0; i < routine.parameters().size(); i++) {
       FunctionDescriptor.Mode mode = routine.descriptor().parameters().get(i).mode();
       OutputColumn column = routine.parameters().get(i);
-      Variables.Single variable = new Variables.Single(column);
+      Variables.Variable variable =
+          column.type().isComposite()
+              ? Variables.Composite.of(column.type())
+              : new Variables.Single(column);
       // To SQL those that only go out are the names of columns.
       if (mode.takes() || body.block() != null) {
         variables.declare(column.name(), variable);
@@ -135,7 +138,7 @@ final class FunctionRunner {
         queries.assign(variable, new Typed(column.type().declaredAs(null), arguments[given++]));
       }
       if (mode.gives()) {
-        outputs.add(variable);
+        outputs.add((Variables.Single) variable);
       }
     }
     return outputs;

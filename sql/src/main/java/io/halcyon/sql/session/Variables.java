@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
@@ -73,6 +74,17 @@ final class Variables {
       if (columns != null) {
         shape(columns);
       }
+    }
+
+    /// Returns one of a composite type.
+    static Composite of(SqlType type) {
+      Composite row =
+          new Composite(
+              Lists.map(
+                  type.fields(),
+                  field -> new OutputColumn(field.name(), field.type(), field.modifier())));
+      row.absent = true;
+      return row;
     }
 
     private void shape(List<OutputColumn> columns) {

@@ -2,6 +2,7 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -70,6 +71,7 @@ final class PgDependencies {
         }
         case SequenceDescriptor sequence -> ofSequence(rows, sequence, catalog);
         case DomainDescriptor domain -> ofDomain(rows, domain, catalog);
+        case CompositeDescriptor type -> ofComposite(rows, type, catalog);
         case FunctionDescriptor function -> ofFunction(rows, function, catalog);
         default -> {
           // Nothing more has to be there before it.
@@ -145,19 +147,26 @@ final class PgDependencies {
     }
   }
 
+  private static void ofComposite(
+      SystemRows rows, CompositeDescriptor type, CatalogSnapshot catalog) {
+    for (Descriptor other : catalog.all()) {
+      if (other instanceof OwnType part && type.has(part)) {
+        add(rows, new Address(TYPES, type.id()), new Address(TYPES, part.id()), "n");
+      }
+    }
+  }
+
   /// Dumps have functions before tables and views, unless they say otherwise.
   private static void ofFunction(
       SystemRows rows, FunctionDescriptor function, CatalogSnapshot catalog) {
     Address own = new Address(FUNCTIONS, function.id());
     add(rows, own, new Address(SCHEMAS, function.schema()), "n");
-    if (function.rowsOf() != 0) {
-      add(rows, own, relation(function.rowsOf()), "n");
-    }
+    function.relations().forEach(id -> add(rows, own, relation(id), "n"));
     for (Descriptor other : catalog.all()) {
       if (other instanceof OwnType type && function.has(type)) {
         add(rows, own, new Address(TYPES, type.id()), "n");
       } else if (other instanceof Relation caller
-          && caller.id() != function.rowsOf()
+          && !function.relations().contains(caller.id())
           && Dependencies.calls(other, function, catalog)) {
         add(
             rows,

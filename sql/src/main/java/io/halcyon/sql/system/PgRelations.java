@@ -3,9 +3,11 @@ package io.halcyon.sql.system;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Materialized;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -13,6 +15,7 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.BitSet;
 import java.util.List;
@@ -60,6 +63,11 @@ final class PgRelations {
           relation(rows, sequence.id(), sequence.name(), sequence.schema(), "S", 3);
           rights(rows, sequence.id(), "s", catalog, session);
         }
+        case CompositeDescriptor type -> {
+          relation(
+              rows, type.relationId(), type.name(), type.schema(), "c", type.attributes().size());
+          var _ = rows.set("reltype", type.id()).set("relowner", catalog.owner(type.id()).id());
+        }
         default -> {
           // Not a relation.
         }
@@ -71,6 +79,9 @@ final class PgRelations {
       SystemRows rows, int id, String kind, CatalogSnapshot catalog, SessionContext session) {
     var _ =
         rows.set("relowner", catalog.owner(id).id())
+            .set(
+                "reltype",
+                RowTypes.of(catalog.find(id), catalog) instanceof SqlType type ? type.oid() : 0)
             .set("relacl", Rights.granted(id, kind, catalog, session));
   }
 
@@ -140,6 +151,13 @@ final class PgRelations {
           }
         }
         case SequenceDescriptor sequence -> columns(rows, catalog.described(sequence));
+        case CompositeDescriptor type -> {
+          int number = 1;
+          for (TypeDetails.Field field : catalog.type(type.id()).fields()) {
+            attribute(
+                rows, type.relationId(), field.name(), field.type(), number++, field.modifier());
+          }
+        }
         default -> {
           // No columns.
         }

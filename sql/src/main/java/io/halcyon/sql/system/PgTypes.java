@@ -1,9 +1,12 @@
 package io.halcyon.sql.system;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
+import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails.Label;
@@ -30,15 +33,31 @@ final class PgTypes {
     Types.all().forEach(type -> type(rows, type, PgServer.PG_CATALOG, PgServer.OWNER));
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof EnumDescriptor listed) {
-        SqlType type = listed.type();
-        int owner = catalog.owner(listed.id()).id();
-        type(rows, type, listed.schema(), owner);
-        type(rows, Objects.requireNonNull(Types.arrayOf(type)), listed.schema(), owner);
+        withArray(rows, listed.type(), listed.schema(), catalog.owner(listed.id()).id(), 0);
+      }
+      if (descriptor instanceof CompositeDescriptor own) {
+        withArray(
+            rows,
+            catalog.type(own.id()),
+            own.schema(),
+            catalog.owner(own.id()).id(),
+            own.relationId());
+      }
+      if (descriptor instanceof Relation relation
+          && RowTypes.of(descriptor, catalog) instanceof SqlType type) {
+        withArray(rows, type, relation.schema(), catalog.owner(relation.id()).id(), relation.id());
       }
       if (descriptor instanceof DomainDescriptor domain) {
         domain(rows, domain, catalog, session);
       }
     }
+  }
+
+  private static void withArray(
+      SystemRows rows, SqlType type, int schema, int owner, int relation) {
+    type(rows, type, schema, owner);
+    var _ = rows.set("typrelid", relation);
+    type(rows, Objects.requireNonNull(Types.arrayOf(type)), schema, owner);
   }
 
   private static void domain(

@@ -15,6 +15,7 @@ import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -212,11 +213,16 @@ public final class SystemTexts {
   public static String typeName(SqlType type, List<String> path, CatalogSnapshot catalog) {
     Domain domain = type.domain();
     boolean array = type.isArray() && domain == null;
-    if (!(catalog.find(array ? type.elementOid() : type.declaredOid()) instanceof OwnType own)) {
-      return TypeNames.display(type, -1);
-    }
-    String schema = catalog.schemaName(own.schema());
-    return QuotedName.along(path, schema, own.name()) + (array ? "[]" : "");
+    int oid = array ? type.elementOid() : type.declaredOid();
+    int relation = RowTypes.relation(oid);
+    String brackets = array ? "[]" : "";
+    return switch (catalog.find(relation == 0 ? oid : relation)) {
+      case OwnType own ->
+          QuotedName.along(path, catalog.schemaName(own.schema()), own.name()) + brackets;
+      case Relation of when relation != 0 ->
+          QuotedName.along(path, catalog.schemaName(of.schema()), of.name()) + brackets;
+      case null, default -> TypeNames.display(type, -1);
+    };
   }
 
   /// Returns the statement that makes an index; null if there is none of that OID.

@@ -1,13 +1,88 @@
 package io.halcyon.sql.text;
 
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.Fitted;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.ValueLimit;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Text of rows: `(1,"a b",)`.
 final class RowText {
   private RowText() {}
+
+  /// PostgreSQL's `record_in`.
+  static Row read(SqlType type, String text, SessionContext session) {
+    int at = skipSpaces(text, 0);
+    if (!text.startsWith("(", at)) {
+      throw malformed(text, "Missing left parenthesis.");
+    }
+    List<TypeDetails.Field> fields = type.fields();
+    @Nullable Object[] values = new @Nullable Object[fields.size()];
+    for (int i = 0; i < values.length; i++) {
+      if (i > 0 && text.charAt(at) != ',') {
+        throw malformed(text, "Too few columns.");
+      }
+      StringBuilder field = new StringBuilder();
+      int start = at + 1;
+      at = field(text, start, field);
+      if (at > start) {
+        TypeDetails.Field of = fields.get(i);
+        values[i] =
+            Fitted.to(
+                of.type(),
+                of.modifier(),
+                TextFormats.read(of.type(), of.modifier(), field.toString(), session),
+                session);
+      }
+    }
+    if (text.charAt(at) != ')') {
+      throw malformed(text, "Too many columns.");
+    }
+    if (skipSpaces(text, at + 1) < text.length()) {
+      throw malformed(text, "Junk after right parenthesis.");
+    }
+    return Row.of(type, values);
+  }
+
+  /// Reads a field; returns where the comma or parenthesis behind it is.
+  private static int field(String text, int start, StringBuilder field) {
+    boolean quoted = false;
+    for (int at = start; at < text.length(); at++) {
+      char c = text.charAt(at);
+      if (!quoted && (c == ',' || c == ')')) {
+        return at;
+      }
+      boolean escapes = c == '\\' || (quoted && text.startsWith("\"\"", at));
+      if (escapes && at + 1 < text.length()) {
+        field.append(text.charAt(++at));
+      } else if (c == '"') {
+        quoted = !quoted;
+      } else {
+        field.append(c);
+      }
+    }
+    throw malformed(text, "Unexpected end of input.");
+  }
+
+  private static int skipSpaces(String text, int from) {
+    int at = from;
+    while (at < text.length() && Spaces.isSpace(text.charAt(at))) {
+      at++;
+    }
+    return at;
+  }
+
+  private static SqlError malformed(String text, String detail) {
+    return new SqlError(
+            SqlState.INVALID_TEXT_REPRESENTATION,
+            "malformed record literal: \"%s\"".formatted(text))
+        .withDetail(detail);
+  }
 
   static String write(Row row, SessionContext session) {
     StringBuilder text = new StringBuilder("(");

@@ -37,6 +37,9 @@ public final class TextFormats {
     if (type.kind() == SqlType.Kind.ENUM) {
       return place(type, text);
     }
+    if (type.isComposite()) {
+      return RowText.read(type, text, session);
+    }
     return switch (type.name()) {
       case "bool" -> BooleanText.read(text);
       case "int2" -> (int) IntegerText.read(text, Short.MIN_VALUE, Short.MAX_VALUE, "smallint");

@@ -64,6 +64,21 @@ public record SqlType(
     return oid == Types.INT2_OID || oid == Types.INT4_OID || oid == Types.INT8_OID;
   }
 
+  /// Returns whether its values are rows of fields that the catalog knows.
+  public boolean isComposite() {
+    return kind == Kind.COMPOSITE && details != null;
+  }
+
+  /// Returns whether its values are rows, of whatever fields.
+  public boolean isRow() {
+    return isComposite() || equals(Types.RECORD);
+  }
+
+  /// Returns what is known of the fields of its rows; none if nothing is.
+  public List<TypeDetails.Field> fields() {
+    return details instanceof TypeDetails.Fields(var fields) ? fields : List.of();
+  }
+
   /// Returns the values of an enum.
   public TypeDetails.Labels labels() {
     if (details instanceof TypeDetails.Labels labels) {

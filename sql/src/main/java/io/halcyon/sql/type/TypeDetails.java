@@ -53,5 +53,9 @@ public sealed interface TypeDetails {
   }
 
   /// A field of a row.
-  record Field(String name, SqlType type) {}
+  record Field(String name, SqlType type, int modifier) {
+    public Field(String name, SqlType type) {
+      this(name, type, -1);
+    }
+  }
 }

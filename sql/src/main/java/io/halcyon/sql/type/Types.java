@@ -131,7 +131,7 @@ public final class Types {
 
   /// Returns the type of arrays of `element`, or null if there is none.
   public static @Nullable SqlType arrayOf(SqlType element) {
-    if (element.kind() == SqlType.Kind.ENUM) {
+    if (element.kind() == SqlType.Kind.ENUM || element.isComposite()) {
       return listOf(element);
     }
     return element.arrayOid() == 0 ? null : BY_OID.get(element.arrayOid());
@@ -145,7 +145,26 @@ public final class Types {
         oid, name, name, 4, SqlType.Kind.ENUM, 'E', false, 0, arrayOid, false, ',', labels, null);
   }
 
-  /// Returns a type of lists of `element`, which is an enum, or an array: PostgreSQL has no arrays
+  /// Returns a type of rows that has a name.
+  public static SqlType compositeOf(
+      int oid, String name, int arrayOid, List<TypeDetails.Field> fields) {
+    return new SqlType(
+        oid,
+        name,
+        name,
+        -1,
+        SqlType.Kind.COMPOSITE,
+        'C',
+        false,
+        0,
+        arrayOid,
+        false,
+        ',',
+        new TypeDetails.Fields(fields),
+        null);
+  }
+
+  /// Returns a type of lists of `element`, which is a user's, or an array: PostgreSQL has no arrays
   /// of arrays, but a subquery may return several.
   public static SqlType listOf(SqlType element) {
     return new SqlType(

@@ -43,7 +43,7 @@ public final class Order {
   }
 
   private static @Nullable Comparator<Object> objects(SqlType type) {
-    return switch (type.name()) {
+    return switch (type.isComposite() ? "record" : type.name()) {
       case "text", "varchar", "name", "char" ->
           (left, right) -> strings((String) left, (String) right);
       case "bpchar" ->

@@ -1,7 +1,9 @@
 package io.halcyon.sql.value;
 
 import io.halcyon.core.key.Hashes;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -21,6 +23,14 @@ public record Row(List<String> names, List<SqlType> types, @Nullable Object[] va
   /// Returns a row whose fields have no names of their own.
   public static Row anonymous(List<SqlType> types, @Nullable Object[] values) {
     return new Row(defaultNames(types.size()), types, values);
+  }
+
+  /// Returns a row of a type whose fields are known.
+  public static Row of(SqlType type, @Nullable Object[] values) {
+    return new Row(
+        Lists.map(type.fields(), TypeDetails.Field::name),
+        Lists.map(type.fields(), TypeDetails.Field::type),
+        values);
   }
 
   /// Returns `f1`, `f2`, ...

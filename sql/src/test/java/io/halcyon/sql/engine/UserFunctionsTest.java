@@ -53,7 +53,12 @@ class UserFunctionsTest {
         "create function f() returns int language c as 'f'",
         "alter default privileges revoke execute on functions from public",
         "create function f(anyelement) returns int language sql as 'select 1'",
-        "create function f(t) returns int language sql as 'select 1'",
+        "create function f(out a t, out b int) language sql as 'select null::t, 1'",
+        "create function f() returns t[] language sql as 'select null::t[]'",
+        "create view v as select (null::t).n",
+        "create table u (a t)",
+        "create type c as (a t)",
+        "create type c as (a int); create table u (a c[])",
         "create domain d as int check (twice(value) > 0)",
         "create constraint trigger x after insert on t from t for each row execute function same()",
         "create table d (id int primary key deferrable)"

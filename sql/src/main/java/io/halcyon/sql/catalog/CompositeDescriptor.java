@@ -1,0 +1,66 @@
+package io.halcyon.sql.catalog;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// A type whose values are rows: for parameters, results and variables, and not to be stored
+/// (docs/adr/0086). It takes {@link #IDS} ids: its own, that of its arrays, and that of the
+/// relation that PostgreSQL would have for it.
+public record CompositeDescriptor(
+    int id, int schema, String name, List<Attribute> attributes, @Nullable String comment)
+    implements OwnType {
+  public static final int IDS = 3;
+
+  /// @param type OID of one that is neither a domain nor made of rows
+  public record Attribute(String name, int type, int modifier) {}
+
+  public CompositeDescriptor {
+    attributes = List.copyOf(attributes);
+  }
+
+  public int arrayId() {
+    return id + 1;
+  }
+
+  public int relationId() {
+    return id + 2;
+  }
+
+  /// Returns the type itself.
+  ///
+  /// @param types by their OIDs
+  SqlType type(IntFunction<SqlType> types) {
+    return Types.compositeOf(
+        id,
+        name,
+        arrayId(),
+        Lists.map(
+            attributes,
+            each -> new TypeDetails.Field(each.name(), types.apply(each.type()), each.modifier())));
+  }
+
+  /// Returns whether it has a field of a type, or of arrays of it.
+  public boolean has(OwnType type) {
+    return Lists.any(attributes, each -> type.is(each.type()));
+  }
+
+  @Override
+  public boolean is(int oid) {
+    return oid == id || oid == arrayId();
+  }
+
+  @Override
+  public CompositeDescriptor named(int newSchema, String newName) {
+    return new CompositeDescriptor(id, newSchema, newName, attributes, comment);
+  }
+
+  @Override
+  public CompositeDescriptor commented(@Nullable String text) {
+    return new CompositeDescriptor(id, schema, name, attributes, text);
+  }
+}
