@@ -39,6 +39,9 @@ async def use(connection):
         assert [row["id"] for row in await cursor.fetch(2)] == [6, 7]
     assert "Plan" in (await (await connection.prepare("select * from item")).explain())[0]
 
+    await connection.execute("create type pair as (n int, word text)")
+    assert await connection.fetchval("select array_agg(word || n) from unnest($1::pair[])", [(1, "a"), (2, None)]) == ["a1", None]
+
     everything = "select * from item where id = $1"
     width = len(await connection.fetchrow(everything, 1))
     await connection.execute("alter table item add note text")

@@ -109,3 +109,15 @@ create policy shared on guarded for select to "dump reader" using (exists (selec
 create policy small on guarded as restrictive using (app.doubled(id) < 10) with check (id > 0);
 comment on policy small on guarded is 'not many';
 create view own_guarded with (security_invoker, security_barrier) as select id from guarded;
+
+create type app.pair as (n int, word varchar(5));
+create table seats (
+  place int constraint one_each unique deferrable initially deferred check (app.doubled(place) > 0),
+  since timestamp default (now() at time zone 'utc'),
+  open boolean default (1 in (1, 2) and not false));
+create index on seats (app.doubled(place));
+comment on constraint one_each on seats is 'in the end';
+create function app.paired(seat seats, others app.pair[]) returns app.pair language sql as 'select seat.place, others[1].word';
+create constraint trigger late after insert on stamped initially deferred for each row execute function stamp();
+create trigger all_gone after delete on stamped referencing old table as was execute function stamp();
+create trigger emptied before truncate on stamped execute function stamp();

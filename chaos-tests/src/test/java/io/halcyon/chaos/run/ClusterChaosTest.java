@@ -72,6 +72,7 @@ class ClusterChaosTest {
   }
 
   @Test
+  @Tag("long")
   void promisesAreKeptInContainers() throws IOException, InterruptedException {
     Optional<String> obstacle = ThisBuild.imageObstacle();
     assumeTrue(obstacle.isEmpty(), () -> "no containers are tested: " + obstacle.orElse(""));
@@ -80,6 +81,7 @@ class ClusterChaosTest {
 
   /// On btrfs even what is written over needs space.
   @Test
+  @Tag("long")
   void promisesAreKeptWhileRealDisksFillAndLoseTheirPower()
       throws IOException, InterruptedException {
     Optional<String> obstacle = FileSystem.BTRFS.obstacle();

@@ -57,6 +57,9 @@ class DumpIT {
               "ALTER TABLE ONLY public.guarded FORCE ROW LEVEL SECURITY;",
               "COMMENT ON POLICY small ON public.guarded IS 'not many';",
               "ALTER TABLE app.orders OWNER TO dump_owner;",
+              "CREATE TYPE app.pair AS (",
+              "COMMENT ON CONSTRAINT one_each ON public.seats IS 'in the end';",
+              "    ADD CONSTRAINT one_each UNIQUE (place) DEFERRABLE INITIALLY DEFERRED;",
               "GRANT SELECT,UPDATE ON TABLE public.users TO \"dump reader\";",
               "SELECT pg_catalog.setval('app.\"un''used\"', 42, false);",
               "10\t1\t3.50\ta\\tb\\\\")

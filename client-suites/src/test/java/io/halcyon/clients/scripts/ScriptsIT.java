@@ -58,7 +58,7 @@ class ScriptsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"pg", "knex", "drizzle", "sequelize", "typeorm"})
+  @ValueSource(strings = {"pg", "knex", "drizzle", "sequelize", "typeorm", "graphile-worker"})
   void node(String client) throws IOException {
     copyScripts();
     if (!Files.exists(MODULES.resolve("node_modules").resolve(".installed"))) {

@@ -82,8 +82,11 @@ public final class CatalogLevel {
   static int of(Descriptor object) {
     return switch (object) {
       case CompositeDescriptor _ -> NEWEST;
+      case TableDescriptor table when !table.constraintComments().isEmpty() -> NEWEST;
       case FunctionDescriptor function
-          when Lists.any(function.parameters(), each -> RowTypes.relation(each.type()) != 0) ->
+          when Lists.any(
+              function.parameters(),
+              each -> each.type() == Types.RECORD.oid() || RowTypes.relation(each.type()) != 0) ->
           NEWEST;
       case TableDescriptor table
           when Lists.any(table.indexes(), IndexDescriptor::deferrable)

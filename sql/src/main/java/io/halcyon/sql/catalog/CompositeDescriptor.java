@@ -31,6 +31,11 @@ public record CompositeDescriptor(
     return id + 2;
   }
 
+  /// Returns the one whose relation has an id; null if there is none.
+  public static @Nullable CompositeDescriptor ofRelation(int relation, CatalogSnapshot catalog) {
+    return catalog.find(relation - 2) instanceof CompositeDescriptor type ? type : null;
+  }
+
   /// Returns the type itself.
   ///
   /// @param types by their OIDs

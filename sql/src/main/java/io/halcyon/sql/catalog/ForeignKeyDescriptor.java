@@ -50,6 +50,26 @@ public record ForeignKeyDescriptor(
     return with(name, number, validated);
   }
 
+  /// Returns it as it may wait for the commit, and does so unless it is told not to.
+  public ForeignKeyDescriptor deferring(boolean mayWait, boolean waits) {
+    return new ForeignKeyDescriptor(
+        id,
+        name,
+        columns,
+        table,
+        referenced,
+        index,
+        matchFull,
+        onUpdate,
+        onDelete,
+        setColumns,
+        mayWait,
+        waits,
+        validated,
+        childDisabled,
+        parentDisabled);
+  }
+
   /// Returns it as it is not enforced on one side, on both, or on neither.
   public ForeignKeyDescriptor disabled(boolean ofChild, boolean ofParent) {
     return with(name, index, validated, ofChild, ofParent);

@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
@@ -124,7 +125,17 @@ public record IndexDescriptor(
 
     /// Returns the type of its values.
     public SqlType typeIn(TableDescriptor table) {
-      return column == 0 ? Types.byOid(type) : table.columnById(column).sqlType();
+      if (column != 0) {
+        return table.columnById(column).sqlType();
+      }
+      // Shards know of users' types only those of columns.
+      return Stream.concat(
+              Stream.ofNullable(Types.find(type)),
+              table.columns().stream().map(ColumnDescriptor::sqlType))
+          .filter(each -> each.oid() == type)
+          .findFirst()
+          .orElseThrow(() ->
+              SqlError.unsupported("an index over values of a user's type that no column has"));
     }
 
     public KeyOrder order() {

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -73,6 +74,7 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
                   catalog.schemaName(each.schema()),
                   catalog.routines().described(each),
                   Lists.map(each.parameters(), given -> given.name() + "=" + given.defaultText()),
+                  fields(each),
                   each.strict(),
                   each.volatility(),
                   new TreeMap<>(each.settings()),
@@ -82,10 +84,30 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
     return meaning;
   }
 
+  /// Returns the fields of the composite types that a function has, or seems to name.
+  private Set<String> fields(FunctionDescriptor function) {
+    Set<String> fields = new TreeSet<>();
+    for (Descriptor object : catalog.all()) {
+      if (object instanceof CompositeDescriptor type
+          && (function.has(type)
+              || Dependencies.names(function.body().toLowerCase(Locale.ROOT), type)
+              || Dependencies.names(function.body(), type))) {
+        fields.add(catalog.type(type.id()).fields().toString());
+      }
+    }
+    return fields;
+  }
+
+  private List<Descriptor> ingredients() {
+    return catalog.all().stream()
+        .filter(each -> each instanceof FunctionDescriptor || each instanceof CompositeDescriptor)
+        .toList();
+  }
+
   /// Returns in words what is stored here, and in another catalog too, where it would be computed
   /// otherwise; null if there is nothing such.
   public @Nullable String outdatedIn(CatalogSnapshot other) {
-    if (catalog.routines().all().equals(other.routines().all())) {
+    if (ingredients().equals(new PinnedFunctions(other).ingredients())) {
       return null;
     }
     PinnedFunctions theirs = new PinnedFunctions(other);

@@ -2,13 +2,18 @@ package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -41,7 +46,8 @@ public record TableDescriptor(
     @Nullable Materialized materialized,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers,
     @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = RowSecurity.Unsaid.class)
-        RowSecurity security)
+        RowSecurity security,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> constraintComments)
     implements Descriptor, Relation {
   public TableDescriptor {
     columns = List.copyOf(columns);
@@ -49,6 +55,10 @@ public record TableDescriptor(
     checks = List.copyOf(checks);
     foreignKeys = List.copyOf(foreignKeys);
     security = Objects.requireNonNullElse(security, RowSecurity.NONE);
+    constraintComments =
+        constraintComments == null || constraintComments.isEmpty()
+            ? Map.of()
+            : ofThose(constraintComments, constraints(indexes, checks, foreignKeys).values());
     triggers =
         triggers == null
             ? List.of()
@@ -74,7 +84,41 @@ public record TableDescriptor(
         null,
         null,
         List.of(),
-        RowSecurity.NONE);
+        RowSecurity.NONE,
+        Map.of());
+  }
+
+  private static Map<Integer, String> ofThose(
+      Map<Integer, String> comments, Collection<Integer> ids) {
+    Map<Integer, String> kept = new TreeMap<>(comments);
+    kept.keySet().retainAll(ids);
+    return Collections.unmodifiableMap(kept);
+  }
+
+  /// Returns the ids of constraints by their names; for a key that of its index.
+  private static Map<String, Integer> constraints(
+      List<IndexDescriptor> indexes,
+      List<CheckDescriptor> checks,
+      List<ForeignKeyDescriptor> foreignKeys) {
+    Map<String, Integer> ids = new HashMap<>();
+    Lists.filter(indexes, IndexDescriptor::constraint)
+        .forEach(each -> ids.put(each.name(), each.id()));
+    checks.forEach(each -> ids.put(each.name(), each.id()));
+    foreignKeys.forEach(each -> ids.put(each.name(), each.id()));
+    return ids;
+  }
+
+  /// Returns the id of a key's index, a check or a foreign key; null if there is none of that name.
+  public @Nullable Integer constraint(String named) {
+    return constraints(indexes, checks, foreignKeys).get(named);
+  }
+
+  /// Returns it with another comment on a {@link #constraint}.
+  public TableDescriptor commenting(int constraint, @Nullable String text) {
+    Draft draft = new Draft(this);
+    draft.constraintComments = new HashMap<>(constraintComments);
+    draft.constraintComments.compute(constraint, (_, _) -> text);
+    return draft.done();
   }
 
   @Override
@@ -313,6 +357,7 @@ public record TableDescriptor(
     private @Nullable Materialized materialized;
     private List<TriggerDescriptor> triggers;
     private RowSecurity security;
+    private Map<Integer, String> constraintComments;
 
     Draft(TableDescriptor from) {
       id = from.id;
@@ -330,6 +375,7 @@ public record TableDescriptor(
       materialized = from.materialized;
       triggers = from.triggers;
       security = from.security;
+      constraintComments = from.constraintComments;
     }
 
     TableDescriptor done() {
@@ -348,7 +394,8 @@ public record TableDescriptor(
           comment,
           materialized,
           triggers,
-          security);
+          security,
+          constraintComments);
     }
   }
 }

@@ -43,6 +43,7 @@ public final class EngineTransaction {
   private final StoredTables tables;
   private final Changes changes;
   private final OwnDrafts drafts;
+  private final OwnGates gates;
   private final Confirmation confirmation;
   private TransactionMode mode;
   private LayoutCache committed;
@@ -50,11 +51,6 @@ public final class EngineTransaction {
 
   /// Whether it has begun to change the schema.
   private boolean changing;
-
-  /// If it has closed gates so as not to lose to those who write rows: when it should be done.
-  private volatile @Nullable Long precedesUntilNanos;
-
-  private @Nullable SchemaChange room;
 
   /// @param patience that of the statement under way
   EngineTransaction(
@@ -73,6 +69,7 @@ public final class EngineTransaction {
     this.edit = new CatalogEdit(committed.snapshot());
     this.ids = new ObjectIds(engine.storage());
     this.drafts = new OwnDrafts(engine);
+    this.gates = new OwnGates(engine, storage::locking);
     this.confirmation = new Confirmation(storage, this::adopt);
     this.layouts = committed;
     this.tables = new StoredTables(storage, this::used, engine.statistics(), this::mayLock);
@@ -222,7 +219,7 @@ public final class EngineTransaction {
     // waiting there; nor can one go on by another catalog whose snapshot must stay.
     if (mode.readOnly()
         || changing
-        || precedes()
+        || gates.precedes()
         || callers().holdSnapshot()
         || !storage.claim(shared, patience())) {
       return true;
@@ -248,7 +245,7 @@ public final class EngineTransaction {
   boolean leavesToOthers(int table) {
     return isShared(committed.snapshot(), table)
         && !changes.touched().contains(table)
-        && (room == null || !room.hasClosed(List.of(table)));
+        && !gates.hasClosed(List.of(table));
   }
 
   /// Waits until no other transaction uses tables, keeps it so, and moves the snapshot up to there.
@@ -256,7 +253,7 @@ public final class EngineTransaction {
   /// @param meanwhile is run before each try to keep them away
   void keepOthersAway(Collection<Integer> ids, Runnable meanwhile) {
     List<Integer> shared = ids.stream().filter(id -> isShared(committed.snapshot(), id)).toList();
-    if (shared.isEmpty() || room().hasClosed(shared)) {
+    if (shared.isEmpty() || gates.hasClosed(shared)) {
       return;
     }
     closeGates(shared, storage.hasLocked(), meanwhile);
@@ -268,24 +265,29 @@ public final class EngineTransaction {
   /// @param expected how long it may take; soon after that the others are let in again
   void precede(List<Integer> tables, Duration expected) {
     closeGates(tables, true, () -> {});
-    precedesUntilNanos = engine.clock().monotonicNanos() + expected.toNanos();
+    gates.precede(expected);
   }
 
-  private boolean precedes() {
-    return precedesUntilNanos != null;
-  }
-
-  /// Returns whether it may be waiting for somebody who waits at its gates. Any thread.
-  private boolean mayBeStuck() {
-    Long until = precedesUntilNanos;
-    return until == null ? storage.locking() : engine.clock().monotonicNanos() - until > 0;
+  /// `LOCK TABLE`: a change of the schema that leaves tables as they are (docs/adr/0087). Gates can
+  /// be lost or given up: then it loses to whoever has written meanwhile, or those lose who come
+  /// later.
+  void lock(List<Integer> ids) {
+    keepOthersAway(ids, () -> {});
+    var _ = adopt();
+    changesSchema();
+    long since = now();
+    for (int id : Lists.filter(ids, each -> isShared(committed.snapshot(), each))) {
+      storage.relyOn(used(id).range(), since);
+      edit.put(snapshot().table(id).next());
+    }
+    catalogChanged();
   }
 
   private void closeGates(List<Integer> tables, boolean once, Runnable meanwhile) {
     // It must not wait for itself.
     storage.catchUp();
     storage.giveUpClaims();
-    room().closeGates(tables, once, patience(), meanwhile);
+    gates.room().closeGates(tables, once, patience(), meanwhile);
     advance();
     if (!changing) {
       var _ = adopt();
@@ -294,20 +296,13 @@ public final class EngineTransaction {
     }
   }
 
-  private SchemaChange room() {
-    if (room == null) {
-      room = engine.schemaChange(this::mayBeStuck);
-    }
-    return room;
-  }
-
   /// Commits, and returns the timestamp.
   ///
   /// @param notAfter the greatest timestamp at which it may write
   long commit(long notAfter) {
     if (!edit.changed()) {
-      if (!precedes()) {
-        giveUpRoom();
+      if (!gates.precedes()) {
+        gates.close();
       }
       return storage.commit(notAfter);
     }
@@ -315,21 +310,21 @@ public final class EngineTransaction {
     var _ = storage.validateReads(true);
     drafts.publish(edit.snapshot(), storage);
     Set<Integer> concerned = Concerned.tables(committed.snapshot(), edit.snapshot());
-    room().closeGates(concerned, storage.hasLocked(), patience(), () -> {});
+    gates.room().closeGates(concerned, storage.hasLocked(), patience(), () -> {});
     Duration age = Duration.ofNanos(engine.clock().monotonicNanos() - begunNanos);
-    room().keepLeasesAway(age);
+    gates.room().keepLeasesAway(age);
     if (CatalogStore.lockVersion(storage) != committed.snapshot().version()) {
       advance();
       var _ = adopt();
       // The fence may have passed while others had their turn.
-      room().keepLeasesAway(age);
+      gates.room().keepLeasesAway(age);
     }
     // A lock can be lost; what is validated cannot.
     if (CatalogStore.version(storage) != committed.snapshot().version()) {
       throw CatalogStore.changedMeanwhile();
     }
     edit.write(storage);
-    return room().commit(storage, notAfter);
+    return gates.room().commit(storage, notAfter);
   }
 
   /// It would lose all the same, over a key that means nothing to its user.
@@ -350,15 +345,7 @@ public final class EngineTransaction {
     try {
       storage.rollback();
     } finally {
-      giveUpRoom();
-    }
-  }
-
-  private void giveUpRoom() {
-    SchemaChange made = room;
-    room = null;
-    if (made != null) {
-      made.close();
+      gates.close();
     }
   }
 

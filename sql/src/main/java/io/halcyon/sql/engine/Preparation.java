@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -171,15 +172,11 @@ final class Preparation {
   }
 
   /// The modes that reading and writing take exclude nothing but changes of the schema, which wait
-  /// for a table's users here, too. Gates can be lost, so they cannot stand for the others.
+  /// for a table's users here, too. All others are the same: they keep the table's users away.
   private PreparedStatement lock(DataStatement.Lock lock) {
-    if (!Set.of("ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE").contains(lock.mode())) {
-      throw SqlError.unsupported("LOCK TABLE in a mode that keeps others out", lock.at())
-          .withHint(
-              "SERIALIZABLE transactions need none; to take turns use pg_advisory_xact_lock().");
-    }
+    boolean exclusive = !Set.of("ACCESS SHARE", "ROW SHARE", "ROW EXCLUSIVE").contains(lock.mode());
     // Who may only read never waits for a table.
-    if (lock.nowait() && !within.mode().readOnly()) {
+    if (lock.nowait() && (exclusive || !within.mode().readOnly())) {
       throw SqlError.unsupported("LOCK TABLE with NOWAIT", lock.at()).withHint("Set lock_timeout.");
     }
     for (TableRef.Relation table : lock.tables()) {
@@ -189,7 +186,20 @@ final class Preparation {
               (Query) Parser.parse("TABLE " + name).getFirst(), guard.withoutPolicies(), context);
     }
     guard.require(List.of());
-    return withoutRows(lock, List.of(), new PreparedStatement.OfLock());
+    List<Integer> closed = exclusive ? Lists.map(lock.tables(), this::lockable) : List.of();
+    return withoutRows(lock, List.of(), new PreparedStatement.OfLock(closed));
+  }
+
+  private int lockable(TableRef.Relation named) {
+    if (!(within.view(context).find(named.name().parts()) instanceof TableDescriptor table)) {
+      throw SqlError.unsupported(
+          "LOCK of anything but a table in a mode that keeps others out", named.at());
+    }
+    Authority user = Authority.of(within.snapshot(), context);
+    if (!user.may(Privilege.DELETE, table.id()) && !user.may(Privilege.TRUNCATE, table.id())) {
+      user.require(Privilege.UPDATE, table.id());
+    }
+    return table.id();
   }
 
   private PreparedStatement refresh(TableStatement.RefreshView refresh) {

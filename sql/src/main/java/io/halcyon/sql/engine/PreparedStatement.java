@@ -67,7 +67,9 @@ record PreparedStatement(
   record OfRefresh(TableStatement.RefreshView statement, BoundQuery query) implements Meaning {}
 
   /// Its tables are claimed, as for any statement; nothing else happens.
-  record OfLock() implements Meaning {}
+  ///
+  /// @param exclusive ids of the tables that others are kept away from
+  record OfLock(List<Integer> exclusive) implements Meaning {}
 
   record OfSchema(Statement statement) implements Meaning {}
 

@@ -12,6 +12,7 @@ import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.execute.Executor;
@@ -146,6 +147,9 @@ final class SealedEngine implements EngineSession {
   private static void requireRepeatable(BoundExpression expression) {
     if (expression instanceof BoundExpression.ContextValue) {
       throw refusal("ask for the time or the session");
+    }
+    if (RowTypes.relation(expression.type().oid()) != 0) {
+      throw refusal("name the type of a table's rows");
     }
     if (expression instanceof BoundExpression.Call call && !call.function().isOfUsers()) {
       String name = call.function().name();

@@ -104,7 +104,13 @@ record StatementRun(
           throw new SqlError(
               SqlState.NO_ACTIVE_SQL_TRANSACTION,
               "LOCK TABLE can only be used in transaction blocks");
-      case PreparedStatement.OfLock _ -> Outcome.of("LOCK TABLE");
+      case PreparedStatement.OfLock(var exclusive) -> {
+        if (!exclusive.isEmpty()) {
+          WriteAccess.require(now.mode(), "LOCK TABLE");
+          now.lock(exclusive);
+        }
+        yield Outcome.of("LOCK TABLE");
+      }
       case PreparedStatement.OfAnalyze(var analyze) ->
           new AnalyzeRunner(engine, context, session::isCancelled).run(analyze, now);
       case PreparedStatement.OfSchema(DataStatement.Truncate truncate) -> {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
@@ -8,14 +9,12 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
-import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
@@ -33,6 +32,7 @@ import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SessionServices.SequencePosition;
 import io.halcyon.sql.session.Sessions;
 import io.halcyon.sql.statistics.TableStatistics;
+import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.table.IndexEntries;
 import io.halcyon.sql.text.Calendar;
 import java.util.List;
@@ -164,25 +164,22 @@ final class StoredServices extends CatalogServices {
   public void checkIndex(long oid) {
     EngineTransaction look = engine.lookWithoutLease(database);
     try {
-      for (Descriptor object : look.snapshot().all()) {
-        if (object instanceof TableDescriptor table) {
-          for (IndexDescriptor index : table.indexes()) {
-            if (index.id() == oid) {
-              Objects.requireNonNull(authority).requireOwner(table.id());
-              String schema = look.snapshot().schemaName(table.schema());
-              EvaluationContext context =
-                  Executor.contextWithoutTables(
-                      SealedCalls.of(look.snapshot(), table, this::memory));
-              new IndexEntries(look.layout(table.id()), index.number(), schema, context)
-                  .check(look.storage(), this::requireNotCancelled);
-              return;
-            }
-          }
-        }
+      CatalogSnapshot committed = look.snapshot();
+      TableDescriptor table = SystemTexts.tableOfIndex(oid, committed);
+      if (table == null) {
+        throw new SqlError(
+            SqlState.WRONG_OBJECT_TYPE,
+            "\"%s\" is not a committed index".formatted(relationName(oid)));
       }
-      throw new SqlError(
-          SqlState.WRONG_OBJECT_TYPE,
-          "\"%s\" is not a committed index".formatted(relationName(oid)));
+      Objects.requireNonNull(authority).requireOwner(table.id());
+      int index = Lists.filter(table.indexes(), each -> each.id() == oid).getFirst().number();
+      SessionContext sealed = SealedCalls.of(committed, table, this::memory);
+      new IndexEntries(
+              look.layout(table.id()),
+              index,
+              committed.schemaName(table.schema()),
+              Executor.contextWithoutTables(sealed))
+          .check(look.storage(), this::requireNotCancelled);
     } finally {
       look.end();
     }

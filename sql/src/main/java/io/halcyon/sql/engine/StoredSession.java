@@ -10,8 +10,6 @@ import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.schema.Schema;
@@ -21,7 +19,6 @@ import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.table.RowWork;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -298,7 +295,7 @@ final class StoredSession implements EngineSession {
     try {
       guarded(() -> {
         if (now != null && now.changes().anyDeferred()) {
-          checking(now, above.get(), now.changes()::committing);
+          checks(now, above.get()).committing();
         }
         open.committing();
         if (now == null) {
@@ -378,26 +375,15 @@ final class StoredSession implements EngineSession {
   @Override
   public void setConstraints(List<List<String>> names, boolean deferred, SessionContext above) {
     guarded(() -> {
-      EngineTransaction now = transaction();
-      blank = false;
-      List<Integer> ids =
-          names.isEmpty()
-              ? null
-              : NamedConstraints.of(
-                  names, deferred, now.confirmedSnapshot(), now.view(above).searchPath());
-      now.callers().admitChange();
-      checking(now, above, context -> now.changes().setConstraints(ids, deferred, context));
+      checks(transaction(), above).set(names, deferred);
       return true;
     });
   }
 
-  /// Checks constraints as a statement of its own would, which may call triggers.
-  private void checking(
-      EngineTransaction now, SessionContext above, Consumer<EvaluationContext> checks) {
+  private ConstraintChecks checks(EngineTransaction now, SessionContext above) {
+    blank = false;
     open.settle();
-    EvaluationContext context = Executor.contextWithoutTables(served(above, now));
-    now.tables().onlyReads(now.mode().readOnly());
-    now.callers().ofTriggers(above, () -> checks.accept(context));
+    return new ConstraintChecks(now, above, served(above, now));
   }
 
   @Override

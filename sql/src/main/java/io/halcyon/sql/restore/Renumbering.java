@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Gives objects of a backup the ids, and their keys the numbers, that they have in this cluster.
@@ -123,7 +124,9 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.comment(),
         old.materialized(),
         old.triggers().stream().map(trigger -> trigger.renumbered(this::id)).toList(),
-        old.security().changing(policy -> policy.renumbered(this::id)));
+        old.security().changing(policy -> policy.renumbered(this::id)),
+        old.constraintComments().entrySet().stream()
+            .collect(Collectors.toMap(each -> id(each.getKey()), Map.Entry::getValue)));
   }
 
   private ColumnDescriptor column(ColumnDescriptor old) {

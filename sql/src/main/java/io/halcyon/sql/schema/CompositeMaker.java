@@ -1,18 +1,26 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.QualifiedName;
-import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor.Attribute;
+import io.halcyon.sql.catalog.Dependencies;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
-/// `CREATE TYPE … AS (…)`.
+/// `CREATE TYPE … AS (…)`, and `ALTER TYPE` of attributes.
 record CompositeMaker(Schema schema) {
   /// As many as a table may have in PostgreSQL.
   private static final int ATTRIBUTES_MAX = 1_600;
@@ -20,34 +28,85 @@ record CompositeMaker(Schema schema) {
   String create(QualifiedName name, ObjectStatement.CompositeType body) {
     SchemaDescriptor place = schema.view().schemaForNew(name.parts());
     new EnumMaker(schema).requireFree(place.id(), name.last());
-    if (body.attributes().isEmpty()) {
-      throw SqlError.unsupported("a composite type without attributes", name.at());
+    int id = schema.transaction().ids().take(CompositeDescriptor.IDS);
+    put(
+        new CompositeDescriptor(
+            id,
+            place.id(),
+            name.last(),
+            Lists.map(body.attributes(), each -> attribute(each.name(), each.type())),
+            null));
+    return "CREATE TYPE";
+  }
+
+  /// No value of it is stored, so there is none to be converted.
+  String alter(TableStatement.AlterTable alter, CompositeDescriptor type) {
+    for (Descriptor other : schema.snapshot().all()) {
+      if (other instanceof TableDescriptor && Dependencies.names(other, type)) {
+        throw SqlError.unsupported(
+            "changing type \"%s\", which an expression of \"%s\" names,"
+                .formatted(type.name(), other.name()));
+      }
     }
-    if (body.attributes().size() > ATTRIBUTES_MAX) {
+    List<Attribute> attributes = new ArrayList<>(type.attributes());
+    for (AlterAction action : alter.actions()) {
+      switch (action) {
+        case AlterAction.AddAttribute(_, var added, _) ->
+            attributes.add(attribute(added.name(), added.type()));
+        case AlterAction.SetType set when set.collation() == null ->
+            attributes.set(
+                place(attributes, set.column(), type), attribute(set.column(), set.type()));
+        case AlterAction.DropColumn drop
+            when !Lists.any(attributes, each -> each.name().equals(drop.name())) ->
+            schema.skipIf(drop.ifExists(), missing(drop.name(), type));
+        case AlterAction.DropColumn drop -> attributes.remove(place(attributes, drop.name(), type));
+        default -> throw SqlError.unsupported("this change of a composite type", alter.at());
+      }
+    }
+    put(new CompositeDescriptor(type.id(), type.schema(), type.name(), attributes, type.comment()));
+    return "ALTER TYPE";
+  }
+
+  private static int place(List<Attribute> attributes, String name, CompositeDescriptor type) {
+    int place = Lists.map(attributes, Attribute::name).indexOf(name);
+    if (place < 0) {
+      throw missing(name, type);
+    }
+    return place;
+  }
+
+  private static SqlError missing(String name, CompositeDescriptor type) {
+    return new SqlError(
+        SqlState.UNDEFINED_COLUMN,
+        "column \"%s\" of relation \"%s\" does not exist".formatted(name, type.name()));
+  }
+
+  private Attribute attribute(String name, TypeName type) {
+    TypeBinder.Typed typed = new TypeBinder(schema.view()).bind(type);
+    TableMaker.requireStorable(typed.type(), name, type.at());
+    if (typed.type().domain() != null) {
+      throw SqlError.unsupported("a domain in a composite type", type.at());
+    }
+    return new Attribute(name, typed.type().oid(), typed.modifier());
+  }
+
+  private void put(CompositeDescriptor type) {
+    if (type.attributes().isEmpty()) {
+      throw SqlError.unsupported("a composite type without attributes");
+    }
+    if (type.attributes().size() > ATTRIBUTES_MAX) {
       throw new SqlError(
           SqlState.TOO_MANY_COLUMNS,
           "tables can have at most %d columns".formatted(ATTRIBUTES_MAX));
     }
-    List<CompositeDescriptor.Attribute> attributes = new ArrayList<>();
-    for (TableRef.ColumnType each : body.attributes()) {
-      if (Lists.any(attributes, known -> known.name().equals(each.name()))) {
+    Set<String> names = new HashSet<>();
+    for (Attribute each : type.attributes()) {
+      if (!names.add(each.name())) {
         throw new SqlError(
             SqlState.DUPLICATE_COLUMN,
             "column \"%s\" specified more than once".formatted(each.name()));
       }
-      TypeBinder.Typed typed = new TypeBinder(schema.view()).bind(each.type());
-      TableMaker.requireStorable(typed.type(), each.name(), each.at());
-      if (typed.type().domain() != null) {
-        throw SqlError.unsupported("a domain in a composite type", each.at());
-      }
-      attributes.add(
-          new CompositeDescriptor.Attribute(each.name(), typed.type().oid(), typed.modifier()));
     }
-    int id = schema.transaction().ids().take(CompositeDescriptor.IDS);
-    schema
-        .transaction()
-        .edit()
-        .put(new CompositeDescriptor(id, place.id(), name.last(), attributes, null));
-    return "CREATE TYPE";
+    schema.transaction().edit().put(type);
   }
 }

@@ -222,7 +222,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
 
   private SqlType type(TypeName name) {
     SqlType type = new TypeBinder(schema.view()).bind(name).type();
-    if (type.category() == 'P' || type.equals(Types.UNKNOWN)) {
+    if ((type.category() == 'P' && !type.isRow()) || type.equals(Types.UNKNOWN)) {
       throw SqlError.unsupported(
           "the type %s in the signature of a function".formatted(type), name.at());
     }
@@ -231,7 +231,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
 
   /// Rows go out as the one result only, whose fields are the columns of a call.
   private static int given(SqlType type, TypeName name) {
-    if (type.isComposite() || RowTypes.relation(type.oid()) != 0) {
+    if (type.isRow() || RowTypes.relation(type.oid()) != 0) {
       throw SqlError.unsupported(
           "the type %s among the results of a function".formatted(type), name.at());
     }
@@ -286,6 +286,10 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     }
     if (function.result() == Types.TRIGGER.oid() && !function.parameters().isEmpty()) {
       throw invalid("trigger functions cannot have declared arguments");
+    }
+    if (function.language() == Language.SQL
+        && function.argumentTypes().contains(Types.RECORD.oid())) {
+      throw invalid("SQL functions cannot have arguments of type record");
     }
     Set<String> names = new HashSet<>();
     for (Parameter each : function.parameters()) {

@@ -2,6 +2,7 @@ package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
+import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.SortItem;
 import io.halcyon.sql.ast.TableStatement;
@@ -58,6 +59,29 @@ final class IndexMaker {
     TableDescriptor changed = table.withIndexes(indexes, table.nextIndex() + 1);
     schema.put(changed);
     return "CREATE INDEX";
+  }
+
+  /// `REINDEX`: the rows are an index too, so the whole table is written anew.
+  String rebuild(MaintenanceStatement.Reindex reindex) {
+    if (!reindex.kind().matches("INDEX|TABLE") || !reindex.options().isEmpty()) {
+      throw SqlError.unsupported("REINDEX with options, or of more than a table,", reindex.at());
+    }
+    TableDescriptor table = ReadTables.subject(reindex, schema.view());
+    if (table == null
+        && schema.view().find(reindex.name().parts()) == null
+        && schema.view().tableOfIndex(reindex.name().parts()) == null) {
+      throw Schema.missing(reindex.name());
+    }
+    if (table == null) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE,
+          "\"%s\" is not %s"
+              .formatted(
+                  reindex.name().last(),
+                  reindex.kind().equals("INDEX") ? "an index" : "a table or materialized view"));
+    }
+    schema.rowsOf(table).rewrite();
+    return "REINDEX";
   }
 
   private IndexDescriptor described(

@@ -3,6 +3,7 @@ package io.halcyon.sql.schema;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Statement;
@@ -45,6 +46,11 @@ public final class ReadTables {
           read.altered(alter);
       case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->
           read.domain(alter.name());
+      case MaintenanceStatement.Reindex _
+          when subject(statement, view) instanceof TableDescriptor table -> {
+        user.requireOwner(table.id());
+        read.ids.add(table.id());
+      }
       case DataStatement.Truncate truncate ->
           truncate
               .tables()
@@ -59,8 +65,13 @@ public final class ReadTables {
 
   /// Returns the table of a statement that may have work to do with its rows; else null.
   public static @Nullable TableDescriptor subject(Statement statement, CatalogView view) {
+    if (statement instanceof MaintenanceStatement.Reindex reindex
+        && reindex.kind().equals("INDEX")) {
+      return view.tableOfIndex(reindex.name().parts());
+    }
     QualifiedName name =
         switch (statement) {
+          case MaintenanceStatement.Reindex reindex -> reindex.name();
           case TableStatement.CreateIndex create -> create.table().name();
           case TableStatement.AlterTable alter when alter.kind() == ObjectKind.TABLE ->
               alter.name();

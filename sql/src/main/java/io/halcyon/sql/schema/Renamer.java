@@ -273,6 +273,20 @@ final class Renamer {
     if (TypeEditor.edits(comment.target().kind())) {
       return new TypeEditor(schema).comment(comment.target(), text);
     }
+    if (comment.target() instanceof ObjectRef.OnTable named
+        && named.kind() == ObjectKind.CONSTRAINT
+        && !named.onDomain()) {
+      TableDescriptor table = schema.table(named.table());
+      Integer id = table.constraint(named.name());
+      if (id == null) {
+        throw new SqlError(
+            SqlState.UNDEFINED_OBJECT,
+            "constraint \"%s\" for table \"%s\" does not exist"
+                .formatted(named.name(), table.name()));
+      }
+      put(table.commenting(id, text).next());
+      return "COMMENT";
+    }
     if (!(comment.target() instanceof ObjectRef.Named(_, ObjectKind kind, QualifiedName name))) {
       throw SqlError.unsupported("COMMENT ON this kind of object", comment.at());
     }

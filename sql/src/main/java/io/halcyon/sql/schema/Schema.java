@@ -16,6 +16,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -172,6 +173,10 @@ public final class Schema {
           case TableStatement.CreateIndex create -> new IndexMaker(this).create(create, implicit);
           case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->
               new DomainMaker(this).alter(alter);
+          case TableStatement.AlterTable alter
+              when alter.kind() == ObjectKind.TYPE
+                  && view().ownType(alter.name().parts()) instanceof CompositeDescriptor type ->
+              new CompositeMaker(this).alter(alter, type);
           case TableStatement.AlterTable alter -> new TableAlterer(this).alter(alter);
           case TableStatement.CreateView create -> new ViewMaker(this).create(create);
           case TableStatement.CreateSequence create -> new SequenceMaker(this).create(create);
@@ -200,6 +205,7 @@ public final class Schema {
           case ObjectStatement.Comment comment -> comment(comment);
           case DataStatement.Truncate truncate -> new Dropper(this).truncate(truncate);
           case MaintenanceStatement.Vacuum vacuum -> maintain(vacuum);
+          case MaintenanceStatement.Reindex reindex -> new IndexMaker(this).rebuild(reindex);
           default ->
               throw SqlError.unsupported(
                   statement

@@ -109,10 +109,10 @@ record Soundness(Schema schema) {
       CatalogLevel.requireSealedCalls(schema.storage());
     }
     for (FunctionDescriptor function : new PinnedFunctions(catalog).of(table)) {
-      // What it would EXECUTE cannot be pinned.
-      if (function.reach() == Reach.WRITES) {
+      // Neither what it would EXECUTE can be pinned, nor the columns of a table.
+      if (function.reach() == Reach.WRITES || !function.relations().isEmpty()) {
         throw SqlError.unsupported(
-            "an index or a generated column that calls function \"%s\", which seems to change or execute something,"
+            "an index or a generated column that calls function \"%s\", which has rows of a table, or seems to change or execute something,"
                 .formatted(function.name()));
       }
     }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
@@ -74,7 +75,15 @@ final class TableAlterer {
         case AlterAction.DropColumn drop -> dropColumn(table, drop);
         case AlterAction.SetDefault set -> setDefault(table, set);
         case AlterAction.SetType set -> setType(table, set, retyped);
+        case AlterAction hint when StorageHints.isOne(hint) -> {
+          if (hint instanceof AlterAction.ColumnChange change) {
+            var _ = required(table, change.column());
+          }
+          new StorageHints(schema).take(hint);
+        }
         case AlterAction.ColumnChange change -> change(table, change);
+        case AlterAction.AlterConstraint(_, String name, var said) ->
+            schema.put(deferring(table, name, said));
         case AlterAction.AddConstraint(_, Constraint constraint) ->
             addConstraint(table, constraint);
         case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
@@ -104,6 +113,23 @@ final class TableAlterer {
             .getSimpleName()
             .replaceAll("(?<!^)([A-Z])", " $1")
             .toUpperCase(Locale.ROOT);
+  }
+
+  /// `ALTER CONSTRAINT`: returns the table with a foreign key that waits as it is said to.
+  private static TableDescriptor deferring(
+      TableDescriptor table, String name, Constraint.Attributes said) {
+    if (Lists.any(table.foreignKeys(), key -> key.name().equals(name))) {
+      return table.withForeignKeys(
+          Lists.map(
+              table.foreignKeys(),
+              key -> key.name().equals(name) ? key.deferring(said.mayWait(), said.waits()) : key));
+    }
+    throw table.constraint(name) == null
+        ? noConstraint(table, name)
+        : new SqlError(
+            SqlState.WRONG_OBJECT_TYPE,
+            "constraint \"%s\" of relation \"%s\" is not a foreign key constraint"
+                .formatted(name, table.name()));
   }
 
   /// `VALIDATE CONSTRAINT`: returns the table with the constraint known to hold.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
@@ -51,6 +52,7 @@ final class TableMaker {
 
   String create(TableStatement.CreateTable create) {
     refuse(create);
+    new StorageHints(schema).take(create.parameters().options());
     SchemaDescriptor place =
         schema.placeTable(create.name(), create.persistence(), create.ifNotExists());
     if (place == null) {
@@ -82,8 +84,9 @@ final class TableMaker {
     TableDescriptor table =
         placed(new TableDescriptor(id, place.id(), name, columns), create.parameters());
     ConstraintMaker made = new ConstraintMaker(schema, table);
-    made.primaryKey(constraints, create.parameters().distributeBy());
-    constraints.forEach(made::addKey);
+    List<Constraint> keys = distinctKeys(constraints);
+    made.primaryKey(keys, create.parameters().distributeBy());
+    keys.forEach(made::addKey);
     made.checks(constraints);
     // A table may refer to itself, so it must be known.
     schema.transaction().edit().put(made.table());
@@ -92,6 +95,38 @@ final class TableMaker {
     schema.transaction().edit().put(settled(made.table(), _ -> true));
     likes.complete(place, name);
     return "CREATE TABLE";
+  }
+
+  /// Returns the keys among constraints. Of those that say the same the primary or else the first
+  /// one is made, with the first name that any has: PostgreSQL's `transformIndexConstraints`.
+  private static List<Constraint> distinctKeys(List<Constraint> constraints) {
+    List<Constraint> keys =
+        new ArrayList<>(
+            Lists.filter(
+                constraints, each -> each.body() instanceof Constraint.Key key && key.primary()));
+    for (Constraint each : constraints) {
+      if (each.body() instanceof Constraint.Key key && !key.primary()) {
+        int same = Lists.map(keys, TableMaker::meaning).indexOf(meaning(each));
+        if (same < 0) {
+          keys.add(each);
+        } else if (keys.get(same).name() == null) {
+          Constraint first = keys.get(same);
+          keys.set(same, new Constraint(first.at(), each.name(), first.body(), first.attributes()));
+        }
+      }
+    }
+    return keys;
+  }
+
+  private static List<Object> meaning(Constraint constraint) {
+    Constraint.Key key = (Constraint.Key) constraint.body();
+    return List.of(
+        key.columns(),
+        key.parameters().include(),
+        key.nullsNotDistinct(),
+        String.valueOf(key.index()),
+        constraint.attributes().mayWait(),
+        constraint.attributes().waits());
   }
 
   private static void refuse(TableStatement.CreateTable create) {
@@ -108,12 +143,6 @@ final class TableMaker {
     TableStatement.TableParameters parameters = create.parameters();
     if (parameters.tablespace() != null || parameters.accessMethod() != null) {
       throw SqlError.unsupported("TABLESPACE or an access method of a table", at);
-    }
-    for (var option : parameters.options()) {
-      // A hint about pages, which there are none of: nothing is lost without it.
-      if (!option.name().equals("fillfactor")) {
-        throw SqlError.unsupported("storage parameter \"" + option.name() + "\"", at);
-      }
     }
   }
 

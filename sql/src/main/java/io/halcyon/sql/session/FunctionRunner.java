@@ -126,7 +126,7 @@ final class FunctionRunner {
       FunctionDescriptor.Mode mode = routine.descriptor().parameters().get(i).mode();
       OutputColumn column = routine.parameters().get(i);
       Variables.Variable variable =
-          column.type().isComposite()
+          column.type().isRow()
               ? Variables.Composite.of(column.type())
               : new Variables.Single(column);
       // To SQL those that only go out are the names of columns.

@@ -76,8 +76,11 @@ final class Variables {
       }
     }
 
-    /// Returns one of a composite type.
+    /// Returns one of a type of rows.
     static Composite of(SqlType type) {
+      if (!type.isComposite()) {
+        return new Composite(null);
+      }
       Composite row =
           new Composite(
               Lists.map(

@@ -44,7 +44,19 @@ final class DefaultTexts {
           literal(text, named(name, catalog), path, catalog);
       case Expression.TypedLiteral(_, var name, _, String text) when isPlain(name) ->
           literal(text, named(name, catalog), path, catalog);
-      default -> ExpressionTexts.shown(stored, path, catalog);
+      case Expression.Call _,
+          Expression.SpecialCall _,
+          Expression.ContextValue _,
+          Expression.Cast _,
+          Expression.ArrayConstructor _,
+          Expression.Case _,
+          Expression.IntegerLiteral _,
+          Expression.NumericLiteral _,
+          Expression.BitLiteral _,
+          Expression.TypedLiteral _ ->
+          ExpressionTexts.shown(stored, path, catalog);
+      // Behind DEFAULT not every operator may stand bare, and dumps put it there.
+      default -> "(" + ExpressionTexts.shown(stored, path, catalog) + ")";
     };
   }
 

@@ -24,7 +24,7 @@ final class PgDependencies {
   private static final long FUNCTIONS = 1255;
   private static final long CLASSES = 1259;
   private static final long DEFAULTS = 2604;
-  private static final long CONSTRAINTS = 2606;
+  static final long CONSTRAINTS = 2606;
   private static final long SCHEMAS = 2615;
   private static final long RULES = 2618;
 

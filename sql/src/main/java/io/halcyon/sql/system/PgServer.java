@@ -150,6 +150,8 @@ final class PgServer {
         table
             .triggers()
             .forEach(trigger -> comment(rows, trigger.id(), TRIGGERS, 0, trigger.comment()));
+        SystemTexts.constraintComments(table)
+            .forEach((id, text) -> comment(rows, id, PgDependencies.CONSTRAINTS, 0, text));
         for (Policy policy : table.security().policies()) {
           comment(rows, policy.id(), PgPolicies.CATALOG, 0, policy.comment());
         }

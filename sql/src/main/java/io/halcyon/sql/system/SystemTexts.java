@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -31,7 +32,9 @@ import io.halcyon.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -61,6 +64,9 @@ public final class SystemTexts {
     RelationDescriptor system = SystemTables.find(oid);
     if (system != null) {
       return system.schema().equals("pg_catalog") || path.contains(system.schema());
+    }
+    if (CompositeDescriptor.ofRelation((int) oid, catalog) instanceof CompositeDescriptor type) {
+      return path.contains(catalog.schemaName(type.schema()));
     }
     TableDescriptor table = tableOfIndex(oid, catalog);
     return table == null ? null : path.contains(catalog.schemaName(table.schema()));
@@ -158,6 +164,18 @@ public final class SystemTexts {
     return found == null ? Integer.toString(id) : found.name();
   }
 
+  /// Returns the comments on a table's constraints, by the OIDs of these.
+  static Map<Integer, String> constraintComments(TableDescriptor table) {
+    Map<Integer, String> comments = new TreeMap<>(table.constraintComments());
+    for (IndexDescriptor index : table.indexes()) {
+      String text = comments.remove(index.id());
+      if (text != null) {
+        comments.put(constraintId(index), text);
+      }
+    }
+    return comments;
+  }
+
   /// Returns the comment on an object; null if there is none.
   ///
   /// @param system name of the system table that it is in
@@ -166,6 +184,15 @@ public final class SystemTexts {
       int oid, String system, int part, CatalogSnapshot catalog) {
     if (system.equals("pg_policy")) {
       return PgPolicies.comment(oid, catalog);
+    }
+    if (system.equals("pg_constraint")) {
+      return catalog.all().stream()
+          .flatMap(each ->
+              each instanceof TableDescriptor table
+                  ? Stream.ofNullable(constraintComments(table).get(oid))
+                  : Stream.empty())
+          .findAny()
+          .orElse(null);
     }
     if (system.equals("pg_trigger")) {
       return TriggerText.all(catalog).stream()

@@ -88,7 +88,10 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
     for (IndexDescriptor index : after().indexes()) {
       IndexDescriptor old = before.table().indexNumbered(index.number());
       boolean same = old != null && old.id() == index.id() && index.predicate() == null;
+      // Who writes rows anew as they are may be mending an index that has let duplicates pass.
+      boolean trusted = index.primary() || rewrite == null || !rewrite.values().isEmpty();
       if (same
+          && trusted
           && index.columns().stream().allMatch(column -> column != 0 && !isConverted(column))) {
         distinct.add(index.number());
       }

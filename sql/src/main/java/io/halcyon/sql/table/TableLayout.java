@@ -13,6 +13,7 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import java.util.ArrayList;
@@ -195,6 +196,11 @@ public final class TableLayout {
 
   public TableDescriptor table() {
     return table;
+  }
+
+  /// Returns the keys of all its rows.
+  public KeyRange range() {
+    return rows().all();
   }
 
   /// Returns the layout of rows.

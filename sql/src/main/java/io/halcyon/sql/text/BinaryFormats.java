@@ -6,8 +6,10 @@ import io.halcyon.sql.jsonpath.JsonPath;
 import io.halcyon.sql.search.SearchBytes;
 import io.halcyon.sql.search.TsQuery;
 import io.halcyon.sql.search.TsVector;
+import io.halcyon.sql.session.Fitted;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
@@ -199,6 +201,9 @@ public final class BinaryFormats {
     if (type.isArray()) {
       return readArray(type, in);
     }
+    if (type.isComposite()) {
+      return readRow(type, in);
+    }
     if (type.kind() == SqlType.Kind.ENUM || type.equals(Types.JSON)) {
       return TextFormats.read(type, -1, utf8(in), SessionContext.FOR_TEXTS);
     }
@@ -237,6 +242,40 @@ public final class BinaryFormats {
       case "jsonpath" -> JsonPath.parse(readVersioned(in));
       default -> throw SqlError.unsupported("type " + type + " in binary format");
     };
+  }
+
+  private static Row readRow(SqlType type, ByteBuffer in) {
+    List<TypeDetails.Field> fields = type.fields();
+    if (in.getInt() != fields.size()) {
+      throw malformed();
+    }
+    @Nullable Object[] values = new @Nullable Object[fields.size()];
+    for (int i = 0; i < values.length; i++) {
+      TypeDetails.Field field = fields.get(i);
+      if (in.getInt() != field.type().oid()) {
+        throw malformed();
+      }
+      Object value = readPart(field.type(), in);
+      values[i] =
+          value == null
+              ? null
+              : Fitted.to(field.type(), field.modifier(), value, SessionContext.FOR_TEXTS);
+    }
+    return Row.of(type, values);
+  }
+
+  /// Reads an element or a field, behind its length.
+  private static @Nullable Object readPart(SqlType type, ByteBuffer in) {
+    int length = in.getInt();
+    if (length > in.remaining()) {
+      throw malformed();
+    }
+    if (length < 0) {
+      return null;
+    }
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return read(type, bytes);
   }
 
   private static String readChar(ByteBuffer in) {
@@ -369,15 +408,7 @@ public final class BinaryFormats {
     ValueLimit.requireParts(size);
     @Nullable Object[] elements = new @Nullable Object[(int) size];
     for (int i = 0; i < elements.length; i++) {
-      int length = in.getInt();
-      if (length >= 0) {
-        if (length > in.remaining()) {
-          throw malformed();
-        }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        elements[i] = read(element, bytes);
-      }
+      elements[i] = readPart(element, in);
     }
     return new SqlArray(element, lengths, bounds, elements);
   }

@@ -67,6 +67,7 @@ final class AnswerCorpus {
           "partitions",
           "shared",
           "deferred",
+          "migrations",
           "composite",
           "sealed",
           "transitions",

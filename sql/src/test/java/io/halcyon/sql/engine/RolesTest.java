@@ -97,7 +97,7 @@ class RolesTest {
   }
 
   @Test
-  void aTableIsLockedByThoseWhoMayReadItAndAgainstNobodyButChangesOfItsSchema() {
+  void aTableIsLockedByThoseWhoMayReadItAndAgainstOthersByThoseWhoMayChangeIt() {
     owner.block("lock orders in access share mode", "lock orders in row exclusive mode");
     assertThatThrownBy(() -> alice.block("lock orders in access share mode"))
         .hasMessage("permission denied for table orders");
@@ -106,11 +106,11 @@ class RolesTest {
         "lock orders in row share mode",
         "25P01",
         "LOCK TABLE can only be used in transaction blocks");
-    refused(
-        owner,
-        "lock orders",
-        "0A000",
-        "LOCK TABLE in a mode that keeps others out is not supported");
+    owner.run("grant select, insert on orders to alice");
+    assertThatThrownBy(() -> alice.block("select", "lock orders in share mode"))
+        .hasMessage("permission denied for table orders");
+    owner.run("grant delete on orders to alice");
+    alice.block("select", "lock orders");
   }
 
   @Test

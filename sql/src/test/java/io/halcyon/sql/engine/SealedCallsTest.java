@@ -51,7 +51,8 @@ class SealedCallsTest {
         "(select count(*) from pg_class)",
         "age('2000-01-01'::date)",
         "pg_backend_pid()",
-        "volatile_one()"
+        "volatile_one()",
+        "json_populate_record(null::t, '{}')"
       })
   void aFunctionThatMayReturnSomethingElseLaterIsRefused(String value) {
     session.run("create function volatile_one() returns float8 return random()");
@@ -141,6 +142,18 @@ class SealedCallsTest {
 
     assertThat(state(session, "insert into t values (2)")).isEmpty();
     assertThat(state(session, "insert into own values (1)")).isEqualTo("42501");
+  }
+
+  @Test
+  void soDoTheTypesThatTheyName() {
+    session.run(
+        """
+        create type cut as (a varchar(1), b int);
+        create function head(i int) returns text immutable return ((i::text, 0)::cut).a;
+        create index on t (head(id))
+        """);
+
+    assertThat(state(session, "alter type cut alter attribute a type text")).isEqualTo("2BP01");
   }
 
   @Test

@@ -21,8 +21,26 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe: reads may note themselves from any thread.
 public final class TimestampCache implements ReadCache {
-  /// @param latestYet of this read and of all ranges that were noted before it
-  private record NotedRange(Span span, long readAt, @Nullable Owner reader, long latestYet) {}
+  /// @param yet of this read and of all ranges that were noted before it
+  private record NotedRange(Span span, long readAt, @Nullable Owner reader, Latest yet) {}
+
+  /// The greatest timestamp of some reads with its reader, and the greatest of any other reader.
+  private record Latest(long at, @Nullable Owner reader, long ofOthers) {
+    static final Latest NONE = new Latest(0, null, 0);
+
+    Latest and(long readAt, @Nullable Owner by) {
+      if (by != null && by.equals(reader)) {
+        return new Latest(Math.max(at, readAt), reader, ofOthers);
+      }
+      return readAt > at
+          ? new Latest(readAt, by, at)
+          : new Latest(at, reader, Math.max(ofOthers, readAt));
+    }
+
+    boolean isAtMost(long timestamp, Owner apartFrom) {
+      return at <= timestamp || (ofOthers <= timestamp && apartFrom.equals(reader));
+    }
+  }
 
   private final long[] greatest;
   private final long[] greatestOfOthers;
@@ -72,7 +90,8 @@ public final class TimestampCache implements ReadCache {
       at = Math.max(ranges.removeLast().readAt, readAt);
     }
     ranges.addLast(
-        new NotedRange(span, at, reader, newest == null ? at : Math.max(newest.latestYet, at)));
+        new NotedRange(
+            span, at, reader, (newest == null ? Latest.NONE : newest.yet).and(at, reader)));
     if (ranges.size() > rangesMax) {
       mark = Math.max(mark, ranges.removeFirst().readAt);
     }
@@ -84,7 +103,8 @@ public final class TimestampCache implements ReadCache {
     long ofPoints = writer.equals(readers[slot]) ? greatestOfOthers[slot] : greatest[slot];
     long latest = Math.max(atLeast, Math.max(mark, ofPoints));
     for (NotedRange range : ranges.reversed()) {
-      if (range.latestYet <= latest) {
+      // Who has read many ranges must not go through all of them for each key that it writes.
+      if (range.yet.isAtMost(latest, writer)) {
         break;
       }
       if (range.readAt > latest && !writer.equals(range.reader) && range.span.contains(key)) {

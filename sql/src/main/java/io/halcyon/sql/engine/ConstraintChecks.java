@@ -9,20 +9,46 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the constraints that `SET CONSTRAINTS` names, as PostgreSQL's `AfterTriggerSetState` does:
-/// all of a name in the first schema of the search path that has one. Stateless.
-final class NamedConstraints {
-  private NamedConstraints() {}
+/// Checks constraints that have waited, as a statement of its own would, which may call triggers.
+/// Owned by the session's thread.
+///
+/// @param above the context as the session has given it
+/// @param served with what functions may ask of the engine
+record ConstraintChecks(EngineTransaction now, SessionContext above, SessionContext served) {
+  /// Checks all of them.
+  void committing() {
+    run(now.changes()::committing);
+  }
 
-  /// Returns the ids of those that are deferrable.
+  /// See {@link EngineSession#setConstraints}.
+  void set(List<List<String>> names, boolean deferred) {
+    List<Integer> ids =
+        names.isEmpty()
+            ? null
+            : named(names, deferred, now.confirmedSnapshot(), now.view(above).searchPath());
+    now.callers().admitChange();
+    run(context -> now.changes().setConstraints(ids, deferred, context));
+  }
+
+  private void run(Consumer<EvaluationContext> checks) {
+    now.tables().onlyReads(now.mode().readOnly());
+    now.callers().ofTriggers(above, () -> checks.accept(Executor.contextWithoutTables(served)));
+  }
+
+  /// Returns the ids of deferrable constraints, as PostgreSQL's `AfterTriggerSetState` finds them:
+  /// all of a name in the first schema of the search path that has one.
   ///
   /// @param searchPath the schemas to look in for a name without one
   /// @throws SqlError if there is none of a name, or one that is to be deferred cannot be
-  static List<Integer> of(
+  private static List<Integer> named(
       List<List<String>> names,
       boolean deferred,
       CatalogSnapshot catalog,
