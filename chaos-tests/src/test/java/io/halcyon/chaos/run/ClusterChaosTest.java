@@ -72,7 +72,6 @@ class ClusterChaosTest {
   }
 
   @Test
-  @Tag("long")
   void promisesAreKeptInContainers() throws IOException, InterruptedException {
     Optional<String> obstacle = ThisBuild.imageObstacle();
     assumeTrue(obstacle.isEmpty(), () -> "no containers are tested: " + obstacle.orElse(""));
@@ -81,7 +80,6 @@ class ClusterChaosTest {
 
   /// On btrfs even what is written over needs space.
   @Test
-  @Tag("long")
   void promisesAreKeptWhileRealDisksFillAndLoseTheirPower()
       throws IOException, InterruptedException {
     Optional<String> obstacle = FileSystem.BTRFS.obstacle();

@@ -223,11 +223,10 @@ public final class CatalogView implements Catalog {
     // As PostgreSQL names the types of arrays.
     List<String> element = new ArrayList<>(name);
     element.set(name.size() - 1, name.getLast().substring(1));
-    return name.getLast().startsWith("_")
-            && ownType(element) instanceof OwnType of
-            && !(of instanceof DomainDescriptor)
-        ? Types.arrayOf(snapshot.type(of.id()))
-        : null;
+    OwnType of = name.getLast().startsWith("_") ? ownType(element) : null;
+    return of == null || of instanceof DomainDescriptor
+        ? null
+        : Types.arrayOf(snapshot.type(of.id()));
   }
 
   /// Returns the type of a name that users have made; null if there is none.

@@ -236,7 +236,7 @@ record FunctionEditor(Schema schema) {
       left = left.withChecks(Lists.filter(left.checks(), each -> each.id() != check.id()));
     }
     List<IndexDescriptor> indexes =
-        Lists.filter(table.indexes(), index -> Lists.any(index.texts(), calls::test));
+        Lists.filter(table.indexes(), index -> Lists.any(index.texts(), calls));
     indexes.forEach(index -> parts.add("index " + index.name()));
     if (!cascade || parts.isEmpty()) {
       return parts;

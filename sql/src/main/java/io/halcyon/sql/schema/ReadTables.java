@@ -46,10 +46,12 @@ public final class ReadTables {
           read.altered(alter);
       case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->
           read.domain(alter.name());
-      case MaintenanceStatement.Reindex _
-          when subject(statement, view) instanceof TableDescriptor table -> {
-        user.requireOwner(table.id());
-        read.ids.add(table.id());
+      case MaintenanceStatement.Reindex _ -> {
+        TableDescriptor table = subject(statement, view);
+        if (table != null) {
+          user.requireOwner(table.id());
+          read.ids.add(table.id());
+        }
       }
       case DataStatement.Truncate truncate ->
           truncate

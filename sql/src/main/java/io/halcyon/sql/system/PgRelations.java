@@ -77,11 +77,10 @@ final class PgRelations {
 
   private static void rights(
       SystemRows rows, int id, String kind, CatalogSnapshot catalog, SessionContext session) {
+    SqlType type = RowTypes.of(catalog.find(id), catalog);
     var _ =
         rows.set("relowner", catalog.owner(id).id())
-            .set(
-                "reltype",
-                RowTypes.of(catalog.find(id), catalog) instanceof SqlType type ? type.oid() : 0)
+            .set("reltype", type == null ? 0 : type.oid())
             .set("relacl", Rights.granted(id, kind, catalog, session));
   }
 

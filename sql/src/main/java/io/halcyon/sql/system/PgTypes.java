@@ -43,8 +43,8 @@ final class PgTypes {
             catalog.owner(own.id()).id(),
             own.relationId());
       }
-      if (descriptor instanceof Relation relation
-          && RowTypes.of(descriptor, catalog) instanceof SqlType type) {
+      SqlType type = RowTypes.of(descriptor, catalog);
+      if (descriptor instanceof Relation relation && type != null) {
         withArray(rows, type, relation.schema(), catalog.owner(relation.id()).id(), relation.id());
       }
       if (descriptor instanceof DomainDescriptor domain) {

@@ -65,7 +65,8 @@ public final class SystemTexts {
     if (system != null) {
       return system.schema().equals("pg_catalog") || path.contains(system.schema());
     }
-    if (CompositeDescriptor.ofRelation((int) oid, catalog) instanceof CompositeDescriptor type) {
+    CompositeDescriptor type = CompositeDescriptor.ofRelation((int) oid, catalog);
+    if (type != null) {
       return path.contains(catalog.schemaName(type.schema()));
     }
     TableDescriptor table = tableOfIndex(oid, catalog);
