@@ -67,7 +67,11 @@ class RecordedFormatIT {
           "CREATE TABLE seats (n int UNIQUE INITIALLY DEFERRED)",
           "CREATE CONSTRAINT TRIGGER late AFTER INSERT ON marks INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION seat()",
           "CREATE TRIGGER gone AFTER DELETE ON marks REFERENCING OLD TABLE AS was EXECUTE FUNCTION seat()",
-          "CREATE TRIGGER emptied AFTER TRUNCATE ON marks EXECUTE FUNCTION seat()");
+          "CREATE TRIGGER emptied AFTER TRUNCATE ON marks EXECUTE FUNCTION seat()",
+          "CREATE TYPE pair AS (n int, word varchar(3))",
+          "CREATE FUNCTION marked(mark marks) RETURNS int RETURN mark.a",
+          "CREATE FUNCTION half(n int) RETURNS int IMMUTABLE RETURN n / 2; CREATE INDEX halves ON marks (half(a))",
+          "COMMENT ON CONSTRAINT kinds_pkey ON kinds IS 'first'");
 
   @TempDir Path directory;
 
@@ -161,6 +165,15 @@ class RecordedFormatIT {
   private static void readLevelSeven(SqlClient sql) {
     sql.update(
         "INSERT INTO seats VALUES (6), (6); INSERT INTO marks VALUES (1); DELETE FROM seats");
+    assertThat(
+            sql.query(
+                    """
+                    SELECT concat(marked(m), (2, 'long')::pair, bt_index_check('halves'), obj_description(c.oid, 'pg_constraint'))
+                    FROM marks m, pg_constraint c WHERE half(a) = 0 AND conname = 'kinds_pkey'
+                    """)
+                .getFirst()
+                .getString(0))
+        .isEqualTo("1(2,lon)first");
     sql.update("DELETE FROM marks");
     sql.update("TRUNCATE marks");
     assertThat(sql.query("SELECT n FROM seats ORDER BY n"))

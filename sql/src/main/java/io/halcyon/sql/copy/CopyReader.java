@@ -23,6 +23,8 @@ public final class CopyReader {
   private int length;
   private int scanned;
   private boolean quoted;
+  // What lines end with, as the first one has told; 0 before.
+  private byte lineEnd;
   private boolean skipsHeader;
   private boolean ended;
   private long line;
@@ -84,7 +86,9 @@ public final class CopyReader {
           break;
         }
         scanned++;
-      } else if (b == '\n' && !quoted) {
+      } else if (b == '\r' && !quoted && lineEnd == 0 && scanned + 1 == length) {
+        break;
+      } else if (!quoted && endsLine(b)) {
         row(start, scanned);
         start = scanned + 1;
       }
@@ -93,6 +97,18 @@ public final class CopyReader {
     System.arraycopy(buffer, start, buffer, 0, length - start);
     length -= start;
     scanned -= start;
+  }
+
+  /// Returns whether the byte that is looked at ends a line.
+  private boolean endsLine(byte b) {
+    if (lineEnd == 0 && (b == '\n' || (b == '\r' && buffer[scanned + 1] != '\n'))) {
+      lineEnd = b;
+    }
+    if (b == '\n' && lineEnd == '\r') {
+      throw malformed((format.csv() ? "unquoted" : "literal") + " newline found in data")
+          .withHint("The first line has ended in a carriage return; all must end alike.");
+    }
+    return lineEnd != 0 && b == lineEnd;
   }
 
   private void row(int from, int to) {

@@ -44,6 +44,8 @@ public final class ArrayText {
       return SqlArray.empty(elementType);
     }
     List<@Nullable String> texts = literal.elements();
+    // A comma is enough for a field.
+    ValueLimit.requireParts((long) texts.size() * elementType.fields().size());
     @Nullable Object[] elements = new @Nullable Object[texts.size()];
     for (int i = 0; i < elements.length; i++) {
       @Nullable String element = texts.get(i);

@@ -133,4 +133,23 @@ class CopyFormatTest {
     assertThat(new String(writer.rows(row, SESSION).getFirst(), StandardCharsets.UTF_8))
         .isEqualTo("\"a\",,c\n");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\n", "\r\n", "\r"})
+  void linesEndAsTheFirstOneDoes(String end) {
+    CopyFormat headed = new CopyFormat(false, true, ',', "", true, '"', '"');
+    byte[] bytes =
+        String.join(end, "a,b", "1,\"x\ry\nz\"", "2,", "").getBytes(StandardCharsets.UTF_8);
+
+    for (int piece = 1; piece <= bytes.length; piece++) {
+      assertThat(read(headed, bytes, piece))
+          .containsExactly(List.of("1", "x\ry\nz"), Arrays.asList("2", null));
+    }
+  }
+
+  @Test
+  void aNewlineAmongLinesThatEndInCarriageReturnsIsRefused() {
+    assertThatThrownBy(() -> read(CSV, "a\rb\nc\r".getBytes(StandardCharsets.UTF_8), 9))
+        .hasMessage("unquoted newline found in data");
+  }
 }

@@ -70,12 +70,10 @@ class DeferredForeignKeyTest {
   }
 
   @Test
-  void aUniqueConstraintCannotBeDeferredHoweverItIsSaid() {
-    for (String key :
-        List.of(
-            "unique deferrable", "unique initially deferred", "primary key initially deferred")) {
+  void aPrimaryKeyCannotBeDeferredHoweverItIsSaid() {
+    for (String key : List.of("primary key deferrable", "primary key initially deferred")) {
       assertThatThrownBy(() -> engine.run("create table t (a int %s)".formatted(key)))
-          .hasMessage("a deferrable unique constraint is not supported");
+          .hasMessage("a deferrable primary key is not supported");
     }
   }
 }

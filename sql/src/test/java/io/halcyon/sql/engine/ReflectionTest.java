@@ -46,7 +46,7 @@ class ReflectionTest {
     sql.run("create table t (a text default 'x' || nextval('s'))");
     assertThat(
             sql.run("select column_default from information_schema.columns where table_name = 't'"))
-        .containsExactly("'x' || nextval('s'::regclass)");
+        .containsExactly("('x' || nextval('s'::regclass))");
   }
 
   @Test

@@ -60,8 +60,7 @@ class UserFunctionsTest {
         "create type c as (a t)",
         "create type c as (a int); create table u (a c[])",
         "create domain d as int check (twice(value) > 0)",
-        "create constraint trigger x after insert on t from t for each row execute function same()",
-        "create table d (id int primary key deferrable)"
+        "create constraint trigger x after insert on t from t for each row execute function same()"
       })
   void whatIsMissingIsRefusedAndNotIgnored(String statement) {
     fails(session, statement, "0A000");
