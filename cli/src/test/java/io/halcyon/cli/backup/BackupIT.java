@@ -257,6 +257,12 @@ class BackupIT {
           source,
           "shop",
           "CREATE TRIGGER f BEFORE UPDATE ON s.t FOR EACH ROW EXECUTE FUNCTION f()");
+      String indexed = "CREATE OR REPLACE FUNCTION g(a text) RETURNS text IMMUTABLE RETURN %s(a)";
+      sql(
+          source,
+          "shop",
+          indexed.formatted("upper")
+              + "; CREATE INDEX i ON s.t (g(a)); CREATE TYPE s.pair AS (a int, b int)");
       Path backup = directory.resolve("databases");
       assertThat(halcyon("backup", "create", router(source), "--to=" + backup).code()).isZero();
       // The backup does not store what a new cluster has, and this one has not.
@@ -265,6 +271,7 @@ class BackupIT {
       assertThat(restore(target, backup).err()).isEmpty();
       assertThat(sql(target, "TABLE t") + sql(target, "shop", "TABLE s.t")).isEqualTo("firstshop");
       assertThat(sql(target, "shop", update)).isEqualTo("fired");
+      assertThat(sql(target, "shop", "SELECT ((1, 2)::s.pair).b")).isEqualTo("2");
 
       sql(target, "DROP DATABASE shop WITH (FORCE)");
       assertThat(restore(target, backup, "--table=shop.s.t").err())
@@ -272,10 +279,14 @@ class BackupIT {
       sql(target, "CREATE DATABASE shop");
       assertThat(restore(target, backup, "--table=shop.s.t").err())
           .contains("function", "make it first");
-      sql(target, "shop", function.formatted("anew"));
+      sql(target, "shop", function.formatted("anew") + ";" + indexed.formatted("lower"));
+      assertThat(restore(target, backup, "--table=shop.s.t").err())
+          .contains("make them as they were");
+      sql(target, "shop", indexed.formatted("upper"));
       assertThat(restore(target, backup, "--table=shop.s.t").err()).isEmpty();
       assertThat(sql(target, "shop", "TABLE s.t")).isEqualTo("shop");
       assertThat(sql(target, "shop", update)).isEqualTo("anew");
+      sql(target, "shop", "SELECT bt_index_check('s.i')");
 
       // Without -d it is the first database, whatever that is called.
       sql(target, "ALTER DATABASE halcyon RENAME TO app");

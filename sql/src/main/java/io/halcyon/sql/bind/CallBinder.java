@@ -155,7 +155,10 @@ final class CallBinder {
       return null;
     }
     @Nullable SqlType target = catalog.type(call.function().parts());
-    if (target == null || target.isArray() || exact(call.function(), given) != null) {
+    if (target == null
+        || target.isArray()
+        || target.isComposite()
+        || exact(call.function(), given) != null) {
       return null;
     }
     BoundExpression operand = given.values().getFirst();

@@ -1,8 +1,10 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,23 +25,38 @@ public final class RowTypes {
     return range == ROWS_FROM || range == ARRAYS_FROM ? oid % RANGE : 0;
   }
 
-  /// Returns the type of an object's rows; null unless it is a lasting table or view.
+  /// Returns the OID of the type of an object's rows; 0 unless it is a lasting table or view.
+  public static int oid(@Nullable Descriptor object) {
+    return (object instanceof TableDescriptor || object instanceof ViewDescriptor)
+            && !SchemaDescriptor.isTemporary(object)
+            && object.id() < RANGE
+        ? ROWS_FROM + object.id()
+        : 0;
+  }
+
+  /// Returns that type; null if there is none.
   public static @Nullable SqlType of(@Nullable Descriptor object, CatalogSnapshot catalog) {
-    if (!(object instanceof Relation relation)
-        || object instanceof SequenceDescriptor
-        || SchemaDescriptor.isTemporary(object)
-        || object.id() >= RANGE) {
+    if (object == null || oid(object) == 0) {
       return null;
     }
-    List<TypeDetails.Field> fields =
-        catalog.described(relation).columns().stream()
-            .filter(column -> !column.hidden())
-            .map(column ->
-                new TypeDetails.Field(
-                    column.name(), column.type().declaredAs(null), column.modifier()))
-            .toList();
-    return Types.compositeOf(
-        ROWS_FROM + object.id(), object.name(), ARRAYS_FROM + object.id(), fields);
+    List<TypeDetails.Field> fields = new ArrayList<>();
+    if (object instanceof TableDescriptor table) {
+      Lists.filter(table.columns(), column -> !column.hidden())
+          .forEach(column -> fields.add(field(column.name(), column.sqlType(), column.modifier())));
+    }
+    if (object instanceof ViewDescriptor view) {
+      for (int i = 0; i < view.columns().size(); i++) {
+        fields.add(
+            field(
+                view.columns().get(i), catalog.type(view.types().get(i)), view.modifiers().get(i)));
+      }
+    }
+    return Types.compositeOf(oid(object), object.name(), ARRAYS_FROM + object.id(), fields);
+  }
+
+  /// Nothing would check a domain there.
+  private static TypeDetails.Field field(String name, SqlType type, int modifier) {
+    return new TypeDetails.Field(name, type.declaredAs(null), modifier);
   }
 
   static @Nullable SqlType find(int oid, CatalogSnapshot catalog) {

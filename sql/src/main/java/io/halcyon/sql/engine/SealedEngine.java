@@ -26,6 +26,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -40,8 +41,9 @@ final class SealedEngine implements EngineSession {
   private static final Pattern CIRCUMSTANTIAL =
       Pattern.compile(
           "now|age|(transaction|statement)_timestamp|current_.*|session_user|getpgusername|version"
-              + "|pg_(?!typeof).*|has_.*|to_reg.*|reg(?!exp).*|.*_description|format_type|txid_.*"
-              + "|inet_(client|server)_.*|enum_(first|last|range)|row_security_active|halcyon_.*");
+              + "|pg_.*|has_.*|to_reg.*|reg(?!exp).*|.*_description|format_type|txid_.*"
+              + "|inet_(client|server)_.*|enum_(first|last|range)|row_security_active|halcyon_.*"
+              + "|oidvectortypes|.*_to_xml.*");
 
   private final CatalogSnapshot catalog;
   private final Supplier<MemoryBudget> memory;
@@ -150,6 +152,10 @@ final class SealedEngine implements EngineSession {
     }
     if (RowTypes.relation(expression.type().oid()) != 0) {
       throw refusal("name the type of a table's rows");
+    }
+    // Those of text search are built in, and so never renamed.
+    if (Types.namesObjects(expression.type()) && !expression.type().name().equals("regconfig")) {
+      throw refusal("name objects of the catalog");
     }
     if (expression instanceof BoundExpression.Call call && !call.function().isOfUsers()) {
       String name = call.function().name();

@@ -382,7 +382,9 @@ final class StoredSession implements EngineSession {
 
   private ConstraintChecks checks(EngineTransaction now, SessionContext above) {
     blank = false;
-    open.settle();
+    if (now.changes().deferrals().any()) {
+      open.settle();
+    }
     return new ConstraintChecks(now, above, served(above, now));
   }
 

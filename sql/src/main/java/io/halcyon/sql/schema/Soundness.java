@@ -109,6 +109,11 @@ record Soundness(Schema schema) {
       CatalogLevel.requireSealedCalls(schema.storage());
     }
     for (FunctionDescriptor function : new PinnedFunctions(catalog).of(table)) {
+      // Other sessions do not know of it, and might replace the function.
+      if (table.temporary()) {
+        throw SqlError.unsupported(
+            "a user's function in an index or a generated column of a temporary table");
+      }
       // Neither what it would EXECUTE can be pinned, nor the columns of a table.
       if (function.reach() == Reach.WRITES || !function.relations().isEmpty()) {
         throw SqlError.unsupported(

@@ -77,10 +77,9 @@ final class PgRelations {
 
   private static void rights(
       SystemRows rows, int id, String kind, CatalogSnapshot catalog, SessionContext session) {
-    SqlType type = RowTypes.of(catalog.find(id), catalog);
     var _ =
         rows.set("relowner", catalog.owner(id).id())
-            .set("reltype", type == null ? 0 : type.oid())
+            .set("reltype", RowTypes.oid(catalog.find(id)))
             .set("relacl", Rights.granted(id, kind, catalog, session));
   }
 

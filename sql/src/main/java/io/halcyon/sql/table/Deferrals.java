@@ -96,7 +96,8 @@ public final class Deferrals implements AutoCloseable {
     now = new State(now.all(), now.single(), new Waiting(due, now.last()));
   }
 
-  boolean any() {
+  /// Returns whether anything waits.
+  public boolean any() {
     return now.last() != null;
   }
 

@@ -52,6 +52,7 @@ class SealedCallsTest {
         "age('2000-01-01'::date)",
         "pg_backend_pid()",
         "volatile_one()",
+        "'t'::regclass",
         "json_populate_record(null::t, '{}')"
       })
   void aFunctionThatMayReturnSomethingElseLaterIsRefused(String value) {
@@ -154,6 +155,13 @@ class SealedCallsTest {
         """);
 
     assertThat(state(session, "alter type cut alter attribute a type text")).isEqualTo("2BP01");
+  }
+
+  @Test
+  void aTemporaryTableCannotPinThem() {
+    session.run("create temporary table own (a int)");
+
+    assertThat(state(session, "create index on own (outer_one(a))")).isEqualTo("0A000");
   }
 
   @Test
