@@ -44,6 +44,7 @@ import org.testcontainers.utility.DockerImageName;
 /// environment, user, limits, restrictions and volumes that their specs have, and nothing else.
 final class Kubelet implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final int LOG_CHARACTERS = 20_000;
 
   private final Path directory;
   private final Network network = Network.newNetwork();
@@ -156,10 +157,23 @@ final class Kubelet implements AutoCloseable {
     private void await(BooleanSupplier condition) {
       long end = SystemClock.INSTANCE.monotonicNanos() + PATIENCE.toNanos();
       while (!condition.getAsBoolean()) {
-        assertThat(SystemClock.INSTANCE.monotonicNanos()).as(this::log).isLessThan(end);
+        assertThat(SystemClock.INSTANCE.monotonicNanos()).as(Kubelet.this::logs).isLessThan(end);
         LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
       }
     }
+  }
+
+  /// Returns how the logs of all pods that run end: who waits in vain seldom knows why.
+  private String logs() {
+    StringBuilder all = new StringBuilder();
+    for (GenericContainer<?> each : containers) {
+      if (each.isRunning()) {
+        String log = each.getLogs();
+        all.append("\n== ").append(each.getNetworkAliases()).append('\n');
+        all.append(log, Math.max(0, log.length() - LOG_CHARACTERS), log.length());
+      }
+    }
+    return all.toString();
   }
 
   /// Starts a pod, without waiting for anything.
