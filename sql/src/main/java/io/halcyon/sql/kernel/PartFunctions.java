@@ -141,7 +141,6 @@ final class PartFunctions {
     return new Json.Array(copy);
   }
 
-  /// Returns what reads a member of an object of `json` or `jsonb` as a value of the call's type.
   /// Returns a row with the members of an object; a field that it has none for is as in another
   /// row.
   private static RowFunction populated(KernelTable table, SqlType json, SqlType type) {
@@ -186,6 +185,7 @@ final class PartFunctions {
     };
   }
 
+  /// Returns what reads a member of an object of `json` or `jsonb` as a value of the call's type.
   private static RowFunction member(KernelTable table, SqlType document, SqlType type) {
     String of = document.name();
     RowFunction kind = Objects.requireNonNull(table.function(of + "_typeof"));

@@ -23,7 +23,6 @@ import java.util.Set;
 /// `CREATE TYPE … AS (…)`, and `ALTER TYPE` of attributes.
 record CompositeMaker(Schema schema) {
   /// As many as a table may have in PostgreSQL.
-  private static final int ATTRIBUTES_MAX = 1_600;
 
   String create(QualifiedName name, ObjectStatement.CompositeType body) {
     SchemaDescriptor place = schema.view().schemaForNew(name.parts());
@@ -94,10 +93,10 @@ record CompositeMaker(Schema schema) {
     if (type.attributes().isEmpty()) {
       throw SqlError.unsupported("a composite type without attributes");
     }
-    if (type.attributes().size() > ATTRIBUTES_MAX) {
+    if (type.attributes().size() > TableMaker.COLUMNS_MAX) {
       throw new SqlError(
           SqlState.TOO_MANY_COLUMNS,
-          "tables can have at most %d columns".formatted(ATTRIBUTES_MAX));
+          "tables can have at most %d columns".formatted(TableMaker.COLUMNS_MAX));
     }
     Set<String> names = new HashSet<>();
     for (Attribute each : type.attributes()) {

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class TableMaker {
   private static final int IDS_EXPECTED_MAX = 8;
 
-  private static final int COLUMNS_MAX = 1_600;
+  static final int COLUMNS_MAX = 1_600;
   private static final String HIDDEN_DEFAULT = "gen_random_uuid()";
 
   private final Schema schema;

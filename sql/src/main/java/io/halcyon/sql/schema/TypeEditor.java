@@ -136,7 +136,7 @@ final class TypeEditor {
         schema.cascadesTo("type " + domain.name());
         remove(domain, true, at);
       }
-      // Its attributes cannot change.
+      // The whole type goes, where PostgreSQL drops only the attribute.
       if (other instanceof CompositeDescriptor composite && composite.has(type)) {
         schema.cascadesTo("composite type " + composite.name());
         remove(composite, true, at);

@@ -17,7 +17,7 @@ final class RowText {
 
   /// PostgreSQL's `record_in`.
   static Row read(SqlType type, String text, SessionContext session) {
-    int at = skipSpaces(text, 0);
+    int at = Spaces.skip(text, 0);
     if (!text.startsWith("(", at)) {
       throw malformed(text, "Missing left parenthesis.");
     }
@@ -43,7 +43,7 @@ final class RowText {
     if (text.charAt(at) != ')') {
       throw malformed(text, "Too many columns.");
     }
-    if (skipSpaces(text, at + 1) < text.length()) {
+    if (Spaces.skip(text, at + 1) < text.length()) {
       throw malformed(text, "Junk after right parenthesis.");
     }
     return Row.of(type, values);
@@ -67,14 +67,6 @@ final class RowText {
       }
     }
     throw malformed(text, "Unexpected end of input.");
-  }
-
-  private static int skipSpaces(String text, int from) {
-    int at = from;
-    while (at < text.length() && Spaces.isSpace(text.charAt(at))) {
-      at++;
-    }
-    return at;
   }
 
   private static SqlError malformed(String text, String detail) {
