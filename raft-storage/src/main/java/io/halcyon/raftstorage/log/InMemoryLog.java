@@ -144,7 +144,9 @@ public final class InMemoryLog implements ReplicatedLog {
   /// Fetches and installs a checkpoint; returns false, to be tried again, if that failed.
   boolean install(InMemoryLog from) {
     try {
-      AppliedPosition position = home.receive(ports.checkpoints(), from.node, from.disk.baseIndex);
+      AppliedPosition position =
+          home.receive(ports.checkpoints(), from.node, from.disk.baseIndex, _ -> true)
+              .orElseThrow();
       home.install();
       disk.reset(position.index(), position.term());
       adopt();

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,13 @@ public final class StoreHome implements AutoCloseable {
 
   private volatile long readyIndex;
   private volatile AppliedPosition durable = new AppliedPosition(0, 0);
+
+  /// Has the last word on a checkpoint.
+  @FunctionalInterface
+  public interface Need {
+    /// Returns whether it is to be installed; nothing must stand in its way then.
+    boolean confirm(AppliedPosition checkpoint) throws IOException;
+  }
 
   private StoreHome(ShardId shard, Path directory, StorageEnvironment environment) {
     this.shard = shard;
@@ -113,17 +121,18 @@ public final class StoreHome implements AutoCloseable {
 
   /// Fetches a checkpoint that covers the log up to `minIndex`, verifies it and marks it as ready.
   ///
-  /// @return what the checkpoint contains
+  /// @param need is asked about a checkpoint that is whole
+  /// @return what the checkpoint contains; nothing if it is not needed, and has been deleted
   /// @throws IOException if the checkpoint could not be fetched whole, is damaged or too old
-  public AppliedPosition receive(CheckpointSource source, NodeId from, long minIndex)
-      throws IOException {
+  public Optional<AppliedPosition> receive(
+      CheckpointSource source, NodeId from, long minIndex, Need need) throws IOException {
     receiving.lock();
     try {
       receivedBy(Thread.currentThread());
       if (closed) {
         throw new IOException("the store of " + shard + " is closed");
       }
-      return receiveNow(source, from, minIndex);
+      return receiveNow(source, from, minIndex, need);
     } finally {
       receivedBy(null);
       receiving.unlock();
@@ -134,8 +143,8 @@ public final class StoreHome implements AutoCloseable {
     receiver = thread;
   }
 
-  private AppliedPosition receiveNow(CheckpointSource source, NodeId from, long minIndex)
-      throws IOException {
+  private Optional<AppliedPosition> receiveNow(
+      CheckpointSource source, NodeId from, long minIndex, Need need) throws IOException {
     ShardStore current = store;
     stuckAt = current == null ? Long.MAX_VALUE : current.appliedIndex();
     deleteTree(ready);
@@ -149,10 +158,14 @@ public final class StoreHome implements AutoCloseable {
       throw new IOException(
           "checkpoint of " + shard + " ends at " + position.index() + ", wanted " + minIndex);
     }
+    if (!need.confirm(position)) {
+      deleteTree(fetching);
+      return Optional.empty();
+    }
     synchronizeFiles(fetching);
     readyIndex = position.index();
     DurableFiles.move(fetching, ready);
-    return position;
+    return Optional.of(position);
   }
 
   /// Puts the store's tables where the source may use them. If the log has gone on too far during
@@ -192,6 +205,7 @@ public final class StoreHome implements AutoCloseable {
   }
 
   /// Replaces the store by the checkpoint that {@link #receive} made ready, if that is newer.
+  /// Either way the store has on disk afterwards what the checkpoint had, so that the log may go.
   ///
   /// @return whether the store was replaced
   /// @throws HalcyonException if the new store cannot be opened; the replica must stop then
@@ -201,6 +215,7 @@ public final class StoreHome implements AutoCloseable {
     }
     ShardStore old = store();
     if (readyIndex <= old.appliedIndex()) {
+      old.flush();
       deleteTree(ready);
       return false;
     }

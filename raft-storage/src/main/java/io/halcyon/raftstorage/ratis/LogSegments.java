@@ -169,6 +169,13 @@ final class LogSegments {
     }
   }
 
+  /// Returns whether a log that nobody has open ends before an entry; false if its end is damaged.
+  static boolean endsBefore(Path current, long index) throws IOException {
+    Path last =
+        files(current).stream().max(Comparator.comparingLong(LogSegments::firstIndex)).orElse(null);
+    return last != null && firstIndex(last) + entries(last).size() <= index && firstWrong(last) < 0;
+  }
+
   /// Lists the files that are no longer written to, the oldest first; while the log is in use, too.
   static List<LogRetention.Segment> closed(Path current) throws IOException {
     List<LogRetention.Segment> closed = new ArrayList<>();

@@ -182,7 +182,14 @@ public final class RatisHost implements AutoCloseable {
       }
       LogSegments.settle(current);
       MembersFile.settle(current);
-      return StoreHome.open(shard, storeDirectory, environment);
+      StoreHome home = StoreHome.open(shard, storeDirectory, environment);
+      try {
+        CheckpointFit.dropOvertaken(current, home.durable());
+      } catch (IOException e) {
+        home.close();
+        throw e;
+      }
+      return home;
     } catch (IOException e) {
       throw new HalcyonException(
           new Failure.Unavailable("files of " + shard + " cannot be used: " + e), e);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -96,15 +97,15 @@ final class ReplicaTasks {
   }
 
   /// Fetches a checkpoint that covers the log up to `minIndex`. The result is its position, or null
-  /// if there is nothing to fetch from an empty leader; an exceptional one makes the leader ask
-  /// again.
-  CompletableFuture<@Nullable TermIndex> fetch(StoreHome home, NodeId from, long minIndex) {
+  /// if the leader is empty or the own log has more; an exceptional one makes the leader ask again.
+  CompletableFuture<@Nullable TermIndex> fetch(
+      RaftServer.Division division, StoreHome home, NodeId from, long minIndex) {
     if (!fetching.compareAndSet(false, true)) {
       return CompletableFuture.<@Nullable TermIndex>failedFuture(
           new IOException("a checkpoint is being fetched"));
     }
     return CompletableFuture.<@Nullable TermIndex>supplyAsync(
-            () -> receive(home, from, minIndex), threads.fetch())
+            () -> receive(division, home, from, minIndex), threads.fetch())
         .whenComplete((_, _) -> fetching.set(false))
         // Ratis would log the end of a closed replica's fetch as an error; nobody waits for it.
         .exceptionallyCompose(e ->
@@ -113,11 +114,17 @@ final class ReplicaTasks {
                 : CompletableFuture.<@Nullable TermIndex>failedFuture(e));
   }
 
-  private @Nullable TermIndex receive(StoreHome home, NodeId from, long minIndex) {
+  private @Nullable TermIndex receive(
+      RaftServer.Division division, StoreHome home, NodeId from, long minIndex) {
     try {
-      AppliedPosition position = home.receive(checkpoints, from, minIndex);
+      Optional<AppliedPosition> position =
+          home.receive(
+              checkpoints, from, minIndex, whole -> CheckpointFit.makeWay(division, whole));
       fetched.run();
-      return position.term() == 0 ? null : TermIndex.valueOf(position.term(), position.index());
+      return position
+          .filter(at -> at.term() != 0)
+          .map(at -> TermIndex.valueOf(at.term(), at.index()))
+          .orElse(null);
     } catch (IOException e) {
       log.atLevel(home.closed() ? Level.DEBUG : Level.WARN)
           .addKeyValue("from", from)

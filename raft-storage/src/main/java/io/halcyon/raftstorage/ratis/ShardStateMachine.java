@@ -380,10 +380,15 @@ final class ShardStateMachine extends BaseStateMachine {
   @SuppressWarnings("NullAway")
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLog) {
+    RaftServer.Division own = Objects.requireNonNull(division());
+    if (own.getRaftLog().contains(firstInLog)) {
+      // The leader's log will do. It has missed that entries got through.
+      return CompletableFuture.completedFuture(null);
+    }
     var leader = RaftPeerId.valueOf(role.getFollowerInfo().getLeaderInfo().getId().getId());
     long applied = getLastAppliedTermIndex().getIndex();
     long minIndex = Math.max(firstInLog.getIndex() - 1, applied);
-    return tasks.fetch(home, GroupNames.node(leader), Math.max(minIndex, 0));
+    return tasks.fetch(own, home, GroupNames.node(leader), Math.max(minIndex, 0));
   }
 
   @Override

@@ -64,7 +64,8 @@ class StoreHomeTest {
     assertThat(breakOffAfter("part")).isNotEmpty().allMatch(name -> name.endsWith(".sst"));
 
     CheckpointSource damaged = (_, _, _, into) -> Files.writeString(into.resolve("CURRENT"), "?");
-    assertThatThrownBy(() -> home.receive(damaged, LEADER, 1)).hasMessageContaining("damaged");
+    assertThatThrownBy(() -> home.receive(damaged, LEADER, 1, _ -> true))
+        .hasMessageContaining("damaged");
 
     assertThat(breakOffAfter("part")).isEmpty();
     assertThat(TestEntries.read(home.store(), "k")).isEqualTo("v");
@@ -86,7 +87,7 @@ class StoreHomeTest {
           Files.createFile(into.resolve(file));
           throw new IOException("broken off");
         };
-    assertThatThrownBy(() -> home.receive(source, LEADER, 1)).hasMessage("broken off");
+    assertThatThrownBy(() -> home.receive(source, LEADER, 1, _ -> true)).hasMessage("broken off");
     return found;
   }
 }

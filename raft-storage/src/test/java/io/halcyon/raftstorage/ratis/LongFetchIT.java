@@ -3,12 +3,21 @@ package io.halcyon.raftstorage.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.NodeId;
+import io.halcyon.raftstorage.log.TestCluster;
 import io.halcyon.raftstorage.log.TestEntries;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,9 +134,113 @@ class LongFetchIT {
   @Test
   void aReplicaLearnsWhatIsCommittedBeforeItHasIt() {
     addLearner();
-    var group = Objects.requireNonNull(nodes.host(NEW).division(cluster.shard())).getMemberId();
+    var group = division(NEW).getMemberId();
 
     assertThat(nodes.host(NEW).transport().dueIndex(group.getGroupId())).isPositive();
+  }
+
+  /// Entries may get through between a fetch that has failed and the leader's next notice.
+  @Test
+  void aNoticeToAReplicaThatHasItAllCostsNothing() {
+    fetches.letGo();
+    TermIndex first = entries(leader).getTermIndex(entries(leader).getStartIndex());
+
+    notice(third, first);
+
+    write("after", "v");
+    awaitAll(third);
+    assertThat(cluster.listener(third).failures).isEmpty();
+    assertThat(cluster.listener(third).keys()).containsExactly("before", "after");
+  }
+
+  /// The last entries change only the members: the store writes their position with a flush alone.
+  @Test
+  void aCheckpointThatBringsNothingNewCostsNoEntry() {
+    succeeds(cluster.log(leader).changeMembers(List.of(leader, heir), List.of(third)));
+    awaitAll(third);
+    long confirmed = cluster.log(third).status().appliedIndex();
+
+    fetches.letGo();
+    var first = TermIndex.valueOf(cluster.listener(leader).ledTerm, confirmed + 1);
+    cluster.await(
+        "the install", () -> notice(third, first) == InstallSnapshotResult.SNAPSHOT_INSTALLED);
+    cluster.await("the flush", () -> cluster.log(third).store().durableIndex() == confirmed);
+
+    write("after", "v");
+    awaitAll(third);
+    assertThat(cluster.listener(third).failures).isEmpty();
+  }
+
+  @Test
+  void aCheckpointThatWasReadyAtACrashIsInstalledByTheNextStart() throws IOException {
+    cluster.stop(third);
+    write("meanwhile", "v");
+    write("meanwhile", "w");
+    Path ready = nodes.nodeDirectory(third).resolve("store" + cluster.shard() + ".ready");
+    Files.createDirectory(ready);
+    TestCluster.copyCheckpoint(cluster.log(leader).store(), shared.resolve("scratch"), ready);
+
+    for (int start = 0; start < 2; start++) {
+      cluster.start(third, MEMBERS);
+      write("after", "v" + start);
+      awaitAll(third);
+      assertThat(cluster.listener(third).failures).isEmpty();
+      cluster.stop(third);
+    }
+  }
+
+  /// As a leader it would send them to others as if they had been committed.
+  @Test
+  void entriesThatWereNeverCommittedGoWhenACheckpointComes() throws Exception {
+    NodeId deposed = leader;
+    long term = cluster.listener(deposed).ledTerm;
+    List.of(heir, third).forEach(cluster::stop);
+    for (int i = 0; i < 30; i++) {
+      var _ = cluster.log(deposed).propose(TestEntries.put(term, "lost" + i, "v"));
+    }
+    cluster.stop(deposed);
+    List.of(heir, third).forEach(node -> cluster.start(node, MEMBERS));
+    leader = cluster.leader();
+    for (int i = 0; i < 6; i++) {
+      write("large" + i, "x".repeat(9_000));
+    }
+    purge(leader, cluster.log(leader).status().commitIndex());
+
+    fetches.letGo();
+    cluster.start(deposed, MEMBERS);
+    awaitAll(deposed);
+    write("after", "v");
+    awaitAll(deposed);
+
+    RaftLog log = entries(deposed);
+    assertThat(log.getTermIndex(log.getStartIndex()).getTerm()).isGreaterThan(term);
+    assertThat(cluster.listener(deposed).failures).isEmpty();
+  }
+
+  private InstallSnapshotResult notice(NodeId to, TermIndex first) {
+    var from = division(leader).getMemberId();
+    var request =
+        InstallSnapshotRequestProto.newBuilder().setLeaderTerm(cluster.listener(leader).ledTerm);
+    request
+        .getServerRequestBuilder()
+        .setRequestorId(from.getPeerId().toByteString())
+        .setReplyId(division(to).getId().toByteString())
+        .getRaftGroupIdBuilder()
+        .setId(from.getGroupId().toByteString());
+    request.getNotificationBuilder().setFirstAvailableTermIndex(first.toProto());
+    try {
+      return division(to).getRaftServer().installSnapshot(request.build()).getResult();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private RaftServer.Division division(NodeId node) {
+    return Objects.requireNonNull(nodes.host(node).division(cluster.shard()));
+  }
+
+  private RaftLog entries(NodeId node) {
+    return division(node).getRaftLog();
   }
 
   private void addLearner() {
@@ -145,7 +258,7 @@ class LongFetchIT {
   /// Returns where the log begins afterwards.
   private long purge(NodeId node, long upTo) throws Exception {
     cluster.log(node).store().flush();
-    var log = Objects.requireNonNull(nodes.host(node).division(cluster.shard())).getRaftLog();
+    RaftLog log = entries(node);
     succeeds(log.purge(upTo));
     return log.getStartIndex();
   }

@@ -62,7 +62,19 @@ final class Confirmations {
     if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
       fetchingFor = reply.getResult() == InstallSnapshotResult.IN_PROGRESS ? first.getIndex() : 0;
     }
-    return reply;
+    TermIndex wanted = TermIndex.valueOf(request.getNotification().getFirstAvailableTermIndex());
+    // A leader that has missed confirmations would go on asking for what its log begins with.
+    return reply.getResult() == InstallSnapshotResult.SNAPSHOT_UNAVAILABLE && isOnDisk(wanted)
+        ? reply.toBuilder()
+            .setResult(InstallSnapshotResult.ALREADY_INSTALLED)
+            .setSnapshotIndex(wanted.getIndex())
+            .build()
+        : reply;
+  }
+
+  private boolean isOnDisk(TermIndex entry) {
+    RaftLog log = division.getRaftLog();
+    return !isWriting() && log.contains(entry) && log.getFlushIndex() >= entry.getIndex();
   }
 
   /// Hands an append to Ratis. The answer is a failure if it would confirm too much; the leader

@@ -1,0 +1,65 @@
+package io.halcyon.raftstorage.ratis;
+
+import io.halcyon.core.file.DurableFiles;
+import io.halcyon.raftstorage.engine.AppliedPosition;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/// What becomes of a follower's log when a checkpoint comes: Ongaro and Ousterhout, "In Search of
+/// an Understandable Consensus Algorithm" (2014), figure 13, steps 6 and 7.
+///
+/// Ratis takes it for granted that the log ends no later than the checkpoint. Of one that is longer
+/// it forgets how much is on the disk, and keeps entries that were never committed as if they had
+/// been.
+final class CheckpointFit {
+  private CheckpointFit() {}
+
+  /// Sees to it that the log ends no later than a checkpoint, unless it has all of that and more.
+  /// To be called while the checkpoint counts as being fetched, when no entries are taken; may wait
+  /// for the disk.
+  ///
+  /// @return whether the checkpoint is to be installed
+  static boolean makeWay(RaftServer.Division division, AppliedPosition checkpoint)
+      throws IOException {
+    RaftLog log = division.getRaftLog();
+    CompletableFuture<Long> cut;
+    synchronized (division) {
+      TermIndex last = log.getLastEntryTermIndex();
+      TermIndex own = log.getTermIndex(checkpoint.index());
+      if (own == null || own.getTerm() == checkpoint.term()) {
+        return last == null || last.getIndex() <= checkpoint.index();
+      }
+      // Another entry has been committed in its place.
+      cut = log.truncate(checkpoint.index());
+    }
+    try {
+      cut.get();
+      return true;
+    } catch (ExecutionException e) {
+      throw new IOException("the log cannot be cut off at " + checkpoint.index(), e.getCause());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while the log was cut off");
+    }
+  }
+
+  /// Deletes a log that nobody has open if the store has gone beyond it, as a crash during an
+  /// install leaves it. Ratis would keep its last file, and refuse every entry for the gap.
+  ///
+  /// @param current the log's directory
+  static void dropOvertaken(Path current, AppliedPosition stored) throws IOException {
+    if (LogSegments.endsBefore(current, stored.index())) {
+      for (Path file : LogSegments.files(current)) {
+        Files.delete(file);
+      }
+      DurableFiles.force(current);
+    }
+  }
+}
