@@ -66,4 +66,17 @@ public record LocalSpec(
         backend, nodes, routers, shards, directory, launch, image, List.of(), List.of(), disks,
         Set.of());
   }
+
+  /// Returns the flags of nodes that keep about so many entries of each log.
+  ///
+  /// @throws IllegalArgumentException if that is less than one
+  public static List<String> shortLogs(int entries) {
+    if (entries < 1) {
+      throw new IllegalArgumentException("a log keeps one entry at least");
+    }
+    return List.of(
+        "--node.raft.segment-bytes=16384",
+        "--node.raft.flush-entries=" + entries,
+        "--node.raft.retained-entries=0");
+  }
 }

@@ -181,6 +181,13 @@ public final class ChaosCommand implements Callable<Integer> {
   private @Nullable String disks;
 
   @Option(
+      names = "--log-entries",
+      paramLabel = "N",
+      description =
+          "Nodes keep about so many entries of a log; with 20, one that was away needs a checkpoint.")
+  private @Nullable Integer logEntries;
+
+  @Option(
       names = "--image",
       paramLabel = "NAME",
       defaultValue = LocalSpec.IMAGE,
@@ -337,7 +344,7 @@ public final class ChaosCommand implements Callable<Integer> {
               directory,
               Launch.ofThisProcess(),
               image,
-              List.of(),
+              logEntries == null ? List.of() : LocalSpec.shortLogs(logEntries),
               List.of(),
               disks(kinds),
               defects()),

@@ -39,6 +39,7 @@ public final class StoreHome implements AutoCloseable {
   private static final String FETCHING = ".fetching";
   private static final String READY = ".ready";
   private static final String RETIRED = ".retired";
+  private static final long NONE = -1;
 
   private final ShardId shard;
   private final Path directory;
@@ -58,7 +59,9 @@ public final class StoreHome implements AutoCloseable {
   /// Whether a checkpoint has been damaged: one of the store's own tables may be to blame.
   private volatile boolean distrusted;
 
-  private volatile long readyIndex;
+  /// Where the checkpoint ends that is ready, until it has been installed; else {@link #NONE}.
+  private volatile long readyIndex = NONE;
+
   private volatile AppliedPosition durable = new AppliedPosition(0, 0);
 
   /// Has the last word on a checkpoint.
@@ -122,7 +125,8 @@ public final class StoreHome implements AutoCloseable {
   /// Fetches a checkpoint that covers the log up to `minIndex`, verifies it and marks it as ready.
   ///
   /// @param need is asked about a checkpoint that is whole
-  /// @return what the checkpoint contains; nothing if it is not needed, and has been deleted
+  /// @return what the checkpoint contains; nothing if it is empty or not needed, or the last one
+  ///   has yet to be installed
   /// @throws IOException if the checkpoint could not be fetched whole, is damaged or too old
   public Optional<AppliedPosition> receive(
       CheckpointSource source, NodeId from, long minIndex, Need need) throws IOException {
@@ -132,7 +136,8 @@ public final class StoreHome implements AutoCloseable {
       if (closed) {
         throw new IOException("the store of " + shard + " is closed");
       }
-      return receiveNow(source, from, minIndex, need);
+      // The log may have been purged for the last one already.
+      return readyIndex == NONE ? receiveNow(source, from, minIndex, need) : Optional.empty();
     } finally {
       receivedBy(null);
       receiving.unlock();
@@ -158,13 +163,13 @@ public final class StoreHome implements AutoCloseable {
       throw new IOException(
           "checkpoint of " + shard + " ends at " + position.index() + ", wanted " + minIndex);
     }
-    if (!need.confirm(position)) {
+    if (position.term() == 0 || !need.confirm(position)) {
       deleteTree(fetching);
       return Optional.empty();
     }
     synchronizeFiles(fetching);
-    readyIndex = position.index();
     DurableFiles.move(fetching, ready);
+    readyIndex = position.index();
     return Optional.of(position);
   }
 
@@ -210,21 +215,22 @@ public final class StoreHome implements AutoCloseable {
   /// @return whether the store was replaced
   /// @throws HalcyonException if the new store cannot be opened; the replica must stop then
   public boolean install() throws IOException {
-    if (!Files.isDirectory(ready)) {
+    if (readyIndex == NONE) {
       return false;
     }
     ShardStore old = store();
-    if (readyIndex <= old.appliedIndex()) {
+    boolean newer = readyIndex > old.appliedIndex();
+    if (newer) {
+      store = null;
+      old.close();
+      swap();
+      store = ShardStore.open(shard, directory, environment);
+    } else {
       old.flush();
-      deleteTree(ready);
-      return false;
     }
-    store = null;
-    old.close();
-    swap();
-    store = ShardStore.open(shard, directory, environment);
-    deleteTree(retired);
-    return true;
+    deleteTree(newer ? retired : ready);
+    readyIndex = NONE;
+    return newer;
   }
 
   private void swap() throws IOException {

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.server.RaftConfiguration;
@@ -36,7 +35,6 @@ final class ReplicaTasks {
   private final CheckpointSource checkpoints;
   private final Runnable fetched;
   private final AtomicBoolean flushing = new AtomicBoolean();
-  private final AtomicBoolean fetching = new AtomicBoolean();
 
   /// Until more than this is applied there is nothing to trim; -1 if there may be.
   private volatile long trimmedAt = -1;
@@ -97,21 +95,15 @@ final class ReplicaTasks {
   }
 
   /// Fetches a checkpoint that covers the log up to `minIndex`. The result is its position, or null
-  /// if the leader is empty or the own log has more; an exceptional one makes the leader ask again.
+  /// if there is nothing to install: the leader is empty, the own log has more, or the fetch has
+  /// failed. The leader asks again if its log will not do.
+  ///
+  /// Ratis asks for no other before it has taken the result, and would log an exceptional one as an
+  /// error.
   CompletableFuture<@Nullable TermIndex> fetch(
       RaftServer.Division division, StoreHome home, NodeId from, long minIndex) {
-    if (!fetching.compareAndSet(false, true)) {
-      return CompletableFuture.<@Nullable TermIndex>failedFuture(
-          new IOException("a checkpoint is being fetched"));
-    }
     return CompletableFuture.<@Nullable TermIndex>supplyAsync(
-            () -> receive(division, home, from, minIndex), threads.fetch())
-        .whenComplete((_, _) -> fetching.set(false))
-        // Ratis would log the end of a closed replica's fetch as an error; nobody waits for it.
-        .exceptionallyCompose(e ->
-            home.closed()
-                ? new CompletableFuture<@Nullable TermIndex>()
-                : CompletableFuture.<@Nullable TermIndex>failedFuture(e));
+        () -> receive(division, home, from, minIndex), threads.fetch());
   }
 
   private @Nullable TermIndex receive(
@@ -121,17 +113,14 @@ final class ReplicaTasks {
           home.receive(
               checkpoints, from, minIndex, whole -> CheckpointFit.makeWay(division, whole));
       fetched.run();
-      return position
-          .filter(at -> at.term() != 0)
-          .map(at -> TermIndex.valueOf(at.term(), at.index()))
-          .orElse(null);
-    } catch (IOException e) {
+      return position.map(at -> TermIndex.valueOf(at.term(), at.index())).orElse(null);
+    } catch (IOException | HalcyonException e) {
       log.atLevel(home.closed() ? Level.DEBUG : Level.WARN)
           .addKeyValue("from", from)
           .addKeyValue("minIndex", minIndex)
           .setCause(e)
           .log("checkpoint not fetched");
-      throw new CompletionException(e);
+      return null;
     }
   }
 

@@ -402,7 +402,12 @@ final class ShardStateMachine extends BaseStateMachine {
   public void reinitialize() {
     try {
       getLifeCycle().compareAndTransition(LifeCycle.State.PAUSED, LifeCycle.State.STARTING);
-      home.install();
+      if (home.install()) {
+        log.atInfo()
+            .addKeyValue("shard", shard)
+            .addKeyValue("index", home.durable().index())
+            .log("checkpoint installed");
+      }
       adopt(home.store());
       getLifeCycle().compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING);
     } catch (IOException | RuntimeException | Error e) {

@@ -51,7 +51,7 @@ class StoreHomeTest {
   @Test
   void whatHasBeenFetchedGoesWhenTheLogHasBeenEnough() throws IOException {
     breakOffAfter("part");
-    write();
+    write(home);
     home.discardUnneeded();
 
     assertThat(directory.resolve("store.fetching")).doesNotExist();
@@ -59,7 +59,7 @@ class StoreHomeTest {
 
   @Test
   void theStoresOwnTablesAreOfferedUntilACheckpointHasBeenDamaged() {
-    write();
+    write(home);
     home.store().flush();
     assertThat(breakOffAfter("part")).isNotEmpty().allMatch(name -> name.endsWith(".sst"));
 
@@ -71,7 +71,24 @@ class StoreHomeTest {
     assertThat(TestEntries.read(home.store(), "k")).isEqualTo("v");
   }
 
-  private void write() {
+  /// The log may have been purged for it already.
+  @Test
+  void aCheckpointThatWaitsToBeInstalledIsNotGivenUpForTheNext() throws IOException {
+    try (StoreHome leader = StoreHome.open(SHARD, directory.resolve("leader"), environment)) {
+      write(leader);
+      CheckpointSource source =
+          (_, _, _, into) ->
+              TestCluster.copyCheckpoint(leader.store(), directory.resolve("scratch"), into);
+      assertThat(home.receive(source, LEADER, 1, _ -> true)).isPresent();
+
+      assertThat(home.receive(source, LEADER, 2, _ -> true)).isEmpty();
+
+      assertThat(home.install()).isTrue();
+      assertThat(TestEntries.read(home.store(), "k")).isEqualTo("v");
+    }
+  }
+
+  private static void write(StoreHome home) {
     byte[] entry = TestEntries.put(1, "k", "v");
     home.store().apply(1, 1, new EntryReader(entry, 0, entry.length));
   }

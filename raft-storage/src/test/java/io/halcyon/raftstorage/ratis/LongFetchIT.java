@@ -189,11 +189,27 @@ class LongFetchIT {
     }
   }
 
-  /// As a leader it would send them to others as if they had been committed.
+  /// The leader cannot name the entry before its first.
   @Test
-  void entriesThatWereNeverCommittedGoWhenACheckpointComes() throws Exception {
+  void aReplicaThatEndsJustWhereTheLeadersLogBeginsGoesOn() throws Exception {
+    long end = cluster.log(third).status().appliedIndex();
+    cluster.stop(third);
+    handOver();
+    write("meanwhile", "v");
+    assertThat(purge(leader, end)).isEqualTo(end + 1);
+
+    cluster.start(third, MEMBERS);
+
+    awaitAll(third);
+  }
+
+  /// As a leader it would send them to others as if they had been committed.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void entriesThatWereNeverCommittedGoWhenACheckpointComes(boolean handedOver) throws Exception {
     NodeId deposed = leader;
     long term = cluster.listener(deposed).ledTerm;
+    long confirmed = cluster.log(deposed).status().commitIndex();
     List.of(heir, third).forEach(cluster::stop);
     for (int i = 0; i < 30; i++) {
       var _ = cluster.log(deposed).propose(TestEntries.put(term, "lost" + i, "v"));
@@ -206,14 +222,22 @@ class LongFetchIT {
     }
     purge(leader, cluster.log(leader).status().commitIndex());
 
-    fetches.letGo();
     cluster.start(deposed, MEMBERS);
+    cluster.await("the fetch", () -> fetches.waiting() == 1);
+    if (handedOver) {
+      heir = leader.equals(heir) ? third : heir;
+      handOver();
+      fetches.refuse(1);
+    }
+    fetches.letGo();
     awaitAll(deposed);
     write("after", "v");
     awaitAll(deposed);
 
     RaftLog log = entries(deposed);
-    assertThat(log.getTermIndex(log.getStartIndex()).getTerm()).isGreaterThan(term);
+    for (long i = Math.max(confirmed + 1, log.getStartIndex()); i < log.getNextIndex(); i++) {
+      assertThat(log.getTermIndex(i).getTerm()).isGreaterThan(term);
+    }
     assertThat(cluster.listener(deposed).failures).isEmpty();
   }
 

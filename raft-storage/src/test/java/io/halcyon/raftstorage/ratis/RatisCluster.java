@@ -5,6 +5,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.log.TestCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,12 @@ final class RatisCluster implements TestCluster {
     logs.remove(node);
   }
 
+  /// Stops a node's replica and deletes it.
+  void wipe(NodeId node) {
+    nodes.host(node).remove(shard, true);
+    logs.remove(node);
+  }
+
   @Override
   public ReplicatedLog log(NodeId node) {
     return Objects.requireNonNull(logs.get(node));
@@ -53,8 +60,11 @@ final class RatisCluster implements TestCluster {
 
   @Override
   public NodeId leader() {
-    await("a leader", () -> logs.keySet().stream().anyMatch(n -> listener(n).ledTerm > 0));
-    return logs.keySet().stream().filter(n -> listener(n).ledTerm > 0).findFirst().orElseThrow();
+    List<NodeId> found = new ArrayList<>();
+    await(
+        "a leader",
+        () -> found.addAll(logs.keySet().stream().filter(n -> listener(n).ledTerm > 0).toList()));
+    return found.getFirst();
   }
 
   @Override

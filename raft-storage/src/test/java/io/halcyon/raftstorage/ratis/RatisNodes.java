@@ -28,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Ratis hosts of several nodes in one process, on loopback; many tests share them, each with a
 /// shard of its own, because a server takes seconds to close.
@@ -131,16 +132,22 @@ final class RatisNodes implements AutoCloseable {
   static final class Held {
     private final CountDownLatch letGo = new CountDownLatch(1);
     private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicInteger refusals = new AtomicInteger();
 
     int waiting() {
       return waiting.get();
+    }
+
+    /// Has so many of the next ones fail when they are let go.
+    void refuse(int count) {
+      refusals.set(count);
     }
 
     void letGo() {
       letGo.countDown();
     }
 
-    private void pass() throws InterruptedIOException {
+    private void pass() throws IOException {
       waiting.incrementAndGet();
       try {
         letGo.await();
@@ -150,11 +157,17 @@ final class RatisNodes implements AutoCloseable {
       } finally {
         waiting.decrementAndGet();
       }
+      if (refusals.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+        throw new IOException("connection refused");
+      }
     }
   }
 
+  /// Holds the fetches that begin from now on.
   Held holdFetches(ShardId shard) {
-    return held.computeIfAbsent(shard, _ -> new Held());
+    var gate = new Held();
+    held.put(shard, gate);
+    return gate;
   }
 
   private void fetch(ShardId shard, NodeId from, long minIndex, Path into) throws IOException {
@@ -173,6 +186,13 @@ final class RatisNodes implements AutoCloseable {
   ReplicatedLog open(NodeId node, ShardId shard, List<NodeId> members, RecordingListener listener) {
     Path store = nodeDirectory(node).resolve("store" + shard);
     return host(node).open(shard, members, store, environment, listener);
+  }
+
+  /// Cuts a node off from all others, and mends all other links.
+  void isolate(@Nullable NodeId node) {
+    transports
+        .values()
+        .forEach(each -> each.filter((from, to) -> !from.equals(node) && !to.equals(node)));
   }
 
   /// Closes a node's server; it starts again when it is used again.

@@ -377,21 +377,25 @@ final class PipelinedLogAppender extends LogAppenderBase {
       // An earlier reply has reset the pipeline that this append belonged to.
       return;
     }
-    if (sent.beginsAt(replyNextIndex)) {
-      // It has all that comes before, so there is no other reason.
+    long end = getRaftLog().getNextIndex();
+    if (sent.beginsAt(replyNextIndex) || replyNextIndex > end) {
+      // It has all that comes before, or asks for what is not there: there is no other reason.
       snapshotNotice.beingFetched();
     }
     rpc.counters().inconsistencies.increment();
     getFollower().getErrorState().updateErrorCount(true);
     pause.rejected();
     window.reset();
-    getFollower().setNextIndex(getNextIndexForInconsistency(sent.firstIndex(), replyNextIndex));
+    getFollower()
+        .setNextIndex(
+            getNextIndexForInconsistency(sent.firstIndex(), Math.min(replyNextIndex, end)));
   }
 
   private void appendFailed(SentAppend sent, PeerFailure failure) {
     paces.lost(follower);
     getFollower().getErrorState().updateErrorCount(true);
     pause.failed();
+    snapshotNotice.doubt();
     log.atDebug().addKeyValue("replica", this).addKeyValue("failure", failure).log("append failed");
     if (window.contains(sent)) {
       long next = Math.max(getFollower().getMatchIndex() + 1, window.oldestIndex());

@@ -24,6 +24,9 @@ final class SnapshotNotice {
   private boolean outstanding;
   private boolean beingFetched;
 
+  /// The entry after the snapshot that the follower has just reported; else none.
+  private long afterSnapshot = RaftLog.INVALID_LOG_INDEX;
+
   SnapshotNotice(PipelinedLogAppender appender, PeerRaftRpc rpc) {
     this.appender = appender;
     this.rpc = rpc;
@@ -36,7 +39,8 @@ final class SnapshotNotice {
 
   /// Returns whether the follower needs a snapshot rather than entries.
   boolean sendIfNeeded() {
-    TermIndex firstAvailable = appender.shouldNotifyToInstallSnapshot();
+    TermIndex firstAvailable =
+        goesOnAfterSnapshot() ? null : appender.shouldNotifyToInstallSnapshot();
     if (firstAvailable == null && beingFetched) {
       RaftLog entries = appender.getRaftLog();
       firstAvailable = entries.getTermIndex(entries.getStartIndex());
@@ -45,6 +49,23 @@ final class SnapshotNotice {
       send(firstAvailable);
     }
     return firstAvailable != null;
+  }
+
+  /// An append has failed: the follower's snapshot may be another by now.
+  void doubt() {
+    afterSnapshot = RaftLog.INVALID_LOG_INDEX;
+  }
+
+  /// If the log begins just there, Ratis misses the entry before and would have the same notice
+  /// answered for ever.
+  private boolean goesOnAfterSnapshot() {
+    return afterSnapshot == appender.getFollower().getNextIndex()
+        && afterSnapshot == appender.getRaftLog().getStartIndex();
+  }
+
+  private void installed(InstallSnapshotReplyProto reply) {
+    afterSnapshot = reply.getSnapshotIndex() + 1;
+    appender.snapshotInstalled(reply);
   }
 
   private void send(TermIndex firstAvailable) {
@@ -97,9 +118,9 @@ final class SnapshotNotice {
     beingFetched = reply.getResult() == InstallSnapshotResult.IN_PROGRESS;
     switch (reply.getResult()) {
       case SUCCESS -> follower.setAttemptedToInstallSnapshot();
-      case ALREADY_INSTALLED -> appender.snapshotInstalled(reply);
+      case ALREADY_INSTALLED -> installed(reply);
       case SNAPSHOT_INSTALLED -> {
-        appender.snapshotInstalled(reply);
+        installed(reply);
         if (reply.getSnapshotIndex() + 1 >= appender.getRaftLog().getStartIndex()) {
           finished(InstallSnapshotResult.SUCCESS, reply.getSnapshotIndex());
         }
