@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,7 +36,7 @@ class CatchingUpIT {
   @TempDir static Path shared;
   private static RatisNodes nodes;
 
-  private final RatisCluster cluster = new RatisCluster(nodes);
+  private RatisCluster cluster;
   private final List<NodeId> voters =
       new ArrayList<>(List.of(new NodeId(1), new NodeId(2), new NodeId(3)));
   private final Set<NodeId> running = new TreeSet<>();
@@ -43,7 +44,7 @@ class CatchingUpIT {
   private final List<String> tried = new ArrayList<>();
   private NodeId learner = new NodeId(4);
   private boolean learns;
-  private RatisNodes.Held fetches = nodes.holdFetches(cluster.shard());
+  private RatisNodes.Held fetches;
 
   @BeforeAll
   static void startNodes() {
@@ -53,6 +54,12 @@ class CatchingUpIT {
   @AfterAll
   static void stopNodes() {
     nodes.close();
+  }
+
+  @BeforeEach
+  void newShard() {
+    cluster = new RatisCluster(nodes);
+    fetches = nodes.holdFetches(cluster.shard());
   }
 
   @AfterEach
