@@ -121,3 +121,14 @@ create function app.paired(seat seats, others app.pair[]) returns app.pair langu
 create constraint trigger late after insert on stamped initially deferred for each row execute function stamp();
 create trigger all_gone after delete on stamped referencing old table as was execute function stamp();
 create trigger emptied before truncate on stamped execute function stamp();
+
+create table lefts (id int, was int);
+create table rights (was int, more int);
+create view both_sides as select id, was, more from lefts join rights using (was);
+create view one_side as select id, was from lefts;
+alter table lefts rename was to now;
+alter view one_side rename id to number;
+create trigger in_place instead of insert or delete on both_sides for each row execute function stamp();
+comment on view both_sides is 'joined';
+create recursive view counted (n) as values (1) union all select n + 1 from counted where n < 3;
+create function app.first_of(variadic anyarray) returns anyelement language sql as 'select $1[1]';

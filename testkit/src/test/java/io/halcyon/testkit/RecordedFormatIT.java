@@ -73,6 +73,14 @@ class RecordedFormatIT {
           "CREATE FUNCTION half(n int) RETURNS int IMMUTABLE RETURN n / 2; CREATE INDEX halves ON marks (half(a))",
           "COMMENT ON CONSTRAINT kinds_pkey ON kinds IS 'first'");
 
+  private static final List<String> OF_LEVEL_EIGHT =
+      List.of(
+          "CREATE FUNCTION twice(anyelement) RETURNS anyarray LANGUAGE sql AS 'SELECT ARRAY[$1, $1]'",
+          """
+          CREATE FUNCTION spend() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.sum := 5; RETURN NEW; END';
+          CREATE TRIGGER spend INSTEAD OF INSERT ON spenders FOR EACH ROW EXECUTE FUNCTION spend()
+          """);
+
   @TempDir Path directory;
 
   private EmbeddedCluster cluster() throws IOException {
@@ -81,7 +89,14 @@ class RecordedFormatIT {
 
   @ParameterizedTest
   @ValueSource(
-      ints = {1, Levels.DATABASES, Levels.INVERTED_INDEXES, Levels.VALUES_APART, Levels.DEFERRALS})
+      ints = {
+        1,
+        Levels.DATABASES,
+        Levels.INVERTED_INDEXES,
+        Levels.VALUES_APART,
+        Levels.DEFERRALS,
+        Levels.VIEW_TRIGGERS
+      })
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
     try (EmbeddedCluster cluster = cluster()) {
@@ -130,8 +145,19 @@ class RecordedFormatIT {
       if (level < Levels.DEFERRALS) {
         refusedUntilFinalized(
             sql, OF_LEVEL_SEVEN.stream().map(each -> MARKS + each).toArray(String[]::new));
+      }
+      if (level < Levels.VIEW_TRIGGERS) {
+        refusedUntilFinalized(sql, OF_LEVEL_EIGHT.toArray(String[]::new));
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        OF_LEVEL_EIGHT.forEach(sql::update);
+      }
+      assertThat(
+              sql.query("INSERT INTO spenders VALUES ('x') RETURNING twice(sum)::text")
+                  .getFirst()
+                  .getString(0))
+          .isEqualTo("{5,5}");
+      if (level < Levels.DEFERRALS) {
         writeLevelSeven(sql);
       }
       if (level < Levels.VALUES_APART) {
@@ -296,6 +322,7 @@ class RecordedFormatIT {
     INVERTED.forEach(sql::update);
     writeLevelSix(sql);
     writeLevelSeven(sql);
+    OF_LEVEL_EIGHT.forEach(sql::update);
   }
 
   private void pack(Path archive) throws IOException {

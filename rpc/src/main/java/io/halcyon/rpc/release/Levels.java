@@ -47,8 +47,11 @@ public record Levels(int oldest, int newest) {
   /// and generated columns.
   public static final int DEFERRALS = 7;
 
+  /// From this level on the catalog may have triggers of views, and polymorphic functions.
+  public static final int VIEW_TRIGGERS = 8;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, DEFERRALS);
+  public static final Levels BUILD = new Levels(1, VIEW_TRIGGERS);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {

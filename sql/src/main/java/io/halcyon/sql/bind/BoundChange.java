@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,24 @@ public sealed interface BoundChange {
     ///
     /// @param check what has to be true of rows once they are written; null for nothing
     public record View(RelationDescriptor relation, @Nullable BoundExpression check) {}
+
+    /// Returns a view whose triggers are called in place of the change. Its rows have no stored
+    /// value.
+    static Target ofTriggers(RelationDescriptor view) {
+      int width = view.columns().size();
+      return new Target(
+          view,
+          view,
+          Collections.<@Nullable BoundExpression>nCopies(width, null),
+          Collections.nCopies(width, Kind.PLAIN),
+          RowChecks.NONE,
+          List.of());
+    }
+
+    /// Returns whether it is {@linkplain #ofTriggers such a view}.
+    public boolean isView() {
+      return relation.definition() != null;
+    }
 
     /// Returns whether a view demands anything of the rows that are written.
     public boolean checksViews() {

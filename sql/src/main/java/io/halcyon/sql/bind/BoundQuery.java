@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.type.SqlType;
@@ -19,6 +20,12 @@ public sealed interface BoundQuery {
   record OutputColumn(String name, SqlType type, int modifier, @Nullable Origin origin) {
     /// A column of a table, by OID and number.
     public record Origin(long table, int column) {}
+
+    /// Returns the fields of a type of rows.
+    public static List<OutputColumn> fieldsOf(SqlType type) {
+      return Lists.map(
+          type.fields(), field -> new OutputColumn(field.name(), field.type(), field.modifier()));
+    }
 
     public OutputColumn(String name, SqlType type, int modifier) {
       this(name, type, modifier, null);

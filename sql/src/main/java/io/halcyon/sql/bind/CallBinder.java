@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Expression.CallQuantifier;
 import io.halcyon.sql.ast.Position;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds functions and makes calls of them: `ParseFuncOrColumn` and `func_get_detail` of
@@ -53,6 +55,23 @@ final class CallBinder {
       return new Given(values, java.util.Collections.nCopies(values.size(), null), false);
     }
 
+    /// Leaves out parameters of the type `void`, as PostgreSQL does: JDBC sends them for what a
+    /// function gives.
+    Given withoutResults() {
+      if (!Lists.any(values, Given::isResult)) {
+        return this;
+      }
+      List<Integer> kept =
+          IntStream.range(0, values.size()).filter(i -> !isResult(values.get(i))).boxed().toList();
+      List<@Nullable String> left = new ArrayList<>();
+      kept.forEach(i -> left.add(names.get(i)));
+      return new Given(Lists.map(kept, values::get), left, variadicArray);
+    }
+
+    private static boolean isResult(BoundExpression value) {
+      return value instanceof BoundExpression.Parameter && value.type().equals(Types.VOID);
+    }
+
     List<SqlType> types() {
       return values.stream().map(BoundExpression::type).toList();
     }
@@ -60,7 +79,7 @@ final class CallBinder {
 
   /// Binds a call as written.
   BoundExpression bind(Expression.Call call) {
-    Given given = given(call);
+    Given given = call.arguments().withinGroup() ? given(call) : given(call).withoutResults();
     @Nullable BoundExpression cast = asCast(call, given);
     if (cast != null) {
       return cast;

@@ -1,6 +1,7 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.TableStatement.CheckOption;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
@@ -43,6 +44,11 @@ public interface Catalog {
 
   /// Returns whether a view keeps its readers' conditions from the rows that it leaves out.
   default boolean isBarrier(long view) {
+    return false;
+  }
+
+  /// Returns whether a view has triggers that are called in place of a change.
+  default boolean isTriggered(long view, Command command) {
     return false;
   }
 

@@ -86,7 +86,13 @@ public final class ChangeBinder {
   /// @param command null for `MERGE`
   Aim aim(QualifiedName name, @Nullable Command command) {
     Destination found = destination(name, command);
-    return new Aim(found, targets.apply(found.table()).through(found.passed()));
+    RelationDescriptor table = found.table();
+    Target target = table.definition() == null ? targets.apply(table) : Target.ofTriggers(table);
+    Aim aim = new Aim(found, target.through(found.passed()));
+    if (target.isView() && command != Command.DELETE && aim.target().checksViews()) {
+      throw SqlError.unsupported("a CHECK OPTION above a view with triggers", name.at());
+    }
+    return aim;
   }
 
   private Destination destination(QualifiedName name, @Nullable Command command) {
@@ -121,7 +127,7 @@ public final class ChangeBinder {
   }
 
   private Destination view(RelationDescriptor view, @Nullable Command command) {
-    UpdatableViews views = new UpdatableViews(context, queries);
+    UpdatableViews views = new UpdatableViews(context, queries, command);
     return switch (command) {
       case INSERT -> views.require(view, "insert into", true);
       case UPDATE -> views.require(view, "update", true);
@@ -182,6 +188,10 @@ public final class ChangeBinder {
 
     private BoundQuery own(boolean reads) {
       RelationDescriptor table = target.stored();
+      Query definition = table.definition();
+      if (definition != null) {
+        return aim.named().shown(queries.view(table.id(), definition, table.outputs()));
+      }
       BoundQuery.Scan all = new BoundQuery.Scan(table, table.outputs(), RowLock.CHANGE);
       return aim.named().shown(policies.rows(all, command, reads));
     }

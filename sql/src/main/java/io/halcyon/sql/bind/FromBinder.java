@@ -1,6 +1,5 @@
 package io.halcyon.sql.bind;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.OperatorName;
@@ -352,9 +351,8 @@ final class FromBinder {
 
   private static List<OutputColumn> columnsOf(
       BoundExpression call, String name, Expression written) {
-    if (call.type().details() instanceof TypeDetails.Fields(var fields)) {
-      return Lists.map(
-          fields, field -> new OutputColumn(field.name(), field.type(), field.modifier()));
+    if (call.type().details() instanceof TypeDetails.Fields) {
+      return OutputColumn.fieldsOf(call.type());
     }
     if (call instanceof BoundExpression.Call bound) {
       List<Function.Output> outputs = bound.function().outputs();

@@ -228,6 +228,12 @@ final class InsertBinder {
 
   private BoundChange.Conflict conflict(
       DataStatement.Insert insert, DataStatement.OnConflict conflict, Aim aim) {
+    if (aim.target().isView()
+        && (!conflict.elements().isEmpty() || conflict.constraint() != null)) {
+      throw new SqlError(
+          SqlState.INVALID_COLUMN_REFERENCE,
+          "there is no unique or exclusion constraint matching the ON CONFLICT specification");
+    }
     Scope own = new Scope(null);
     aim.named().addTo(own, null, aim.target().relation());
     ExpressionBinder ofTable = changes.expressions(own, Clause.WHERE);

@@ -106,10 +106,8 @@ final class SetCalls {
   }
 
   private static List<OutputColumn> columnsOf(BoundExpression.Call call) {
-    return call.type().details() instanceof TypeDetails.Fields(var fields)
-        ? fields.stream()
-            .map(field -> new OutputColumn(field.name(), field.type(), field.modifier()))
-            .toList()
+    return call.type().details() instanceof TypeDetails.Fields
+        ? OutputColumn.fieldsOf(call.type())
         : List.of(new OutputColumn(call.function().name(), call.type(), call.modifier()));
   }
 

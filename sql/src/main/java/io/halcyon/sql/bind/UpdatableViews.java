@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
@@ -24,6 +25,7 @@ public final class UpdatableViews {
 
   private final BindContext context;
   private final QueryBinder queries;
+  private final @Nullable Command command;
 
   /// What is found under a relation.
   private sealed interface Finding {}
@@ -38,7 +40,9 @@ public final class UpdatableViews {
     }
   }
 
-  UpdatableViews(BindContext context, QueryBinder queries) {
+  /// @param command a view that has triggers for it counts as a table; null if none does
+  UpdatableViews(BindContext context, QueryBinder queries, @Nullable Command command) {
+    this.command = command;
     this.context = context;
     this.queries = queries;
   }
@@ -66,7 +70,7 @@ public final class UpdatableViews {
   private static Finding find(RelationDescriptor relation, Catalog names, SessionContext session) {
     BindContext context = new BindContext(names, session, List.of(), true);
     try {
-      return new UpdatableViews(context, new QueryBinder(context)).find(relation);
+      return new UpdatableViews(context, new QueryBinder(context), null).find(relation);
     } catch (SqlError e) {
       if (!e.sqlState().equals(SqlState.STATEMENT_TOO_COMPLEX)) {
         throw e;
@@ -91,7 +95,7 @@ public final class UpdatableViews {
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
             "cannot %s view \"%s\"".formatted(verb, refusal.view().name()))
         .withDetail(refusal.reason())
-        .withHint("Change the tables that it reads.");
+        .withHint("Change the tables that it reads, or give it a trigger INSTEAD OF that.");
   }
 
   private Finding find(RelationDescriptor relation) {
@@ -100,6 +104,9 @@ public final class UpdatableViews {
       return relation.kind() == RelationDescriptor.Kind.TABLE
           ? new Found(Destination.of(relation))
           : new Refusal(relation, NOT_ONE_TABLE);
+    }
+    if (command != null && context.catalog.isTriggered(relation.id(), command)) {
+      return new Found(Destination.of(relation));
     }
     String kind = kindByText(query);
     if (kind != null) {

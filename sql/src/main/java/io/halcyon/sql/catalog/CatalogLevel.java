@@ -3,7 +3,9 @@ package io.halcyon.sql.catalog;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Collection;
 import java.util.List;
@@ -14,8 +16,9 @@ import java.util.stream.Stream;
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
-  static final int NEWEST = 7;
+  static final int NEWEST = 8;
 
+  private static final int DEFERRALS = 7;
   private static final int POLICIES = 6;
   private static final int INVERTED = 4;
 
@@ -51,7 +54,7 @@ public final class CatalogLevel {
   ///
   /// @throws SqlError 55000
   public static void requireSealedCalls(Storage storage) {
-    if (storage.level() < NEWEST) {
+    if (storage.level() < DEFERRALS) {
       throw tooLow();
     }
   }
@@ -81,17 +84,21 @@ public final class CatalogLevel {
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
-      case CompositeDescriptor _ -> NEWEST;
-      case TableDescriptor table when !table.constraintComments().isEmpty() -> NEWEST;
+      case ViewDescriptor view when !view.triggers().isEmpty() -> NEWEST;
+      case FunctionDescriptor function
+          when Lists.any(function.argumentTypes(), CatalogLevel::isPolymorphic) ->
+          NEWEST;
+      case CompositeDescriptor _ -> DEFERRALS;
+      case TableDescriptor table when !table.constraintComments().isEmpty() -> DEFERRALS;
       case FunctionDescriptor function
           when Lists.any(
               function.parameters(),
               each -> each.type() == Types.RECORD.oid() || RowTypes.relation(each.type()) != 0) ->
-          NEWEST;
+          DEFERRALS;
       case TableDescriptor table
           when Lists.any(table.indexes(), IndexDescriptor::deferrable)
               || Lists.any(table.triggers(), CatalogLevel::isNew) ->
-          NEWEST;
+          DEFERRALS;
       case TableDescriptor table when !table.security().equals(RowSecurity.NONE) -> POLICIES;
       case TableDescriptor table when types(table).anyMatch(CatalogLevel::isNew) -> POLICIES;
       case DomainDescriptor domain when isNew(domain.type()) -> POLICIES;
@@ -113,6 +120,11 @@ public final class CatalogLevel {
           INVERTED;
       default -> 0;
     };
+  }
+
+  private static boolean isPolymorphic(int oid) {
+    SqlType type = Types.find(oid);
+    return type != null && Polymorphism.isPolymorphic(type);
   }
 
   private static IntStream types(TableDescriptor table) {

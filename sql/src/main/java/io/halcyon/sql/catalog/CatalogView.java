@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bind.Catalog;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -61,6 +62,12 @@ public final class CatalogView implements Catalog {
     return snapshot.find((int) view) instanceof ViewDescriptor found && found.check() != null
         ? found.check()
         : CheckOption.NONE;
+  }
+
+  @Override
+  public boolean isTriggered(long view, Command command) {
+    return snapshot.find((int) view) instanceof ViewDescriptor found
+        && !found.insteadOf(TriggerDescriptor.Event.valueOf(command.name())).isEmpty();
   }
 
   @Override

@@ -89,6 +89,7 @@ public final class Dependencies {
     if (object instanceof Relation relation) {
       ids.add(relation.schema());
       ids.addAll(relation.uses());
+      relation.triggers().forEach(trigger -> ids.add(trigger.function()));
     }
     if (object instanceof SchemaDescriptor schema && !SchemaDescriptor.isTemporary(schema)) {
       ids.add(schema.database());
@@ -111,7 +112,6 @@ public final class Dependencies {
       ids.addAll(function.relations());
     }
     if (object instanceof TableDescriptor table) {
-      table.triggers().forEach(trigger -> ids.add(trigger.function()));
       for (Policy policy : table.security().policies()) {
         ids.addAll(policy.roles());
         policy.conditions().forEach(each -> ids.addAll(each.asView(table, catalog).uses()));

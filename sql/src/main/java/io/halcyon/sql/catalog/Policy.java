@@ -60,7 +60,8 @@ public record Policy(
           found,
           Map.of(),
           null,
-          null);
+          null,
+          List.of());
     }
 
     private static int seen(Used used, CatalogSnapshot catalog) {

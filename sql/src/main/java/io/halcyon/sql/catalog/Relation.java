@@ -23,6 +23,16 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
     return null;
   }
 
+  /// Returns its triggers, by their names.
+  default List<TriggerDescriptor> triggers() {
+    return List.of();
+  }
+
+  /// Returns a trigger by its name; null if there is none.
+  default @Nullable TriggerDescriptor trigger(String wanted) {
+    return triggers().stream().filter(each -> each.name().equals(wanted)).findAny().orElse(null);
+  }
+
   /// A relation as a query has found it.
   ///
   /// @param columns how many it had: the query does not see those that came later
@@ -42,6 +52,21 @@ public sealed interface Relation permits TableDescriptor, ViewDescriptor, Sequen
       case TableDescriptor table -> {
         Materialized view = table.materialized();
         yield view == null ? this : table.materializing(view.naming(others));
+      }
+      case SequenceDescriptor _ -> this;
+    };
+  }
+
+  /// Returns it with another text for its query.
+  default Relation saying(String text) {
+    return switch (this) {
+      case ViewDescriptor view -> view.spelled(view.columns(), text);
+      case TableDescriptor table -> {
+        Materialized view = table.materialized();
+        yield view == null
+            ? this
+            : table.materializing(
+                new Materialized(text, view.uses(), view.names(), view.populated()));
       }
       case SequenceDescriptor _ -> this;
     };

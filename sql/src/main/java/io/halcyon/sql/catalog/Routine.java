@@ -1,8 +1,12 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,5 +28,39 @@ public record Routine(
   /// Returns whether it is one that triggers call.
   public boolean isForTriggers() {
     return descriptor.result() == Types.TRIGGER.oid();
+  }
+
+  /// Returns it with the types that its polymorphic ones stand for in a call.
+  ///
+  /// @param given the types of the arguments, as the binder has converted them
+  /// @throws SqlError 0A000 for rows that it cannot give
+  public Routine taking(List<SqlType> given) {
+    if (!Lists.any(signature.arguments(), Polymorphism::isPolymorphic)) {
+      return this;
+    }
+    List<OutputColumn> columns = Lists.map(results, each -> resolved(each, given));
+    for (OutputColumn column : columns) {
+      if (column.type().isRow()) {
+        if (descriptor.givesParameters() || column.type().fields().size() < 2) {
+          throw SqlError.unsupported(
+              "the type %s among the results of a function".formatted(column.type()));
+        }
+        columns = OutputColumn.fieldsOf(column.type());
+      }
+    }
+    return new Routine(
+        descriptor,
+        signature,
+        Lists.map(parameters, each -> resolved(each, given)),
+        columns,
+        reach,
+        definer);
+  }
+
+  private OutputColumn resolved(OutputColumn column, List<SqlType> given) {
+    return Polymorphism.solve(given, signature.arguments(), column.type())
+            instanceof Polymorphism.Solution(_, SqlType type)
+        ? new OutputColumn(column.name(), type, column.modifier())
+        : column;
   }
 }

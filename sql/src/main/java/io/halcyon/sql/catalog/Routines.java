@@ -111,9 +111,7 @@ public final class Routines {
         defaults.add(each.defaultText());
       }
       variadic =
-          each.mode() == FunctionDescriptor.Mode.VARIADIC
-              ? Types.elementOf(column.type())
-              : variadic;
+          each.mode() == FunctionDescriptor.Mode.VARIADIC ? elementOf(column.type()) : variadic;
     }
     if (catalog.find(function.rowsOf()) instanceof Relation relation) {
       catalog.described(relation).columns().stream()
@@ -123,10 +121,7 @@ public final class Routines {
     }
     SqlType result = catalog.type(function.result());
     if (outputs.isEmpty()) {
-      result
-          .fields()
-          .forEach(
-              field -> outputs.add(new OutputColumn(field.name(), field.type(), field.modifier())));
+      outputs.addAll(OutputColumn.fieldsOf(result));
     }
     List<OutputColumn> results =
         outputs.isEmpty() ? List.of(column(function.name(), function.result())) : outputs;
@@ -155,6 +150,18 @@ public final class Routines {
         List.copyOf(results),
         reach(function),
         function.definer() ? catalog.owner(function.id()).name() : null);
+  }
+
+  /// Returns what each of the arguments is that a `VARIADIC` parameter gathers; null if it cannot
+  /// be one.
+  public static @Nullable SqlType elementOf(SqlType parameter) {
+    if (parameter.equals(Types.ANYARRAY)) {
+      return Types.ANYELEMENT;
+    }
+    if (parameter.equals(Types.ANYCOMPATIBLEARRAY)) {
+      return Types.ANYCOMPATIBLE;
+    }
+    return parameter.isArray() ? Types.elementOf(parameter) : null;
   }
 
   private OutputColumn column(String name, int oid) {

@@ -265,11 +265,6 @@ public record TableDescriptor(
     return draft.done();
   }
 
-  /// Returns a trigger by its name; null if there is none.
-  public @Nullable TriggerDescriptor trigger(String wanted) {
-    return triggers.stream().filter(each -> each.name().equals(wanted)).findAny().orElse(null);
-  }
-
   /// Returns the table with a trigger in the place of another; either may be null.
   public TableDescriptor replacing(
       @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {

@@ -7,10 +7,10 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A trigger of a table.
+/// A trigger of a table or view.
 ///
 /// @param function id of the one that it calls
-/// @param before whether it is called before the change, not after it
+/// @param before whether it is called before the change, not after it; false for a view's
 /// @param eachRow whether for each row, not once for a statement
 /// @param columns ids of those of which an `UPDATE` must name one; empty for any
 /// @param condition `WHEN`, over `old` and `new`; null for always
@@ -98,5 +98,10 @@ public record TriggerDescriptor(
   /// Returns whether its function may read all rows that a statement has changed.
   public boolean readsTransitions() {
     return oldTable != null || newTable != null;
+  }
+
+  /// Returns when it is called, as statements say it.
+  public String timing(Relation of) {
+    return of instanceof ViewDescriptor ? "INSTEAD OF" : before ? "BEFORE" : "AFTER";
   }
 }

@@ -1,12 +1,15 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A view.
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param names the same by what the text calls them, whatever they are called by now
 /// @param options {@link #BARRIER} and {@link #INVOKER}, as far as anything was said of them
 /// @param check its `CHECK OPTION`; null for none
+/// @param triggers by their names; each is called for each row `INSTEAD OF` a change
 public record ViewDescriptor(
     int id,
     int schema,
@@ -31,7 +35,8 @@ public record ViewDescriptor(
     Map<String, Relation.Found> names,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Boolean> options,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CheckOption check,
-    @Nullable String comment)
+    @Nullable String comment,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<TriggerDescriptor> triggers)
     implements Descriptor, Relation {
   /// No condition of its reader's gets to see the rows that it leaves out.
   public static final String BARRIER = "security_barrier";
@@ -46,6 +51,10 @@ public record ViewDescriptor(
     // Absent in what earlier versions have stored.
     names = Map.copyOf(Objects.requireNonNullElse(names, Map.of()));
     options = Map.copyOf(Objects.requireNonNullElse(options, Map.of()));
+    triggers =
+        triggers == null
+            ? List.of()
+            : triggers.stream().sorted(Comparator.comparing(TriggerDescriptor::name)).toList();
   }
 
   /// Returns all its options, as they are written.
@@ -64,11 +73,49 @@ public record ViewDescriptor(
 
   public ViewDescriptor with(Map<String, Boolean> others, @Nullable CheckOption checked) {
     return new ViewDescriptor(
-        id, schema, name, columns, types, modifiers, query, uses, names, others, checked, comment);
+        id, schema, name, columns, types, modifiers, query, uses, names, others, checked, comment,
+        triggers);
+  }
+
+  /// Returns it with other names for its columns, or another text that means the same.
+  public ViewDescriptor spelled(List<String> others, String text) {
+    return new ViewDescriptor(
+        id, schema, name, others, types, modifiers, text, uses, names, options, check, comment,
+        triggers);
+  }
+
+  /// Returns it under another name.
+  public ViewDescriptor named(int place, String newName) {
+    return new ViewDescriptor(
+        id, place, newName, columns, types, modifiers, query, uses, names, options, check, comment,
+        triggers);
+  }
+
+  public ViewDescriptor commented(@Nullable String text) {
+    return new ViewDescriptor(
+        id, schema, name, columns, types, modifiers, query, uses, names, options, check, text,
+        triggers);
+  }
+
+  /// Returns it with a trigger in the place of another; either may be null.
+  public ViewDescriptor replacing(
+      @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
+    List<TriggerDescriptor> others =
+        Stream.concat(triggers.stream().filter(each -> !each.equals(old)), Stream.ofNullable(now))
+            .toList();
+    return new ViewDescriptor(
+        id, schema, name, columns, types, modifiers, query, uses, names, options, check, comment,
+        others);
+  }
+
+  /// Returns the triggers that are called in place of a change.
+  public List<TriggerDescriptor> insteadOf(TriggerDescriptor.Event event) {
+    return Lists.filter(triggers, each -> each.events().contains(event));
   }
 
   ViewDescriptor naming(Map<String, Relation.Found> others) {
     return new ViewDescriptor(
-        id, schema, name, columns, types, modifiers, query, uses, others, options, check, comment);
+        id, schema, name, columns, types, modifiers, query, uses, others, options, check, comment,
+        triggers);
   }
 }

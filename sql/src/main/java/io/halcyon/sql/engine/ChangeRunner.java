@@ -49,21 +49,22 @@ final class ChangeRunner {
   ///
   /// @return the command's tag
   String run(BoundChange change) {
-    return switch (change) {
-      case BoundChange.Insert insert -> {
-        insert(insert);
-        yield insertTag(count);
+    switch (change) {
+      case BoundChange _ when change.target().isView() -> {
+        InsteadRunner triggers = new InsteadRunner(change, transaction, context);
+        executor.all(change.source(), context).forEach(rows -> done(change, triggers.run(rows)));
       }
-      case BoundChange.Update update -> {
-        update(update);
-        yield "UPDATE " + count;
-      }
-      case BoundChange.Delete delete -> {
-        delete(delete);
-        yield "DELETE " + count;
-      }
+      case BoundChange.Insert insert -> insert(insert);
+      case BoundChange.Update update -> update(update);
+      case BoundChange.Delete delete -> delete(delete);
       case BoundChange.Merge merge ->
-          "MERGE " + new MergeRunner(transaction, executor, context, merge).run();
+          count = new MergeRunner(transaction, executor, context, merge).run();
+    }
+    return switch (change) {
+      case BoundChange.Insert _ -> insertTag(count);
+      case BoundChange.Update _ -> "UPDATE " + count;
+      case BoundChange.Delete _ -> "DELETE " + count;
+      case BoundChange.Merge _ -> "MERGE " + count;
     };
   }
 

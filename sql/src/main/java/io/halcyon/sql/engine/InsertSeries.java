@@ -130,6 +130,7 @@ record InsertSeries(
     if (!(statement.meaning()
             instanceof PreparedStatement.OfChange(BoundChange.Insert insert, var beside))
         || !beside.isEmpty()
+        || insert.target().isView()
         || !(insert.source() instanceof BoundQuery.Rows(_, var rows))
         || rows.size() != 1) {
       return null;

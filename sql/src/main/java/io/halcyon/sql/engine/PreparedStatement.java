@@ -147,11 +147,25 @@ record PreparedStatement(
       return false;
     }
     return isQuery()
+        || changesViews()
         || Lists.any(
             tables,
             id ->
                 catalog.find(id) instanceof TableDescriptor table
                     && routines.mayWrite(Lists.map(table.triggers(), TriggerDescriptor::function)));
+  }
+
+  private boolean changesViews() {
+    return switch (meaning) {
+      case OfChange(var change, var beside) -> change.target().isView() || changeViews(beside);
+      case OfQuery(_, var changes) -> changeViews(changes);
+      case OfExplain(var explained, _) -> explained.changesViews();
+      default -> false;
+    };
+  }
+
+  private static boolean changeViews(List<BoundQuery.Changed> changes) {
+    return Lists.any(changes, each -> each.change().target().isView());
   }
 
   /// Returns whether it is a query that changes nothing by itself, or explains one.

@@ -38,6 +38,7 @@ final class Presumptions {
     if (!(statement.meaning() instanceof OfChange(BoundChange change, var beside))
         || !beside.isEmpty()
         || change instanceof BoundChange.Merge
+        || change.target().isView()
         || Lists.any(statement.uses(), use -> use.privilege() == Privilege.EXECUTE)) {
       return;
     }

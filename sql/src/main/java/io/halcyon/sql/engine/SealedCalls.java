@@ -17,7 +17,9 @@ import io.halcyon.sql.session.Sessions;
 import io.halcyon.sql.session.Settings;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.session.Timeouts;
+import io.halcyon.sql.type.SqlType;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +54,11 @@ final class SealedCalls implements SessionServices {
 
   @Override
   public @Nullable Object call(
-      int function, @Nullable Object[] arguments, @Nullable Firing firing) {
+      int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
     SqlSession session =
         sessions.computeIfAbsent(catalog.routines().of(function).descriptor().schema(), this::open);
     try {
-      return engine.served(session.context()).services().call(function, arguments, null);
+      return engine.served(session.context()).services().call(function, types, arguments, null);
     } finally {
       // Undoes what it has SET.
       session.failed();

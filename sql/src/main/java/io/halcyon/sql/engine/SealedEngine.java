@@ -88,10 +88,10 @@ final class SealedEngine implements EngineSession {
 
     @Override
     public @Nullable Object call(
-        int function, @Nullable Object[] arguments, @Nullable Firing firing) {
+        int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
       StackDepth.requireRoom();
       Authority.of(catalog, above.user()).require(Privilege.EXECUTE, function);
-      return above.services().run(catalog.routines().of(function), arguments, null);
+      return above.services().run(catalog.routines().of(function).taking(types), arguments, null);
     }
   }
 

@@ -35,6 +35,7 @@ import io.halcyon.sql.statistics.TableStatistics;
 import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.table.IndexEntries;
 import io.halcyon.sql.text.Calendar;
+import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -269,12 +270,12 @@ final class StoredServices extends CatalogServices {
 
   @Override
   public @Nullable Object call(
-      int function, @Nullable Object[] arguments, @Nullable Firing firing) {
+      int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
     EngineTransaction now = transaction;
     if (now == null) {
-      return super.call(function, arguments, firing);
+      return super.call(function, types, arguments, firing);
     }
-    Routine routine = now.snapshot().routines().of(function);
+    Routine routine = now.snapshot().routines().of(function).taking(types);
     if (firing == null) {
       Objects.requireNonNull(authority).require(Privilege.EXECUTE, function);
     }

@@ -111,6 +111,7 @@ public final class SqlState {
   public static final String INVALID_SAVEPOINT = "3B001";
   public static final String INVALID_SQL_STATEMENT_NAME = "26000";
   public static final String DUPLICATE_PREPARED_STATEMENT = "42P05";
+  public static final String INVALID_CURSOR_STATE = "24000";
   public static final String INVALID_CURSOR_NAME = "34000";
   public static final String INVALID_CURSOR_DEFINITION = "42P11";
   public static final String DUPLICATE_CURSOR = "42P03";

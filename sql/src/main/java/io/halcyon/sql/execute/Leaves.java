@@ -1,11 +1,13 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.kernel.CallTypes;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Row;
@@ -110,7 +112,12 @@ final class Leaves {
       return Collections.emptyIterator();
     }
     Iterator<? extends @Nullable Object> rows =
-        Kernels.rows(call.function(), call.type()).apply(arguments, context.session()).iterator();
+        Kernels.rows(
+                call.function(),
+                new CallTypes(
+                    Lists.map(call.arguments(), BoundExpression::type), call.type(), false))
+            .apply(arguments, context.session())
+            .iterator();
     return new Iterator<>() {
       @Override
       public boolean hasNext() {

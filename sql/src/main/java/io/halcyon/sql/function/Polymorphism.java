@@ -19,8 +19,14 @@ public final class Polymorphism {
   /// Why a call has no solution, in PostgreSQL's words.
   public record Failure(String message, @Nullable String detail, boolean indeterminate) {}
 
-  static boolean isPolymorphic(SqlType type) {
+  /// Returns whether a type stands for others.
+  public static boolean isPolymorphic(SqlType type) {
     return isFirstFamily(type) || isCompatibleFamily(type);
+  }
+
+  /// Returns whether an argument declared as one type tells what another stands for.
+  public static boolean determines(SqlType argument, SqlType result) {
+    return isPolymorphic(argument) && isFirstFamily(argument) == isFirstFamily(result);
   }
 
   private static boolean isFirstFamily(SqlType type) {
@@ -40,7 +46,8 @@ public final class Polymorphism {
         || type.equals(Types.ANYCOMPATIBLEMULTIRANGE);
   }
 
-  private static boolean isRange(SqlType type) {
+  /// Returns whether a type stands for ranges, of which there are none here.
+  public static boolean isRange(SqlType type) {
     return type.equals(Types.ANYRANGE)
         || type.equals(Types.ANYMULTIRANGE)
         || type.equals(Types.ANYCOMPATIBLERANGE)

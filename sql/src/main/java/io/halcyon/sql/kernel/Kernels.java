@@ -3,7 +3,6 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.Carrier;
-import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +65,8 @@ public final class Kernels {
   public static Kernel of(Function function, CallTypes types) {
     if (function.isOfUsers()) {
       RowFunction call =
-          (arguments, session) -> session.services().call(function.id(), arguments, null);
+          (arguments, session) ->
+              session.services().call(function.id(), types.arguments(), arguments, null);
       return new RowKernel(call, function.strict(), types.result().carrier());
     }
     @Nullable Kernel kernel = TABLE.kernel(function.implementation());
@@ -88,12 +88,14 @@ public final class Kernels {
   /// Returns what a function does that returns rows.
   ///
   /// @throws SqlError if it is not implemented (0A000)
-  public static RowFunction.Rows rows(Function function, SqlType result) {
+  public static RowFunction.Rows rows(Function function, CallTypes types) {
     if (function.isOfUsers()) {
       return (arguments, session) ->
-          (List<?>) Objects.requireNonNull(session.services().call(function.id(), arguments, null));
+          (List<?>)
+              Objects.requireNonNull(
+                  session.services().call(function.id(), types.arguments(), arguments, null));
     }
-    RowFunction.@Nullable Rows rows = TABLE.rows(function.implementation(), result);
+    RowFunction.@Nullable Rows rows = TABLE.rows(function.implementation(), types.result());
     if (rows == null) {
       throw SqlError.unsupported("function " + function.signature());
     }

@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
 
 /// What the binder makes of assignments to parts of values, and of records made of JSON. SQL cannot
 /// name these functions.
-final class PartFunctions {
+public final class PartFunctions {
   /// What a place in an array takes at least.
   private static final int ELEMENT_BYTES = 8;
 
   private PartFunctions() {}
 
   static void define(KernelTable table) {
-    table.typed("array_assign", types -> (a, _) -> assigned(Types.elementOf(types.result()), a));
-    table.any("jsonb_assign", (a, _) -> assigned((Json) a[0], a, 2));
+    table.typed("array_assign", types -> (a, _) -> withPart(types.result(), a));
+    table.any("jsonb_assign", (a, _) -> withPart(Types.JSONB, a));
     table.typed(
         "json_record_member", types -> member(table, types.arguments().getFirst(), types.result()));
     for (SqlType json : List.of(Types.JSON, Types.JSONB)) {
@@ -41,6 +41,13 @@ final class PartFunctions {
           json.name() + "_populate_record", types -> populated(table, json, types.result()));
       table.typedRows(json.name() + "_populate_recordset", type -> populatedSet(table, json, type));
     }
+  }
+
+  /// Returns an array or a document of `jsonb` with one part replaced.
+  ///
+  /// @param a the whole, the value, and subscripts
+  public static Object withPart(SqlType type, @Nullable Object[] a) {
+    return type.isArray() ? assigned(Types.elementOf(type), a) : assigned((Json) a[0], a, 2);
   }
 
   /// @param a the array, the value, and subscripts

@@ -72,6 +72,16 @@ final class SessionFunctions {
     for (String name : List.of("pg_get_viewdef", "pg_get_viewdef_ext", "pg_get_viewdef_wrap")) {
       table.any(name, (a, session) -> session.services().viewDefinition((Long) of(a[0]), session));
     }
+    for (String name : List.of("pg_get_viewdef_name", "pg_get_viewdef_name_ext")) {
+      table.any(
+          name,
+          (a, session) ->
+              session
+                  .services()
+                  .viewDefinition(
+                      (Long) TextFormats.read(Types.REGCLASS, -1, (String) of(a[0]), session),
+                      session));
+    }
     table.any(
         "pg_relation_is_updatable",
         (a, session) -> session.services().updatable((Long) of(a[0]), session));

@@ -190,7 +190,7 @@ final class QueryPrinter {
 
   void item(Query.Item item) {
     expressions.print(item.expression());
-    out.name(" AS ", item.label());
+    out.name(" AS ", out.spelling().label(item));
   }
 
   void returning(List<Query.Item> items) {

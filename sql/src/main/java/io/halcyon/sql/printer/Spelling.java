@@ -2,8 +2,10 @@ package io.halcyon.sql.printer;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What the printer writes for names and strings, where that is not to be what was written.
 public interface Spelling {
@@ -25,6 +27,11 @@ public interface Spelling {
   /// Returns what stands for a table or view in `FROM`; not asked for queries of a `WITH`.
   default TableRef table(TableRef.Relation relation) {
     return relation;
+  }
+
+  /// Returns what follows the `AS` of an item of a select list; null for nothing.
+  default @Nullable String label(Query.Item item) {
+    return item.label();
   }
 
   /// Returns the name of a column, with what qualifies it.

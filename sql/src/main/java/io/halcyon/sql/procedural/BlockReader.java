@@ -21,6 +21,8 @@ public final class BlockReader {
   private final Words words;
   private final StepReader simple;
   private final Deque<Around> around = new ArrayDeque<>();
+  // The bound ones that have been declared so far, in whichever block.
+  private final Set<String> cursors = new HashSet<>();
   private int depth;
 
   /// A block or loop that is being read.
@@ -46,12 +48,26 @@ public final class BlockReader {
   /// @throws SqlError 42601, or 0A000 for what is not run here
   public static Step.Block read(String text, Returns returns) {
     BlockReader reader = new BlockReader(text, returns);
-    Step.Block block = reader.block(reader.label());
+    boolean columnsFirst = reader.directives();
+    Step.Block block = reader.block(reader.label(), columnsFirst);
     var _ = reader.words.accept(";");
     if (!reader.words.atEnd()) {
       throw reader.words.unexpected();
     }
     return block;
+  }
+
+  /// Returns whether a name that is a column's is to mean that, and not a variable.
+  private boolean directives() {
+    boolean columnsFirst = false;
+    while (words.accept("#")) {
+      String directive = "#" + words.name() + " " + words.name();
+      columnsFirst = directive.equals("#variable_conflict use_column");
+      if (!columnsFirst && !directive.equals("#variable_conflict error")) {
+        throw SqlError.unsupported(directive);
+      }
+    }
+    return columnsFirst;
   }
 
   private @Nullable String label() {
@@ -63,14 +79,17 @@ public final class BlockReader {
     return label;
   }
 
-  private Step.Block block(@Nullable String label) {
-    List<Step.Declaration> declarations = new ArrayList<>();
+  private Step.Block block(@Nullable String label, boolean columnsFirst) {
+    List<Step.Declared> declarations = new ArrayList<>();
     Set<String> names = new HashSet<>();
     while (words.accept("declare")) {
       while (!words.is("declare", "begin")) {
         declarations.add(simple.declaration());
         words.expect(";");
         String name = declarations.getLast().name();
+        if (declarations.getLast() instanceof Step.BoundCursor) {
+          cursors.add(name);
+        }
         if (!names.add(name)) {
           throw malformed("duplicate declaration at or near \"%s\"".formatted(name));
         }
@@ -86,7 +105,8 @@ public final class BlockReader {
       }
     }
     end("end");
-    return new Step.Block(label, List.copyOf(declarations), steps, List.copyOf(handlers));
+    return new Step.Block(
+        label, List.copyOf(declarations), steps, List.copyOf(handlers), columnsFirst);
   }
 
   private void end(String... closing) {
@@ -138,7 +158,7 @@ public final class BlockReader {
       return loop(label);
     }
     if (label != null || words.is("declare", "begin")) {
-      return block(label);
+      return block(label, false);
     }
     if (words.accept("if")) {
       return condition();
@@ -203,8 +223,14 @@ public final class BlockReader {
   private Step.Rounds over() {
     List<List<String>> targets = words.paths();
     words.expect("in");
-    if (words.accept("execute")) {
-      return new Step.OverRows(targets, dynamic("loop"));
+    if (words.is("execute")) {
+      return new Step.OverRows(targets, simple.source("loop"));
+    }
+    if (words.isAmong(cursors) && words.isAhead(1, "loop", "(")) {
+      if (targets.size() > 1 || targets.getFirst().size() > 1) {
+        throw malformed("cursor FOR loop must have only one target variable");
+      }
+      return new Step.OverCursor(targets.getFirst().getFirst(), new CursorReader(words).bound());
     }
     boolean reverse = words.accept("reverse");
     String first = words.upTo("..", "loop");
@@ -218,12 +244,6 @@ public final class BlockReader {
     String last = words.upTo("by", "loop");
     String by = words.accept("by") ? words.upTo("loop") : "1";
     return new Step.Range(targets.getFirst().getFirst(), reverse, first, last, by);
-  }
-
-  /// Reads what follows `EXECUTE`, up to a word.
-  private Step.Source dynamic(String end) {
-    String text = words.upTo("using", end);
-    return new Step.Source(text, true, words.accept("using") ? words.listUpTo(end) : List.of());
   }
 
   private Step returnAtLast() {
@@ -246,10 +266,7 @@ public final class BlockReader {
     if (word.equals("NEXT")) {
       return new Step.ReturnNext(words.is(";") ? null : words.upTo(";"));
     }
-    return new Step.ReturnQuery(
-        words.accept("execute")
-            ? dynamic(";")
-            : new Step.Source(words.upTo(";"), false, List.of()));
+    return new Step.ReturnQuery(simple.source(";"));
   }
 
   private Step jump() {

@@ -12,6 +12,7 @@ import java.util.Set;
 ///
 /// @param calls all names that stand before a parenthesis
 public record BodyWords(Reach reach, Set<String> calls) {
+  private static final Set<String> READING = Set.of("table", "fetch", "move");
   private static final Set<String> WRITING =
       Set.of(
           "insert",
@@ -47,7 +48,7 @@ public record BodyWords(Reach reach, Set<String> calls) {
       if (plain && WRITING.contains(word)) {
         reach = Reach.WRITES;
       } else if (plain
-          && (word.equals("table") || (word.equals("from") && !before.equals("distinct")))) {
+          && (READING.contains(word) || (word.equals("from") && !before.equals("distinct")))) {
         reach = reach.max(Reach.READS);
       }
       if (!word.isEmpty()

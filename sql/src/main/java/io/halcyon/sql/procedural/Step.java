@@ -1,5 +1,6 @@
 package io.halcyon.sql.procedural;
 
+import io.halcyon.sql.ast.SessionStatement;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -10,12 +11,27 @@ public sealed interface Step {
   /// `DECLARE … BEGIN … EXCEPTION … END`.
   ///
   /// @param handlers none if errors pass; else all that `steps` did is undone before one runs
+  /// @param columnsFirst whether `#variable_conflict use_column` stands before it
   record Block(
       @Nullable String label,
-      List<Declaration> declarations,
+      List<Declared> declarations,
       List<Step> steps,
-      List<Handler> handlers)
+      List<Handler> handlers,
+      boolean columnsFirst)
       implements Step {}
+
+  /// What follows `DECLARE`.
+  sealed interface Declared {
+    String name();
+  }
+
+  /// `name ALIAS FOR other`.
+  record Alias(String name, List<String> other) implements Declared {}
+
+  /// `name CURSOR (parameters) FOR query`: a variable that names a cursor, and what that is opened
+  /// with.
+  record BoundCursor(String name, boolean scrolls, List<Declaration> parameters, String query)
+      implements Declared {}
 
   /// A variable.
   ///
@@ -30,7 +46,8 @@ public sealed interface Step {
       boolean row,
       boolean constant,
       boolean notNull,
-      @Nullable String initial) {}
+      @Nullable String initial)
+      implements Declared {}
 
   /// `WHEN … THEN …` of errors.
   ///
@@ -47,8 +64,38 @@ public sealed interface Step {
   /// What is done if a condition holds.
   record Branch(String condition, List<Step> steps) {}
 
-  /// `variable := expression`.
-  record Assign(List<String> target, String expression) implements Step {}
+  /// `variable[subscripts] := expression`.
+  ///
+  /// @param subscripts none for the whole
+  record Assign(List<String> target, List<String> subscripts, String expression) implements Step {}
+
+  /// What is done with the cursor that a variable names.
+  sealed interface OfCursor extends Step {
+    String cursor();
+  }
+
+  /// `OPEN cursor FOR …`.
+  record Open(String cursor, boolean scrolls, Source source) implements OfCursor {}
+
+  /// `OPEN cursor (arguments)`.
+  record OpenBound(String cursor, List<Argument> arguments) implements OfCursor {}
+
+  /// @param name null if it is meant by its place
+  record Argument(@Nullable String name, String expression) {}
+
+  /// `FETCH` and `MOVE`.
+  ///
+  /// @param count an expression; null for one
+  /// @param into empty for `MOVE`
+  record Fetch(
+      String cursor,
+      SessionStatement.Direction direction,
+      @Nullable String count,
+      List<List<String>> into)
+      implements OfCursor {}
+
+  /// `CLOSE`.
+  record Close(String cursor) implements OfCursor {}
 
   /// A statement of SQL, or `EXECUTE`.
   ///
@@ -81,6 +128,9 @@ public sealed interface Step {
 
   /// `FOR targets IN query`.
   record OverRows(List<List<String>> targets, Source source) implements Rounds {}
+
+  /// `FOR name IN cursor (arguments)`.
+  record OverCursor(String name, OpenBound open) implements Rounds {}
 
   /// `FOREACH target IN ARRAY expression`.
   record OverElements(List<String> target, String array) implements Rounds {}
@@ -147,6 +197,8 @@ public sealed interface Step {
       MESSAGE_TEXT,
       PG_EXCEPTION_DETAIL,
       PG_EXCEPTION_HINT,
+      SCHEMA_NAME,
+      PG_DATATYPE_NAME,
       CONSTRAINT_NAME,
       TABLE_NAME,
       COLUMN_NAME

@@ -13,16 +13,35 @@ import java.util.stream.Stream;
 
 /// Reads declarations, and the statements of PL/pgSQL that have no others in them.
 record StepReader(Words words) {
-  private static final Set<String> RAISE_OPTIONS = Set.of("message", "detail", "hint", "errcode");
+  private static final Set<String> RAISE_OPTIONS =
+      Set.of(
+          "message",
+          "detail",
+          "hint",
+          "errcode",
+          "schema",
+          "table",
+          "column",
+          "datatype",
+          "constraint");
 
-  Step.Declaration declaration() {
+  Step.Declared declaration() {
     String name = words.name();
-    if (words.is("cursor", "scroll", "no", "alias")) {
-      throw SqlError.unsupported("a cursor or alias in PL/pgSQL")
-          .withHint("Use FOR … IN query LOOP.");
+    if (words.accept("alias")) {
+      words.expect("for");
+      return new Step.Alias(name, words.path());
     }
+    CursorReader cursors = new CursorReader(words);
+    return cursors.isAtDeclaration() ? cursors.declaration(name) : variable(name, ";");
+  }
+
+  /// Reads what follows the name of a variable, up to one of some words.
+  Step.Declaration variable(String name, String... ends) {
     boolean constant = words.accept("constant");
-    String type = words.upTo("%", "not", ":=", "=", "default", ";");
+    String type =
+        words.upTo(
+            Stream.concat(Stream.of("%", "not", ":=", "=", "default"), Stream.of(ends))
+                .toArray(String[]::new));
     boolean row = type.equalsIgnoreCase("record");
     String shape = row ? null : "SELECT NULL::" + type;
     if (words.accept("%")) {
@@ -36,7 +55,7 @@ record StepReader(Words words) {
     if (notNull) {
       words.expect("null");
     }
-    String initial = words.accept(":=", "=", "default") ? words.upTo(";") : null;
+    String initial = words.accept(":=", "=", "default") ? words.upTo(ends) : null;
     return new Step.Declaration(name, shape, type, row, constant, notNull, initial);
   }
 
@@ -54,7 +73,7 @@ record StepReader(Words words) {
       return assignment();
     }
     if (words.is("open", "fetch", "move", "close")) {
-      throw SqlError.unsupported(words.name().toUpperCase(Locale.ROOT) + " in PL/pgSQL");
+      return new CursorReader(words).step();
     }
     if (words.is("call")) {
       return new Step.Call(words.upTo(";"));
@@ -88,11 +107,25 @@ record StepReader(Words words) {
 
   private Step assignment() {
     List<String> target = words.path();
-    if (words.is("[")) {
-      throw SqlError.unsupported("assigning to an element in PL/pgSQL");
+    List<String> subscripts = new ArrayList<>();
+    while (words.accept("[")) {
+      subscripts.add(words.upTo("]", ":"));
+      if (words.is(":") || words.isAhead(1, ".")) {
+        throw SqlError.unsupported("assigning to a slice, or to a field of an element,");
+      }
+      words.expect("]");
     }
     words.expectAssignment();
-    return new Step.Assign(target, words.upTo(";"));
+    return new Step.Assign(target, List.copyOf(subscripts), words.upTo(";"));
+  }
+
+  /// Reads a query, or `EXECUTE` and what gives one, up to a word.
+  Step.Source source(String end) {
+    if (!words.accept("execute")) {
+      return new Step.Source(words.upTo(end), false, List.of());
+    }
+    String text = words.upTo("using", end);
+    return new Step.Source(text, true, words.accept("using") ? words.listUpTo(end) : List.of());
   }
 
   /// `INTO` may stand nearly anywhere, and is taken out.

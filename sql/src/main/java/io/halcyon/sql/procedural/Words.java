@@ -8,6 +8,7 @@ import io.halcyon.sql.lexer.TokenList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The tokens of a text of PL/pgSQL, taken one after another. Reads one text.
@@ -85,11 +86,26 @@ final class Words {
     return tokens.text(at++);
   }
 
+  /// Reads the name of a variable, which may be the number of a parameter.
+  String variable() {
+    if (tokens.kind(at) != TokenKind.PARAMETER) {
+      return name();
+    }
+    at++;
+    return text.substring(tokens.start(at - 1), tokens.end(at - 1));
+  }
+
+  /// Returns whether the next token is one of some names, in quotes or not.
+  boolean isAmong(Set<String> names) {
+    return (tokens.kind(at) == TokenKind.IDENTIFIER || tokens.kind(at) == TokenKind.KEYWORD)
+        && names.contains(tokens.text(at));
+  }
+
   /// Reads a name of parts with dots between.
   List<String> path() {
     List<String> parts = new ArrayList<>();
     do {
-      parts.add(name());
+      parts.add(parts.isEmpty() ? variable() : name());
     } while (accept("."));
     return List.copyOf(parts);
   }

@@ -319,10 +319,12 @@ final class Choice {
     if (object instanceof DomainDescriptor domain) {
       ids.addAll(domain.checks().stream().map(CheckDescriptor::id).toList());
     }
+    if (object instanceof Relation relation) {
+      ids.addAll(relation.triggers().stream().map(TriggerDescriptor::id).toList());
+    }
     if (object instanceof TableDescriptor table) {
       ids.addAll(table.indexes().stream().map(IndexDescriptor::id).toList());
       ids.addAll(table.checks().stream().map(CheckDescriptor::id).toList());
-      ids.addAll(table.triggers().stream().map(TriggerDescriptor::id).toList());
       ids.addAll(table.security().policies().stream().map(Policy::id).toList());
       ids.addAll(table.foreignKeys().stream().map(ForeignKeyDescriptor::id).toList());
     }

@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.Catalog;
 import io.halcyon.sql.bind.Policies;
+import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -144,6 +145,11 @@ public final class ReadingGuard implements Catalog {
       indirect.add(new Indirect(reader, Privilege.SELECT, (int) found.id()));
     }
     return noted(found);
+  }
+
+  @Override
+  public boolean isTriggered(long view, Command command) {
+    return catalog.isTriggered(view, command);
   }
 
   @Override

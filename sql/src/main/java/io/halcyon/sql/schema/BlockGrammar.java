@@ -13,8 +13,8 @@ final class BlockGrammar {
   /// @throws SqlError 42601, or 0A000 for what the parser knows to be missing here
   static void check(Step step) {
     switch (step) {
-      case Step.Block(_, var declarations, var steps, var handlers) -> {
-        declarations.forEach(each -> expression(each.initial()));
+      case Step.Block(_, var declarations, var steps, var handlers, _) -> {
+        declarations.forEach(BlockGrammar::check);
         check(steps);
         handlers.forEach(each -> check(each.steps()));
       }
@@ -36,7 +36,13 @@ final class BlockGrammar {
         expression(condition);
         expression(message);
       }
-      case Step.Assign assign -> expression(assign.expression());
+      case Step.Assign assign -> {
+        assign.subscripts().forEach(BlockGrammar::expression);
+        expression(assign.expression());
+      }
+      case Step.Open open -> check(open.source());
+      case Step.OpenBound open -> open.arguments().forEach(each -> expression(each.expression()));
+      case Step.Fetch fetch -> expression(fetch.count());
       case Step.Sql sql -> check(sql.source());
       case Step.Perform perform -> statement(perform.query());
       case Step.Return(String value) -> expression(value);
@@ -44,12 +50,20 @@ final class BlockGrammar {
       case Step.ReturnQuery(Step.Source source) -> check(source);
       case Step.Jump jump -> expression(jump.condition());
       case Step.Call(String call) -> statement(call);
-      case Step.End _, Step.RaiseAgain _, Step.Diagnostics _ -> {}
+      case Step.End _, Step.Close _, Step.RaiseAgain _, Step.Diagnostics _ -> {}
     }
   }
 
   private static void check(List<Step> steps) {
     steps.forEach(BlockGrammar::check);
+  }
+
+  private static void check(Step.Declared declared) {
+    switch (declared) {
+      case Step.Declaration variable -> expression(variable.initial());
+      case Step.BoundCursor cursor -> statement(cursor.query());
+      case Step.Alias _ -> {}
+    }
   }
 
   private static void check(Step.Rounds rounds) {
@@ -58,6 +72,7 @@ final class BlockGrammar {
       case Step.Range range ->
           List.of(range.from(), range.to(), range.by()).forEach(BlockGrammar::expression);
       case Step.OverRows over -> check(over.source());
+      case Step.OverCursor over -> check(over.open());
       case Step.OverElements over -> expression(over.array());
     }
   }

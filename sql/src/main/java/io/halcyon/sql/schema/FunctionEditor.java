@@ -22,6 +22,7 @@ import io.halcyon.sql.catalog.RoutineLookup;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.table.TableLayout;
@@ -193,6 +194,7 @@ record FunctionEditor(Schema schema) {
         case Relation view when calls && view.query() != null && cascade ->
             new Dropper(schema).cascadeTo(view, Set.of());
         case Relation view when calls && view.query() != null -> dependents.add(view.described());
+        case ViewDescriptor view -> dependents.addAll(removeTriggers(view, function, cascade));
         case TableDescriptor table ->
             dependents.addAll(removeUses(table, function, calls, cascade));
         case DomainDescriptor domain when calls -> dependents.add("type " + domain.name());
@@ -201,6 +203,24 @@ record FunctionEditor(Schema schema) {
     }
     Dropper.requireNone(Lists.map(dependents, each -> each + " depends on " + what), what);
     schema.transaction().edit().remove(function.id());
+  }
+
+  /// Returns the triggers of a view that would have to be removed; none if `cascade` has done it.
+  private List<String> removeTriggers(
+      ViewDescriptor view, FunctionDescriptor function, boolean cascade) {
+    List<String> parts = new ArrayList<>();
+    ViewDescriptor left = view;
+    for (TriggerDescriptor trigger :
+        Lists.filter(view.triggers(), each -> each.function() == function.id())) {
+      parts.add("trigger %s on view %s".formatted(trigger.name(), view.name()));
+      left = left.replacing(trigger, null);
+    }
+    if (!cascade || parts.isEmpty()) {
+      return parts;
+    }
+    parts.forEach(schema::cascadesTo);
+    schema.transaction().edit().put(left);
+    return List.of();
   }
 
   /// Returns what would have to be removed of a table; nothing if `cascade` has done it.

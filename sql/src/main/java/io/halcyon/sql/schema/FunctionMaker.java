@@ -1,10 +1,10 @@
 package io.halcyon.sql.schema;
 
+import static io.halcyon.sql.schema.FunctionChecks.invalid;
+
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.FunctionParameter;
-import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TypeName;
@@ -19,25 +19,21 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Language;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.printer.Printer;
-import io.halcyon.sql.procedural.Bodies;
 import io.halcyon.sql.procedural.BodyWords;
-import io.halcyon.sql.procedural.Step;
-import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +57,9 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
           "function \"%s\" already exists with same argument types".formatted(name));
     }
     FunctionDescriptor made = described(old, place, parameters);
-    check(made);
+    new FunctionChecks(schema).check(made);
     if (old != null) {
-      requireAlike(old, made);
+      FunctionChecks.requireAlike(old, made);
     } else if (!Catalog.BUILT_IN.functions(List.of(name)).isEmpty()) {
       schema.remark(
           "\"%s\" by itself means the built-in function: call this one as %s"
@@ -149,7 +145,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
       SqlType type = type(written.type());
       Parameter before =
           all.stream().filter(each -> each.mode().takes()).reduce((_, last) -> last).orElse(null);
-      if (mode == Mode.VARIADIC && !type.isArray()) {
+      if (mode == Mode.VARIADIC && Routines.elementOf(type) == null) {
         throw invalid("VARIADIC parameter must be an array");
       }
       if (create.procedure()
@@ -206,6 +202,9 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     if (!mode.takes()) {
       throw invalid("only input parameters can have default values");
     }
+    if (Polymorphism.isPolymorphic(type)) {
+      throw SqlError.unsupported("a default of a polymorphic parameter", value.at());
+    }
     RowExpressions expressions = RowExpressions.over(schema.view(), schema.session(), null);
     BoundExpression bound =
         expressions.assigned(value, Objects.requireNonNullElse(written.name(), ""), type, -1);
@@ -222,7 +221,9 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
 
   private SqlType type(TypeName name) {
     SqlType type = new TypeBinder(schema.view()).bind(name).type();
-    if ((type.category() == 'P' && !type.isRow()) || type.equals(Types.UNKNOWN)) {
+    boolean polymorphic =
+        Polymorphism.isPolymorphic(type) && !Polymorphism.isRange(type) && !create.procedure();
+    if ((type.category() == 'P' && !type.isRow() && !polymorphic) || type.equals(Types.UNKNOWN)) {
       throw SqlError.unsupported(
           "the type %s in the signature of a function".formatted(type), name.at());
     }
@@ -277,94 +278,5 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     boolean special = (type.equals(Types.VOID) || type.equals(Types.TRIGGER)) && !returns.setOf();
     return new Result(
         special || type.isComposite() ? type.oid() : given(type(returns), returns), 0);
-  }
-
-  /// Only the grammar of the body is checked, and not even that while a dump is restored.
-  private void check(FunctionDescriptor function) {
-    if (function.result() == Types.TRIGGER.oid() && function.language() == Language.SQL) {
-      throw invalid("SQL functions cannot return type trigger");
-    }
-    if (function.result() == Types.TRIGGER.oid() && !function.parameters().isEmpty()) {
-      throw invalid("trigger functions cannot have declared arguments");
-    }
-    if (function.language() == Language.SQL
-        && function.argumentTypes().contains(Types.RECORD.oid())) {
-      throw invalid("SQL functions cannot have arguments of type record");
-    }
-    Set<String> names = new HashSet<>();
-    for (Parameter each : function.parameters()) {
-      boolean apart = function.language() == Language.SQL && !each.mode().takes();
-      if (!each.name().isEmpty() && !names.add((apart ? "out " : "in ") + each.name())) {
-        throw invalid("parameter name \"%s\" used more than once".formatted(each.name()));
-      }
-    }
-    try {
-      Step.Block block = Bodies.block(function);
-      if (block != null) {
-        BlockGrammar.check(block);
-      } else {
-        requireResult(function, Scripts.parse(function.body()).statements());
-      }
-    } catch (SqlError e) {
-      if (!"off".equals(schema.session().services().setting("check_function_bodies"))) {
-        throw e.nowhere();
-      }
-      schema.remark(
-          "function \"%s\" will fail when it is called: %s"
-              .formatted(function.name(), e.message()));
-    }
-  }
-
-  private static void requireResult(FunctionDescriptor function, List<Statement> statements) {
-    boolean mayGive =
-        !statements.isEmpty()
-            && (statements.getLast() instanceof Query
-                || statements.getLast() instanceof DataStatement);
-    if (!mayGive && function.result() != Types.VOID.oid()) {
-      throw invalid("return type mismatch in function")
-          .withDetail(
-              "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
-    }
-  }
-
-  /// Those who call it have gone by its signature.
-  private static void requireAlike(FunctionDescriptor old, FunctionDescriptor made) {
-    if (old.procedure() != made.procedure()) {
-      throw new SqlError(SqlState.WRONG_OBJECT_TYPE, "cannot change routine kind")
-          .withDetail("\"%s\" is a %s.".formatted(old.name(), old.kind()));
-    }
-    if (old.result() != made.result()
-        || old.rowsOf() != made.rowsOf()
-        || old.returnsSet() != made.returnsSet()
-        || (old.result() == Types.RECORD.oid() && !outputs(old).equals(outputs(made)))) {
-      throw mustDrop(old, "cannot change return type of existing function");
-    }
-    List<Parameter> before = Lists.filter(old.parameters(), each -> each.mode().takes());
-    List<Parameter> now = Lists.filter(made.parameters(), each -> each.mode().takes());
-    for (int i = 0; i < before.size(); i++) {
-      String name = before.get(i).name();
-      if (!name.isEmpty() && !name.equals(now.get(i).name())) {
-        throw mustDrop(old, "cannot change name of input parameter \"%s\"".formatted(name));
-      }
-      if (before.get(i).defaultText() != null && now.get(i).defaultText() == null) {
-        throw mustDrop(old, "cannot remove parameter defaults from existing function");
-      }
-    }
-  }
-
-  private static List<String> outputs(FunctionDescriptor function) {
-    return function.parameters().stream()
-        .filter(each -> each.mode().gives())
-        .map(each -> each.name() + " " + each.type())
-        .toList();
-  }
-
-  private static SqlError mustDrop(FunctionDescriptor old, String message) {
-    return invalid(message)
-        .withHint("Use DROP %s first.".formatted(old.kind().toUpperCase(Locale.ROOT)));
-  }
-
-  private static SqlError invalid(String message) {
-    return new SqlError(SqlState.INVALID_FUNCTION_DEFINITION, message);
   }
 }

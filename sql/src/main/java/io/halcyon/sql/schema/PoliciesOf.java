@@ -7,6 +7,7 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Policy.Condition;
 import io.halcyon.sql.catalog.Relation;
@@ -20,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Keeps policies meaning what they do when the relations change that they name. They are kept as
 /// text, so that is found out by trying, as for {@link ViewsOf}: a policy that came to mean another
@@ -67,7 +69,9 @@ record PoliciesOf(Schema schema) {
     TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
     return Lists.filter(
         about(table.id()),
-        held -> Lists.any(held.policy().conditions(), each -> !same(held, each, each, without)));
+        held ->
+            Lists.any(
+                held.policy().conditions(), each -> !same(held, each, each, List.of(without))));
   }
 
   /// Removes those of other tables that name a relation, because it goes; without `cascade` it only
@@ -100,17 +104,25 @@ record PoliciesOf(Schema schema) {
     return List.of();
   }
 
-  /// Puts in a table that has another name, or a column of another name, with all policies respelt
-  /// that need it.
+  /// Puts in a table or view that has another name, or a column of another name, with all policies
+  /// respelt that need it.
   ///
+  /// @param views those that are put in with it, being spelt anew
   /// @throws SqlError 0A000 if no spelling is found in which one means the same
-  void rename(TableDescriptor renamed, String name, String newName) {
+  void rename(Relation renamed, List<Relation> views, String name, String newName) {
+    List<Descriptor> others =
+        Stream.concat(Stream.of(renamed), views.stream()).map(Descriptor.class::cast).toList();
     Map<Held, Policy> changed = new LinkedHashMap<>();
     for (Held held : about(renamed.id())) {
-      changed.put(
-          held, held.policy().changing(old -> respelled(held, old, renamed, name, newName)));
+      changed.put(held, held.policy().changing(old -> respelled(held, old, others, name, newName)));
     }
-    schema.put(renamed);
+    for (Descriptor each : others) {
+      if (each instanceof TableDescriptor table) {
+        schema.put(table);
+      } else {
+        schema.transaction().edit().put(each);
+      }
+    }
     changed.forEach((held, policy) -> {
       if (!policy.equals(held.policy())) {
         new PolicyMaker(schema)
@@ -122,7 +134,7 @@ record PoliciesOf(Schema schema) {
   /// Tries to leave it as it is, to change the name in one of the ways in which it is written, and
   /// to change it in all.
   private Condition respelled(
-      Held held, Condition old, TableDescriptor renamed, String name, String newName) {
+      Held held, Condition old, List<Descriptor> others, String name, String newName) {
     Set<List<String>> written = new LinkedHashSet<>();
     var _ =
         Texts.respellingColumns(
@@ -143,7 +155,7 @@ record PoliciesOf(Schema schema) {
                       ? Lists.map(parts, part -> part.equals(name) ? newName : part)
                       : parts);
       Condition now = choice.isEmpty() ? old : new Condition(text, old.names());
-      if (same(held, old, now, renamed)) {
+      if (same(held, old, now, others)) {
         return now;
       }
     }
@@ -152,9 +164,9 @@ record PoliciesOf(Schema schema) {
         .withHint("Have the policy say which table each of its columns is of.");
   }
 
-  /// Returns whether a condition would mean what another does, if a table were another one.
-  private boolean same(Held held, Condition now, Condition then, TableDescriptor other) {
-    CatalogSnapshot catalog = schema.snapshot().with(List.of(other), List.of());
+  /// Returns whether a condition would mean what another does, if some relations were others.
+  private boolean same(Held held, Condition now, Condition then, List<Descriptor> others) {
+    CatalogSnapshot catalog = schema.snapshot().with(others, List.of());
     return ColumnsRead.same(
         () -> bind(now, held.table(), schema.snapshot()),
         () -> bind(then, catalog.table(held.table().id()), catalog));

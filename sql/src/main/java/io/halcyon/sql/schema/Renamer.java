@@ -1,5 +1,6 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.ObjectKind;
 import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
@@ -68,7 +69,11 @@ final class Renamer {
     requireFree(found.schema(), rename.newName());
     if (found instanceof TableDescriptor table) {
       new PoliciesOf(schema)
-          .rename(table.named(table.schema(), rename.newName()), table.name(), rename.newName());
+          .rename(
+              table.named(table.schema(), rename.newName()),
+              List.of(),
+              table.name(),
+              rename.newName());
     } else {
       put(renamed(found, found.schema(), rename.newName()));
     }
@@ -79,20 +84,7 @@ final class Renamer {
     return switch (relation) {
       case TableDescriptor table -> table.named(place, name).next();
       case SequenceDescriptor sequence -> sequence.named(place, name);
-      case ViewDescriptor view ->
-          new ViewDescriptor(
-              view.id(),
-              place,
-              name,
-              view.columns(),
-              view.types(),
-              view.modifiers(),
-              view.query(),
-              view.uses(),
-              view.names(),
-              view.options(),
-              view.check(),
-              view.comment());
+      case ViewDescriptor view -> view.named(place, name);
     };
   }
 
@@ -146,32 +138,47 @@ final class Renamer {
 
   private void renamePart(
       Relation relation, ObjectStatement.Part part, ObjectStatement.Rename rename) {
-    if (!(relation instanceof TableDescriptor table)) {
-      throw SqlError.unsupported("renaming a part of a view", rename.at());
+    if (part.kind() == ObjectKind.COLUMN) {
+      renameColumn(relation, part.name(), rename.newName());
+    } else if (part.kind() == ObjectKind.CONSTRAINT && relation instanceof TableDescriptor table) {
+      put(renamedConstraint(table, part.name(), rename.newName()));
+    } else {
+      throw SqlError.unsupported(
+          "RENAME of a %s of %s".formatted(part.kind().words(), relation.described()), rename.at());
     }
-    switch (part.kind()) {
-      case COLUMN -> {
-        ColumnDescriptor column = table.column(part.name());
-        if (column == null) {
-          throw TableAlterer.noColumn(table, part.name());
-        }
-        if (table.column(rename.newName()) != null) {
-          throw new SqlError(
-              SqlState.DUPLICATE_COLUMN,
-              "column \"%s\" of relation \"%s\" already exists"
-                  .formatted(rename.newName(), table.name()));
-        }
-        TableDescriptor renamed = renamedColumn(table, column, rename.newName());
-        ViewsOf views = new ViewsOf(schema, table);
-        if (!views.reading(column).isEmpty() || !views.misledBy(renamed).isEmpty()) {
-          throw SqlError.unsupported(
-              "to rename a column that a view reads, or would take for another,");
-        }
-        new PoliciesOf(schema).rename(renamed, column.name(), rename.newName());
-      }
-      case CONSTRAINT -> put(renamedConstraint(table, part.name(), rename.newName()));
-      default -> throw SqlError.unsupported("RENAME of a " + part.kind().words(), rename.at());
+  }
+
+  private void renameColumn(Relation relation, String name, String newName) {
+    Relation renamed =
+        switch (relation) {
+          case TableDescriptor table -> {
+            ColumnDescriptor column = table.column(name);
+            if (column == null) {
+              throw TableAlterer.noColumn(table, name);
+            }
+            yield renamedColumn(table, column, newName);
+          }
+          case ViewDescriptor view when view.columns().contains(name) ->
+              view.spelled(
+                  Lists.map(view.columns(), each -> each.equals(name) ? newName : each),
+                  view.query());
+          case ViewDescriptor _ ->
+              throw new SqlError(
+                  SqlState.UNDEFINED_COLUMN, "column \"%s\" does not exist".formatted(name));
+          case SequenceDescriptor _ ->
+              throw new SqlError(
+                      SqlState.WRONG_OBJECT_TYPE,
+                      "cannot rename columns of relation \"%s\"".formatted(relation.name()))
+                  .withDetail("This operation is not supported for sequences.");
+        };
+    if (Lists.any(
+        schema.snapshot().described(relation).outputs(), each -> each.name().equals(newName))) {
+      throw new SqlError(
+          SqlState.DUPLICATE_COLUMN,
+          "column \"%s\" of relation \"%s\" already exists".formatted(newName, relation.name()));
     }
+    List<Relation> views = ViewsOf.respelled(schema, relation, renamed, name, newName);
+    new PoliciesOf(schema).rename(renamed, views, name, newName);
   }
 
   private static TableDescriptor renamedColumn(
@@ -296,6 +303,14 @@ final class Renamer {
         TableDescriptor view = schema.stored(name);
         requireKind(view, kind);
         put(view.commented(text).next());
+      }
+      case VIEW -> {
+        Relation view = schema.view().find(name.parts());
+        if (view == null) {
+          throw Schema.missing(name);
+        }
+        requireKind(view, kind);
+        put(((ViewDescriptor) view).commented(text));
       }
       case COLUMN -> commentColumn(name, text);
       case INDEX -> {

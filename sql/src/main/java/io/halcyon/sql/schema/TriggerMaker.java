@@ -12,10 +12,12 @@ import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 record TriggerMaker(Schema schema) {
   String create(RoutineStatement.CreateTrigger create) {
     requireSupported(create);
-    TableDescriptor table = schema.table(create.table());
+    Relation table = triggered(create.table());
+    requireFitting(create, table);
     TriggerDescriptor old = table.trigger(create.name());
     if (old != null && !create.orReplace()) {
       throw taken(create.name(), table);
@@ -46,13 +49,7 @@ record TriggerMaker(Schema schema) {
     List<Integer> columns = new ArrayList<>();
     for (RoutineStatement.TriggerEvent event : create.events()) {
       events.add(Event.valueOf(event.event()));
-      for (String name : event.columns()) {
-        ColumnDescriptor column = table.column(name);
-        if (column == null) {
-          throw TableAlterer.noColumn(table, name);
-        }
-        columns.add(column.id());
-      }
+      event.columns().forEach(name -> columns.add(column((TableDescriptor) table, name)));
     }
     TransitionNames transitions = TransitionNames.of(create);
     TriggerDescriptor made =
@@ -64,7 +61,7 @@ record TriggerMaker(Schema schema) {
             create.forEachRow(),
             events,
             columns,
-            condition(create, events, table),
+            table instanceof TableDescriptor stored ? condition(create, events, stored) : null,
             Lists.map(create.arguments(), word -> ((Option.Text) word).text()),
             true,
             old == null ? null : old.comment(),
@@ -73,8 +70,73 @@ record TriggerMaker(Schema schema) {
             create.attributes().waits(),
             transitions.oldTable(),
             transitions.newTable());
-    schema.put(table.replacing(old, made));
+    replace(table, old, made);
     return "CREATE TRIGGER";
+  }
+
+  private Relation triggered(QualifiedName name) {
+    return schema.view().find(name.parts()) instanceof ViewDescriptor view
+        ? view
+        : schema.table(name);
+  }
+
+  private void replace(
+      Relation relation, @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
+    if (relation instanceof ViewDescriptor view) {
+      schema.transaction().edit().put(view.replacing(old, now));
+    } else {
+      schema.put(((TableDescriptor) relation).replacing(old, now));
+    }
+  }
+
+  private static int column(TableDescriptor table, String name) {
+    ColumnDescriptor column = table.column(name);
+    if (column == null) {
+      throw TableAlterer.noColumn(table, name);
+    }
+    return column.id();
+  }
+
+  /// Views have those that are called in place of a change, and only views.
+  private static void requireFitting(RoutineStatement.CreateTrigger create, Relation relation) {
+    boolean instead = create.timing().equals("INSTEAD OF");
+    if (relation instanceof TableDescriptor) {
+      if (instead) {
+        throw unfit(relation, "Tables cannot have INSTEAD OF triggers.");
+      }
+      return;
+    }
+    if (!instead && create.forEachRow()) {
+      throw unfit(relation, "Views cannot have row-level BEFORE or AFTER triggers.");
+    }
+    if (Lists.any(create.events(), each -> each.event().equals("TRUNCATE"))) {
+      throw unfit(relation, "Views cannot have TRUNCATE triggers.");
+    }
+    if (!instead) {
+      throw SqlError.unsupported("a trigger for each statement on a view", create.at());
+    }
+    String lack =
+        !create.forEachRow()
+            ? "must be FOR EACH ROW"
+            : create.when() != null
+                ? "cannot have WHEN conditions"
+                : Lists.any(create.events(), each -> !each.columns().isEmpty())
+                    ? "cannot have column lists"
+                    : null;
+    if (lack != null) {
+      throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "INSTEAD OF triggers " + lack);
+    }
+    if (!create.transitions().isEmpty()) {
+      throw unfit(relation, "Triggers on views cannot have transition tables.");
+    }
+  }
+
+  private static SqlError unfit(Relation relation, String detail) {
+    return new SqlError(
+            SqlState.WRONG_OBJECT_TYPE,
+            "\"%s\" is a %s"
+                .formatted(relation.name(), relation instanceof ViewDescriptor ? "view" : "table"))
+        .withDetail(detail);
   }
 
   private static void requireSupported(RoutineStatement.CreateTrigger create) {
@@ -83,9 +145,6 @@ record TriggerMaker(Schema schema) {
     }
     if (create.from() != null) {
       throw SqlError.unsupported("a constraint trigger with FROM", create.at());
-    }
-    if (create.timing().equals("INSTEAD OF")) {
-      throw SqlError.unsupported("a trigger INSTEAD OF a change", create.at());
     }
     if (create.forEachRow()
         && Lists.any(create.events(), each -> each.event().equals("TRUNCATE"))) {
@@ -159,13 +218,13 @@ record TriggerMaker(Schema schema) {
     return new SqlError(SqlState.INVALID_OBJECT_DEFINITION, message);
   }
 
-  private static SqlError taken(String name, TableDescriptor table) {
+  private static SqlError taken(String name, Relation table) {
     return new SqlError(
         SqlState.DUPLICATE_OBJECT,
         "trigger \"%s\" for relation \"%s\" already exists".formatted(name, table.name()));
   }
 
-  static SqlError missing(String name, TableDescriptor table) {
+  static SqlError missing(String name, Relation table) {
     return new SqlError(
         SqlState.UNDEFINED_OBJECT,
         "trigger \"%s\" for table \"%s\" does not exist".formatted(name, table.name()));
@@ -175,8 +234,8 @@ record TriggerMaker(Schema schema) {
     ObjectRef.OnTable named = (ObjectRef.OnTable) drop.objects().getFirst();
     if (schema.view().find(named.table().parts()) == null) {
       schema.skipIf(drop.ifExists(), Schema.missing(named.table()));
-    } else if (schema.table(named.table()).trigger(named.name()) == null) {
-      schema.skipIf(drop.ifExists(), missing(named.name(), schema.table(named.table())));
+    } else if (triggered(named.table()).trigger(named.name()) == null) {
+      schema.skipIf(drop.ifExists(), missing(named.name(), triggered(named.table())));
     } else {
       change(named, _ -> null);
     }
@@ -185,7 +244,7 @@ record TriggerMaker(Schema schema) {
 
   String rename(ObjectStatement.Rename rename) {
     ObjectRef.OnTable named = (ObjectRef.OnTable) rename.object();
-    TableDescriptor table = schema.table(named.table());
+    Relation table = triggered(named.table());
     if (table.trigger(rename.newName()) != null) {
       throw taken(rename.newName(), table);
     }
@@ -202,12 +261,12 @@ record TriggerMaker(Schema schema) {
 
   private void change(
       ObjectRef.OnTable named, Function<TriggerDescriptor, @Nullable TriggerDescriptor> change) {
-    TableDescriptor table = schema.table(named.table());
+    Relation table = triggered(named.table());
     TriggerDescriptor old = table.trigger(named.name());
     if (old == null) {
       throw missing(named.name(), table);
     }
-    schema.put(table.replacing(old, change.apply(old)));
+    replace(table, old, change.apply(old));
   }
 
   /// Removes the triggers that name a column, because it goes; without `cascade` it only names

@@ -3,6 +3,7 @@ package io.halcyon.sql.schema;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.ast.TypeName;
@@ -14,6 +15,8 @@ import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
@@ -26,9 +29,7 @@ import java.util.Map;
 /// `CREATE VIEW`.
 record ViewMaker(Schema schema) {
   String create(TableStatement.CreateView create) {
-    if (create.recursive()) {
-      throw SqlError.unsupported("CREATE RECURSIVE VIEW", create.at());
-    }
+    Query query = create.recursive() ? recursion(create) : create.query();
     if (create.query().changesRows()) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
@@ -46,7 +47,7 @@ record ViewMaker(Schema schema) {
             ? schema.place(create.name(), create.persistence(), false)
             : (SchemaDescriptor) schema.snapshot().find(replaced.schema());
     ReadingGuard read = new ReadingGuard(schema.view(), schema.session()).withoutPolicies();
-    List<OutputColumn> columns = QueryBinder.bind(create.query(), read, schema.session()).columns();
+    List<OutputColumn> columns = QueryBinder.bind(query, read, schema.session()).columns();
     List<String> names = Schema.names(columns, create.columns());
     if (read.readsTemporary()) {
       throw SqlError.unsupported("a view of a temporary table", create.at());
@@ -70,14 +71,38 @@ record ViewMaker(Schema schema) {
             names,
             columns.stream().map(column -> column.type().declaredOid()).toList(),
             columns.stream().map(OutputColumn::modifier).toList(),
-            Texts.of(create.query(), schema.view()),
+            Texts.of(query, schema.view()),
             read.relations(),
             read.names(),
             Map.of(),
             checks ? create.checkOption() : null,
-            null);
+            replaced == null ? null : replaced.comment(),
+            replaced == null ? List.of() : replaced.triggers());
     put(with(made, create.options(), false));
     return "CREATE VIEW";
+  }
+
+  /// Returns `WITH RECURSIVE name (columns) AS (query) SELECT columns FROM name`.
+  private static Query recursion(TableStatement.CreateView create) {
+    String name = create.name().last();
+    Query all =
+        (Query)
+            Parser.parse(
+                    "SELECT %s FROM %s"
+                        .formatted(
+                            String.join(", ", Lists.map(create.columns(), QuotedName::of)),
+                            QuotedName.of(name)))
+                .getFirst();
+    var itself =
+        new Query.CommonTable(
+            create.at(), name, create.columns(), null, create.query(), null, null);
+    return new Query(
+        create.at(),
+        new Query.With(create.at(), true, List.of(itself)),
+        all.body(),
+        List.of(),
+        null,
+        List.of());
   }
 
   /// `ALTER VIEW … SET (…)` and `RESET (…)`.

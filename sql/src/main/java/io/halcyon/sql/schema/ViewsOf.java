@@ -1,6 +1,7 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.ColumnsRead;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -9,6 +10,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -27,6 +29,10 @@ final class ViewsOf {
   }
 
   private Stream<Relation> all() {
+    return naming(schema, table);
+  }
+
+  private static Stream<Relation> naming(Schema schema, Relation table) {
     return List.copyOf(schema.snapshot().all()).stream()
         .flatMap(each ->
             each instanceof Relation view && view.uses().contains(table.id())
@@ -37,12 +43,39 @@ final class ViewsOf {
   /// Returns those that read a column.
   List<Relation> reading(ColumnDescriptor column) {
     TableDescriptor without = table.changing(column.id(), ColumnDescriptor::hiding);
-    return all().filter(view -> !meansTheSame(view, narrowed(view, column), without)).toList();
+    return all()
+        .filter(view -> !meansTheSame(schema, view, narrowed(view, column), without))
+        .toList();
   }
 
-  /// Returns those that would mean something else, or nothing, if the table were another one.
-  List<Relation> misledBy(TableDescriptor other) {
-    return all().filter(view -> !meansTheSame(view, view, other)).toList();
+  /// Returns those that name a table or view and must be spelt anew when a column of it is renamed.
+  ///
+  /// @throws SqlError 0A000 if no spelling is found in which one means the same
+  static List<Relation> respelled(
+      Schema schema, Relation before, Relation after, String name, String newName) {
+    List<String> names =
+        schema.snapshot().described(before).outputs().stream()
+            .map(OutputColumn::name)
+            .filter(each -> !each.isEmpty())
+            .toList();
+    List<Relation> changed = new ArrayList<>();
+    for (Relation view : naming(schema, before).toList()) {
+      Relation same =
+          new ViewSpellings(view, before.id())
+              .renaming(names, name, newName)
+              .map(view::saying)
+              .filter(each -> meansTheSame(schema, view, each, after))
+              .findFirst()
+              .orElseThrow(() ->
+                  SqlError.unsupported(
+                          "to rename \"%s\", which would confuse %s,"
+                              .formatted(name, view.described()))
+                      .withHint("Drop the view, and make it anew afterwards."));
+      if (!same.equals(view)) {
+        changed.add(same);
+      }
+    }
+    return changed;
   }
 
   /// Tells them that a column goes which none reads: each knows how many of the first it sees.
@@ -52,14 +85,15 @@ final class ViewsOf {
 
   private Relation narrowed(Relation view, ColumnDescriptor column) {
     int place = table.columns().stream().filter(each -> !each.hidden()).toList().indexOf(column);
-    return view.finding(found ->
-        found.id() == table.id() && place < found.columns()
-            ? new Relation.Found(found.id(), found.columns() - 1)
-            : found);
+    return view.saying(new ViewSpellings(view, table.id()).without(place))
+        .finding(found ->
+            found.id() == table.id() && place < found.columns()
+                ? new Relation.Found(found.id(), found.columns() - 1)
+                : found);
   }
 
-  private boolean meansTheSame(Relation view, Relation then, TableDescriptor other) {
-    CatalogSnapshot catalog = schema.snapshot().with(List.of(other), List.of());
+  private static boolean meansTheSame(Schema schema, Relation view, Relation then, Relation other) {
+    CatalogSnapshot catalog = schema.snapshot().with(List.of((Descriptor) other), List.of());
     Soundness binder = new Soundness(schema);
     BoundQuery now;
     try {

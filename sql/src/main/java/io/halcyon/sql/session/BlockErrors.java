@@ -75,6 +75,8 @@ final class BlockErrors {
           case MESSAGE_TEXT -> error.message();
           case PG_EXCEPTION_DETAIL -> error.detail();
           case PG_EXCEPTION_HINT -> error.hint();
+          case SCHEMA_NAME -> subject.schema();
+          case PG_DATATYPE_NAME -> subject.dataType();
           case CONSTRAINT_NAME -> subject.constraint();
           case TABLE_NAME -> subject.table();
           case COLUMN_NAME -> subject.column();
@@ -94,7 +96,14 @@ final class BlockErrors {
         option(raise, "message", raise.format().isEmpty() ? condition : message(raise));
     SqlError error =
         new SqlError(state, message == null ? state : message)
-            .withDetail(option(raise, "detail", null));
+            .withDetail(option(raise, "detail", null))
+            .about(
+                new SqlError.Subject(
+                    option(raise, "schema", null),
+                    option(raise, "table", null),
+                    option(raise, "column", null),
+                    option(raise, "datatype", null),
+                    option(raise, "constraint", null)));
     String hint = option(raise, "hint", null);
     return hint == null ? error : error.withHint(hint);
   }

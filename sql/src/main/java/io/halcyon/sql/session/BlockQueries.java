@@ -1,6 +1,8 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.DataStatement;
+import io.halcyon.sql.ast.MaintenanceStatement;
+import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
@@ -129,7 +131,23 @@ final class BlockQueries {
   /// Opens the rows of a query.
   Rows open(Step.Source source) {
     Statement query = only(statements(source));
+    if (!(query instanceof Query
+        || query instanceof MaintenanceStatement.Explain
+        || returns(query))) {
+      throw new SqlError(
+          SqlState.INVALID_CURSOR_DEFINITION,
+          "cannot open a statement that returns no rows as cursor");
+    }
     return open(query, source.using().stream().map(this::value).toList(), !source.dynamic());
+  }
+
+  private static boolean returns(Statement statement) {
+    return switch (statement) {
+      case DataStatement.Insert insert -> !insert.returning().isEmpty();
+      case DataStatement.Update update -> !update.returning().isEmpty();
+      case DataStatement.Delete delete -> !delete.returning().isEmpty();
+      default -> false;
+    };
   }
 
   private String sql(Step.Source source) {

@@ -28,6 +28,7 @@ interface BlockRounds extends AutoCloseable {
       case Step.While(String condition) -> () -> condition == null || queries.holds(condition);
       case Step.Range range -> counting(range, queries, variables);
       case Step.OverElements over -> elements(over, queries, variables);
+      case Step.OverCursor over -> new BlockCursors(queries).rounds(over);
       case Step.OverRows over -> new OfRows(over, queries);
     };
   }

@@ -1,16 +1,21 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.PartAssignment;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.kernel.PartFunctions;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.BlockReader;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.procedural.Step.Jump;
 import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -65,6 +70,9 @@ final class BlockRunner {
 
   /// Returns whether it has ended with a `RETURN`.
   boolean outermost(Step.Block block) {
+    if (block.columnsFirst()) {
+      variables.yieldToColumns();
+    }
     Jump jump =
         variables.<@Nullable Jump>within(
             null,
@@ -81,61 +89,10 @@ final class BlockRunner {
         variables.<@Nullable Jump>within(
             block.label(),
             () -> {
-              block.declarations().forEach(this::declare);
+              block.declarations().forEach(new BlockDeclarations(queries, variables)::declare);
               return block.handlers().isEmpty() ? run(block.steps()) : guarded(block);
             });
     return jump != null && jump.label() != null && jump.label().equals(block.label()) ? null : jump;
-  }
-
-  private void declare(Step.Declaration declaration) {
-    String shape = declaration.shape();
-    List<OutputColumn> columns;
-    boolean isRow = declaration.row();
-    try {
-      columns = shape == null ? null : queries.columns(shape);
-    } catch (SqlError noType) {
-      columns = columnsOfTable(declaration.type(), noType);
-      isRow = true;
-    }
-    declare(declaration, columns, isRow);
-  }
-
-  /// Temporary tables are no types, but for this.
-  private List<OutputColumn> columnsOfTable(String name, SqlError noType) {
-    if (!noType.sqlState().equals(SqlState.UNDEFINED_OBJECT)) {
-      throw noType;
-    }
-    try {
-      return queries.columns("TABLE " + name);
-    } catch (SqlError noTable) {
-      throw noTable.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE) ? noTable : noType;
-    }
-  }
-
-  private void declare(
-      Step.Declaration declaration, @Nullable List<OutputColumn> columns, boolean isRow) {
-    String initial = declaration.initial();
-    Typed value = initial == null ? new Typed(Types.TEXT, null) : queries.value(initial);
-    boolean composite = columns != null && !isRow && columns.getFirst().type().isComposite();
-    if (columns == null || isRow || composite) {
-      Variables.Composite row =
-          composite
-              ? Variables.Composite.of(Objects.requireNonNull(columns).getFirst().type())
-              : new Variables.Composite(columns);
-      variables.declare(declaration.name(), row);
-      if (initial != null) {
-        queries.assign(row, value);
-      }
-      return;
-    }
-    OutputColumn column = columns.getFirst();
-    Variables.Single single =
-        new Variables.Single(
-            new OutputColumn(declaration.name(), column.type(), column.modifier()));
-    variables.declare(declaration.name(), single);
-    single.notNull = declaration.notNull();
-    queries.assign(single, value);
-    single.constant = declaration.constant();
   }
 
   private @Nullable Jump guarded(Step.Block block) {
@@ -201,8 +158,14 @@ final class BlockRunner {
         rowCount = Objects.requireNonNull(result).addAll(queries.open(source), true);
         variables.set(found, rowCount > 0);
       }
-      case Step.Assign(var target, String expression) ->
-          queries.assign(variables.target(target), queries.value(expression));
+      case Step.Assign assign -> assign(assign);
+      case Step.Open open -> new BlockCursors(queries).open(open);
+      case Step.OpenBound open -> new BlockCursors(queries).open(open);
+      case Step.Close close -> new BlockCursors(queries).close(close.cursor());
+      case Step.Fetch fetch -> {
+        rowCount = new BlockCursors(queries).fetch(fetch);
+        variables.set(found, rowCount > 0);
+      }
       case Step.Sql sql -> sql(sql);
       case Step.Perform(String query) ->
           counted(queries.run(new Step.Source(query, false, List.of())), true);
@@ -216,6 +179,26 @@ final class BlockRunner {
               (target, item) -> queries.assign(variables.target(target), diagnostic(item)));
     }
     return null;
+  }
+
+  private void assign(Step.Assign assign) {
+    Variables.Variable target = variables.target(assign.target());
+    if (assign.subscripts().isEmpty()) {
+      queries.assign(target, queries.value(assign.expression()));
+      return;
+    }
+    Typed whole =
+        target instanceof Variables.Single single ? single.typed() : new Typed(Types.RECORD, null);
+    SqlType type = whole.type().declaredAs(null);
+    SqlType part = PartAssignment.partOf(type, new Position(0));
+    List<@Nullable Object> arguments = new ArrayList<>();
+    for (String subscript : assign.subscripts()) {
+      Typed given = queries.value(subscript);
+      arguments.add(queries.converted(given, PartAssignment.subscriptOf(type, given.type()), -1));
+    }
+    arguments.addFirst(queries.value(assign.expression(), part));
+    arguments.addFirst(whole.value());
+    queries.assign(target, new Typed(type, PartFunctions.withPart(type, arguments.toArray())));
   }
 
   private Typed diagnostic(Step.Diagnostics.Item item) {

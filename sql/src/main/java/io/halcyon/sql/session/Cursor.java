@@ -57,6 +57,10 @@ public final class Cursor implements AutoCloseable {
     return returned;
   }
 
+  Rows rows() {
+    return rows;
+  }
+
   boolean isOpen() {
     return rows.isOpen();
   }

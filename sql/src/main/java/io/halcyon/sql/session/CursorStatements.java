@@ -13,15 +13,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session's cursors, and the statements about them. Owned by its thread.
 final class CursorStatements {
-  private record Declared(NamedCursor named, Cursor cursor, FetchedRows rows) {}
+  private record Declared(NamedCursor named, FetchedRows rows) {}
 
   private final SqlSession session;
   private final Map<String, Declared> cursors = new HashMap<>();
   private Function<String, @Nullable Cursor> portals = _ -> null;
+  private long unnamed;
 
   CursorStatements(SqlSession session) {
     this.session = session;
@@ -73,6 +75,7 @@ final class CursorStatements {
           SqlState.NO_ACTIVE_SQL_TRANSACTION,
           "DECLARE CURSOR can only be used in transaction blocks");
     }
+    forgetClosed();
     if (cursors.containsKey(declare.name())) {
       throw new SqlError(
           SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already exists".formatted(declare.name()));
@@ -95,10 +98,49 @@ final class CursorStatements {
             session.statementMicros(),
             declare.hold(),
             scrolls);
-    Cursor cursor = new Cursor(rows);
-    ReadRows kept = scrolls ? new ReadRows(rows.columns(), rows.room()) : null;
-    cursors.put(declare.name(), new Declared(named, cursor, new FetchedRows(cursor, kept)));
+    add(named, rows, scrolls);
     client.done("DECLARE CURSOR");
+  }
+
+  /// Opens one for PL/pgSQL.
+  void open(String name, String query, boolean scrolls, Supplier<Rows> opener) {
+    requireFree(name);
+    Rows rows = opener.get();
+    try {
+      // A function that the query calls may have taken the name.
+      requireFree(name);
+    } catch (SqlError e) {
+      rows.close();
+      throw e;
+    }
+    add(new NamedCursor(name, query, session.statementMicros(), false, scrolls), rows, scrolls);
+  }
+
+  private void requireFree(String name) {
+    forgetClosed();
+    if (rows(name) != null) {
+      throw new SqlError(SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already in use".formatted(name));
+    }
+  }
+
+  private void add(NamedCursor named, Rows rows, boolean scrolls) {
+    ReadRows kept = scrolls ? new ReadRows(rows.columns(), rows.room()) : null;
+    cursors.put(named.name(), new Declared(named, new FetchedRows(new Cursor(rows), kept)));
+  }
+
+  String newName() {
+    return "<unnamed portal %d>".formatted(++unnamed);
+  }
+
+  /// Returns one that is not a portal of the protocol.
+  ///
+  /// @throws SqlError 34000 if there is none
+  FetchedRows declared(String name) {
+    Declared declared = cursors.get(name);
+    if (declared == null || !declared.rows().isOpen()) {
+      throw unknown(name);
+    }
+    return declared.rows();
   }
 
   void fetch(SessionStatement.Fetch fetch, Client client) {
@@ -123,19 +165,17 @@ final class CursorStatements {
   /// @param name null for all
   void close(@Nullable String name) {
     if (name == null) {
-      cursors.values().forEach(declared -> declared.cursor().close());
+      cursors.values().forEach(declared -> declared.rows().close());
     } else {
-      Declared declared = cursors.get(name);
-      if (declared == null) {
-        throw unknown(name);
-      }
-      declared.cursor().close();
+      FetchedRows rows = declared(name);
+      rows.requireUnused(name);
+      rows.close();
     }
     forgetClosed();
   }
 
   /// Forgets those that have ended with their transaction or savepoint.
   void forgetClosed() {
-    cursors.values().removeIf(declared -> !declared.cursor().isOpen());
+    cursors.values().removeIf(declared -> !declared.rows().isOpen());
   }
 }

@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.Batch;
@@ -22,6 +23,10 @@ final class FetchedRows {
 
   private boolean behind;
 
+  // Functions that its query calls, and the body of a loop over it, can name it.
+  private boolean fetching;
+  private boolean pinned;
+
   /// @param read empty; null unless it scrolls
   FetchedRows(Cursor cursor, @Nullable ReadRows read) {
     this.cursor = cursor;
@@ -37,6 +42,43 @@ final class FetchedRows {
   ///
   /// @throws SqlError 55000 if it would have to go back, and does not scroll
   long fetch(SessionStatement.Fetch fetch, Consumer<Batch> taker) {
+    if (fetching) {
+      throw new SqlError(
+          SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+          "portal \"%s\" cannot be run".formatted(fetch.cursor()));
+    }
+    fetching = true;
+    try {
+      return go(fetch, taker);
+    } finally {
+      fetching = false;
+    }
+  }
+
+  /// A loop goes through it until it closes it.
+  Rows pin() {
+    pinned = true;
+    return cursor.rows();
+  }
+
+  /// @throws SqlError 24000 if it is not to be closed now
+  void requireUnused(String name) {
+    if (pinned || fetching) {
+      throw new SqlError(
+          SqlState.INVALID_CURSOR_STATE,
+          "cannot drop %s portal \"%s\"".formatted(pinned ? "pinned" : "active", name));
+    }
+  }
+
+  boolean isOpen() {
+    return cursor.isOpen();
+  }
+
+  void close() {
+    cursor.close();
+  }
+
+  private long go(SessionStatement.Fetch fetch, Consumer<Batch> taker) {
     long count = Objects.requireNonNullElse(fetch.count(), 1);
     return switch (fetch.direction()) {
       case FORWARD_ALL -> forward(Long.MAX_VALUE, taker);

@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
-import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.value.Batch;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Why a trigger calls its function.
 ///
+/// @param columns those of the table or view that can be named
 /// @param schema the name of the table's
 /// @param old the row as it was, with the columns that can be named; null if there is none
 /// @param now the row as it is to be, likewise
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record Firing(
     TriggerDescriptor trigger,
     Event event,
-    TableDescriptor table,
+    Relation table,
+    List<OutputColumn> columns,
     String schema,
     @Nullable Object @Nullable [] old,
     @Nullable Object @Nullable [] now,

@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.procedural.BlockReader;
 import io.halcyon.sql.procedural.Bodies;
@@ -102,6 +103,9 @@ final class FunctionRunner {
     FunctionDescriptor function = routine.descriptor();
     FunctionResult result =
         new FunctionResult(routine.results(), false, declare(arguments), queries, memory);
+    if (Polymorphism.isPolymorphic(routine.signature().result()) && routine.results().size() == 1) {
+      variables.declare("$0", new Variables.Single(routine.results().getFirst()));
+    }
     boolean nothing = function.result() == Types.VOID.oid();
     Step.Block block = body.block();
     if (block == null) {
@@ -161,18 +165,14 @@ final class FunctionRunner {
 
   private @Nullable Object fire(Firing firing) {
     TriggerDescriptor trigger = firing.trigger();
-    List<OutputColumn> columns =
-        firing.table().columns().stream()
-            .filter(column -> !column.hidden())
-            .map(column -> new OutputColumn(column.name(), column.sqlType(), column.modifier()))
-            .toList();
+    List<OutputColumn> columns = firing.columns();
     var _ = variables.declare("old", columns, firing.old());
     var _ = variables.declare("new", columns, firing.now());
     variables.declareTable(trigger.oldTable(), columns, firing.transitions().old());
     variables.declareTable(trigger.newTable(), columns, firing.transitions().now());
     Map.of(
             "tg_op", firing.event().name(),
-            "tg_when", trigger.before() ? "BEFORE" : "AFTER",
+            "tg_when", trigger.timing(firing.table()),
             "tg_level", trigger.eachRow() ? "ROW" : "STATEMENT")
         .forEach((name, value) -> variables.declare(name, Types.TEXT, value));
     Map.of(

@@ -293,11 +293,12 @@ public interface SessionServices {
 
   /// Calls a function that a user has made, within the statement under way.
   ///
+  /// @param types of the arguments
   /// @param firing null unless a trigger calls it
   /// @return its value; a `Row` for several columns; for a set a list, with an array for several
   ///   columns; for a trigger the values of the row to go on with, or null
   default @Nullable Object call(
-      int function, @Nullable Object[] arguments, @Nullable Firing firing) {
+      int function, List<SqlType> types, @Nullable Object[] arguments, @Nullable Firing firing) {
     throw SqlError.unsupported("a user's function outside of a session");
   }
 

@@ -1,6 +1,5 @@
 package io.halcyon.sql.session;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
@@ -9,6 +8,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.memory.MemoryBudget;
+import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -17,10 +17,12 @@ import io.halcyon.sql.value.Batch;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +33,13 @@ final class Variables {
   private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
 
   private final MemoryBudget memory;
-  private final boolean yieldToColumns;
+  private boolean yieldToColumns;
   private final Deque<Level> levels = new ArrayDeque<>();
   private Map<String, BoundQuery.Given> tables = Map.of();
 
   /// Those of one block or loop.
-  private record Level(@Nullable String label, Map<String, Variable> variables) {}
+  private record Level(
+      @Nullable String label, Map<String, Variable> variables, Set<String> aliases) {}
 
   /// What has a name.
   sealed interface Variable {}
@@ -46,6 +49,10 @@ final class Variables {
     final OutputColumn column;
     boolean constant;
     boolean notNull;
+
+    /// What the cursor that it names is opened with, if it was declared so.
+    Step.@Nullable BoundCursor bound;
+
     private @Nullable Object value;
     private @Nullable Composite owner;
 
@@ -81,11 +88,7 @@ final class Variables {
       if (!type.isComposite()) {
         return new Composite(null);
       }
-      Composite row =
-          new Composite(
-              Lists.map(
-                  type.fields(),
-                  field -> new OutputColumn(field.name(), field.type(), field.modifier())));
+      Composite row = new Composite(OutputColumn.fieldsOf(type));
       row.absent = true;
       return row;
     }
@@ -116,14 +119,48 @@ final class Variables {
     this.memory = memory;
   }
 
+  /// Lets a name that is a column's mean that from now on.
+  void yieldToColumns() {
+    yieldToColumns = true;
+  }
+
   /// Does something during which more variables are declared.
   <T extends @Nullable Object> T within(@Nullable String label, Supplier<T> body) {
-    levels.push(new Level(label, new HashMap<>()));
+    levels.push(new Level(label, new HashMap<>(), new HashSet<>()));
     try {
       return body.get();
     } finally {
-      levels.pop().variables().values().forEach(this::clear);
+      Level ended = levels.pop();
+      ended.variables().keySet().removeAll(ended.aliases());
+      ended.variables().values().forEach(this::clear);
     }
+  }
+
+  /// Does something with those variables only that could be seen where one was declared.
+  <T> T besides(Single variable, Supplier<T> body) {
+    Deque<Level> later = new ArrayDeque<>();
+    while (!variable.equals(levels.element().variables().get(variable.column.name()))) {
+      later.push(levels.pop());
+    }
+    try {
+      return body.get();
+    } finally {
+      later.forEach(levels::push);
+    }
+  }
+
+  /// Gives a variable another name.
+  ///
+  /// @throws SqlError 42704 if there is none
+  void alias(String name, List<String> other) {
+    Variable found = find(other, false);
+    if (found == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT,
+          "variable \"%s\" does not exist".formatted(String.join(".", other)));
+    }
+    declare(name, found);
+    levels.element().aliases().add(name);
   }
 
   /// Declares a transition table; nothing if it has no name.

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.session.SessionContext;
 import java.util.List;
@@ -92,13 +93,15 @@ final class InformationSchema {
                 .set("view_definition", ViewText.of(view, catalog, session))
                 .set("check_option", view.check() == null ? "NONE" : view.check().name())
                 .all(updatable(view, catalog, session), "is_updatable", "is_insertable_into")
-                .all(
-                    "NO",
-                    "is_trigger_updatable",
-                    "is_trigger_deletable",
-                    "is_trigger_insertable_into");
+                .set("is_trigger_updatable", triggered(view, Event.UPDATE))
+                .set("is_trigger_deletable", triggered(view, Event.DELETE))
+                .set("is_trigger_insertable_into", triggered(view, Event.INSERT));
       }
     }
+  }
+
+  private static String triggered(ViewDescriptor view, Event event) {
+    return view.insteadOf(event).isEmpty() ? "NO" : "YES";
   }
 
   private static String updatable(

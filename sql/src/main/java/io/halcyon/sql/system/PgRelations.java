@@ -57,7 +57,9 @@ final class PgRelations {
         case ViewDescriptor view -> {
           relation(rows, view.id(), view.name(), view.schema(), "v", view.columns().size());
           rights(rows, view.id(), "r", catalog, session);
-          var _ = rows.set("reloptions", DatabaseRows.config(view.written()));
+          var _ =
+              rows.set("reloptions", DatabaseRows.config(view.written()))
+                  .set("relhastriggers", !view.triggers().isEmpty());
         }
         case SequenceDescriptor sequence -> {
           relation(rows, sequence.id(), sequence.name(), sequence.schema(), "S", 3);

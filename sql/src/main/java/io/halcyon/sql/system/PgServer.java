@@ -143,13 +143,15 @@ final class PgServer {
       if (!(descriptor instanceof DatabaseDescriptor)) {
         comment(rows, descriptor.id(), catalogOf(descriptor), 0, descriptor.comment());
       }
+      if (descriptor instanceof Relation relation) {
+        relation
+            .triggers()
+            .forEach(trigger -> comment(rows, trigger.id(), TRIGGERS, 0, trigger.comment()));
+      }
       if (descriptor instanceof TableDescriptor table) {
         for (ColumnDescriptor column : table.columns()) {
           comment(rows, table.id(), catalogOf(table), column.id(), column.comment());
         }
-        table
-            .triggers()
-            .forEach(trigger -> comment(rows, trigger.id(), TRIGGERS, 0, trigger.comment()));
         SystemTexts.constraintComments(table)
             .forEach((id, text) -> comment(rows, id, PgDependencies.CONSTRAINTS, 0, text));
         for (Policy policy : table.security().policies()) {

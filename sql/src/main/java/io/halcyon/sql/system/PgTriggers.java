@@ -5,8 +5,10 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
+import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ public final class PgTriggers {
   private static final int DELETE = 8;
   private static final int UPDATE = 16;
   private static final int TRUNCATE = 32;
+  private static final int INSTEAD = 64;
 
   private PgTriggers() {}
 
@@ -62,8 +65,11 @@ public final class PgTriggers {
         SystemTable.of("information_schema.triggers", PgTriggers::standard));
   }
 
-  private static void add(TableDescriptor table, TriggerDescriptor trigger, SystemRows rows) {
-    int type = (trigger.eachRow() ? ROW : 0) | (trigger.before() ? BEFORE : 0);
+  private static void add(Relation table, TriggerDescriptor trigger, SystemRows rows) {
+    int type =
+        (trigger.eachRow() ? ROW : 0)
+            | (trigger.before() ? BEFORE : 0)
+            | (table instanceof ViewDescriptor ? INSTEAD : 0);
     for (TriggerDescriptor.Event event : trigger.events()) {
       type |=
           switch (event) {

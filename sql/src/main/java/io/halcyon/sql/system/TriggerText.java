@@ -5,6 +5,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -15,11 +16,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A user's trigger as SQL. Immutable.
-record TriggerText(TableDescriptor table, TriggerDescriptor trigger) {
+record TriggerText(Relation table, TriggerDescriptor trigger) {
   static List<TriggerText> all(CatalogSnapshot catalog) {
     List<TriggerText> all = new ArrayList<>();
     for (Descriptor object : catalog.all()) {
-      if (object instanceof TableDescriptor table) {
+      if (object instanceof Relation table) {
         table.triggers().forEach(trigger -> all.add(new TriggerText(table, trigger)));
       }
     }
@@ -31,7 +32,7 @@ record TriggerText(TableDescriptor table, TriggerDescriptor trigger) {
   }
 
   String timing() {
-    return trigger.before() ? "BEFORE" : "AFTER";
+    return trigger.timing(table);
   }
 
   String orientation() {
@@ -75,7 +76,9 @@ record TriggerText(TableDescriptor table, TriggerDescriptor trigger) {
 
   private String event(Event event) {
     List<String> columns =
-        Lists.map(trigger.columns(), id -> QuotedName.of(table.columnById(id).name()));
+        Lists.map(
+            trigger.columns(),
+            id -> QuotedName.of(((TableDescriptor) table).columnById(id).name()));
     return event == Event.UPDATE && !columns.isEmpty()
         ? "UPDATE OF " + String.join(", ", columns)
         : event.name();

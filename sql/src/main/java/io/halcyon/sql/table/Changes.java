@@ -467,7 +467,7 @@ public final class Changes {
   }
 
   /// Returns whether the statement under way pays no heed to foreign keys and triggers.
-  boolean asReplica() {
+  public boolean asReplica() {
     return ReplicationRole.isReplica(context().session());
   }
 

@@ -307,6 +307,7 @@ public final class Triggers {
                   trigger,
                   was.event(),
                   table,
+                  named(table),
                   changes.schemaOf(table),
                   was.old(),
                   was.now(),
@@ -360,6 +361,7 @@ public final class Triggers {
         trigger,
         event,
         table,
+        named(table),
         changes.schemaOf(table),
         pick(old, shown),
         pick(now, shown),
@@ -371,7 +373,7 @@ public final class Triggers {
         .context()
         .session()
         .services()
-        .call(firing.trigger().function(), new @Nullable Object[0], firing);
+        .call(firing.trigger().function(), List.of(), new @Nullable Object[0], firing);
   }
 
   private boolean holds(
@@ -400,6 +402,13 @@ public final class Triggers {
   private static @Nullable Object @Nullable [] pick(
       @Nullable Object @Nullable [] row, int[] columns) {
     return row == null ? null : Arrays.stream(columns).mapToObj(i -> row[i]).toArray();
+  }
+
+  private static List<OutputColumn> named(TableDescriptor table) {
+    return table.columns().stream()
+        .filter(column -> !column.hidden())
+        .map(column -> new OutputColumn(column.name(), column.sqlType(), column.modifier()))
+        .toList();
   }
 
   private static List<OutputColumn> columns(TableDescriptor table) {

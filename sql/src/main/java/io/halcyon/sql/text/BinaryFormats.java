@@ -226,7 +226,7 @@ public final class BinaryFormats {
           "regrole",
           "regconfig" ->
           in.getInt() & 0xFFFF_FFFFL;
-      case "text", "varchar", "bpchar", "unknown", "citext" -> utf8(in);
+      case "text", "varchar", "bpchar", "unknown", "citext", "refcursor" -> utf8(in);
       case "tsvector" -> SearchBytes.readVector(in);
       case "tsquery" -> SearchBytes.readQuery(in);
       case "name" -> StringText.name(utf8(in));

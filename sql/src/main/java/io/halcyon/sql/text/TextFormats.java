@@ -59,7 +59,7 @@ public final class TextFormats {
       case "float4" -> (double) FloatText.readReal(text);
       case "float8" -> FloatText.readDouble(text);
       case "numeric" -> NumericText.read(text);
-      case "text", "varchar", "bpchar", "unknown", "citext" -> text;
+      case "text", "varchar", "bpchar", "unknown", "citext", "refcursor" -> text;
       case "tsvector" -> SearchText.readVector(text);
       case "tsquery" -> QueryReader.read(text, null);
       case "name" -> StringText.name(text);

@@ -53,6 +53,8 @@ public final class Types {
   public static final SqlType FLOAT4 = named("float4");
   public static final SqlType FLOAT8 = named("float8");
   public static final SqlType UNKNOWN = named("unknown");
+  public static final SqlType REFCURSOR = named("refcursor");
+  public static final SqlType REGCLASS = named("regclass");
   public static final SqlType BPCHAR = named("bpchar");
   public static final SqlType VARCHAR = named("varchar");
   public static final SqlType DATE = named("date");

@@ -10,9 +10,11 @@ import io.halcyon.testkit.Halcyon;
 import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -120,6 +122,58 @@ class TriggersIT {
       session.update("EXECUTE add");
     }
     assertThat(sql.query("SELECT DISTINCT n FROM late")).hasSize(3);
+  }
+
+  @Test
+  void aDriverReadsTheCursorThatAFunctionReturns() throws SQLException {
+    sql.update(
+        """
+        CREATE TABLE many AS SELECT generate_series(1, 3000) AS n;
+        CREATE FUNCTION above(low int) RETURNS refcursor LANGUAGE plpgsql AS $$ DECLARE c refcursor; BEGIN
+          OPEN c FOR SELECT n FROM many WHERE n > low;
+          DELETE FROM many;
+          RETURN c;
+        END $$
+        """);
+    String url =
+        "jdbc:postgresql://%s/halcyon?user=halcyon".formatted(cluster.routerPostgresAddress());
+    try (Connection connection = DriverManager.getConnection(url);
+        CallableStatement call = connection.prepareCall("{? = call above(?)}")) {
+      connection.setAutoCommit(false);
+      call.registerOutParameter(1, Types.REF_CURSOR);
+      for (int low = 0; low < 7; low++) {
+        call.setInt(2, low);
+        call.execute();
+        int count = 0;
+        for (ResultSet rows = (ResultSet) call.getObject(1); rows.next(); ) {
+          count++;
+        }
+        assertThat(count).isEqualTo(3_000 - low);
+        connection.rollback();
+      }
+    }
+  }
+
+  @Test
+  void triggersOfAViewLoseNoUpdate() {
+    sql.update(
+        """
+        CREATE TABLE halves_a (id int PRIMARY KEY, n int); CREATE TABLE halves_b (id int PRIMARY KEY, n int);
+        INSERT INTO halves_a VALUES (1, 0); INSERT INTO halves_b VALUES (1, 0);
+        CREATE VIEW wholes AS SELECT id, a.n AS a, b.n AS b FROM halves_a a JOIN halves_b b USING (id);
+        CREATE FUNCTION split() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          UPDATE halves_a SET n = NEW.a WHERE id = OLD.id; UPDATE halves_b SET n = NEW.b WHERE id = OLD.id; RETURN NEW;
+        END $$;
+        CREATE TRIGGER split INSTEAD OF UPDATE ON wholes FOR EACH ROW EXECUTE FUNCTION split()
+        """);
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < 12; i++) {
+        threads.execute(() ->
+            sql.transact(session -> session.update("UPDATE wholes SET a = a + 1, b = b - 1")));
+      }
+    }
+    assertThat(sql.query("SELECT concat(a, b) FROM wholes").getFirst().getString(0))
+        .isEqualTo("12-12");
   }
 
   @Test

@@ -1,0 +1,74 @@
+package io.halcyon.sql.session;
+
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.procedural.Step;
+import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.type.Types;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the variables that a block of PL/pgSQL declares. Owned by the session's thread.
+record BlockDeclarations(BlockQueries queries, Variables variables) {
+  void declare(Step.Declared declared) {
+    switch (declared) {
+      case Step.Declaration variable -> declareVariable(variable);
+      case Step.Alias(String name, List<String> other) -> variables.alias(name, other);
+      case Step.BoundCursor cursor ->
+          variables.declare(cursor.name(), Types.REFCURSOR, cursor.name()).bound = cursor;
+    }
+  }
+
+  private void declareVariable(Step.Declaration declaration) {
+    String shape = declaration.shape();
+    List<OutputColumn> columns;
+    boolean isRow = declaration.row();
+    try {
+      columns = shape == null ? null : queries.columns(shape);
+    } catch (SqlError noType) {
+      columns = columnsOfTable(declaration.type(), noType);
+      isRow = true;
+    }
+    declare(declaration, columns, isRow);
+  }
+
+  /// Temporary tables are no types, but for this.
+  private List<OutputColumn> columnsOfTable(String name, SqlError noType) {
+    if (!noType.sqlState().equals(SqlState.UNDEFINED_OBJECT)) {
+      throw noType;
+    }
+    try {
+      return queries.columns("TABLE " + name);
+    } catch (SqlError noTable) {
+      throw noTable.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE) ? noTable : noType;
+    }
+  }
+
+  private void declare(
+      Step.Declaration declaration, @Nullable List<OutputColumn> columns, boolean isRow) {
+    String initial = declaration.initial();
+    Typed value = initial == null ? new Typed(Types.TEXT, null) : queries.value(initial);
+    boolean composite = columns != null && !isRow && columns.getFirst().type().isComposite();
+    if (columns == null || isRow || composite) {
+      Variables.Composite row =
+          composite
+              ? Variables.Composite.of(Objects.requireNonNull(columns).getFirst().type())
+              : new Variables.Composite(columns);
+      variables.declare(declaration.name(), row);
+      if (initial != null) {
+        queries.assign(row, value);
+      }
+      return;
+    }
+    OutputColumn column = columns.getFirst();
+    Variables.Single single =
+        new Variables.Single(
+            new OutputColumn(declaration.name(), column.type(), column.modifier()));
+    variables.declare(declaration.name(), single);
+    single.notNull = declaration.notNull();
+    queries.assign(single, value);
+    single.constant = declaration.constant();
+  }
+}
