@@ -75,6 +75,7 @@ class RecordedFormatIT {
 
   private static final List<String> OF_LEVEL_EIGHT =
       List.of(
+          "CREATE TABLE documents (j jsonb PRIMARY KEY); INSERT INTO documents VALUES ('[]'), ('{\"a\": [1.5, true, null, \"s\"]}')",
           "CREATE FUNCTION twice(anyelement) RETURNS anyarray LANGUAGE sql AS 'SELECT ARRAY[$1, $1]'",
           """
           CREATE FUNCTION spend() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.sum := 5; RETURN NEW; END';
@@ -157,6 +158,9 @@ class RecordedFormatIT {
                   .getFirst()
                   .getString(0))
           .isEqualTo("{5,5}");
+      sql.query("SELECT bt_index_check('documents_pkey')");
+      assertThat(sql.query("SELECT FROM documents WHERE j = '{\"a\": [1.50, true, null, \"s\"]}'"))
+          .hasSize(1);
       if (level < Levels.DEFERRALS) {
         writeLevelSeven(sql);
       }

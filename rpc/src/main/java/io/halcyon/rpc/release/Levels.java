@@ -47,7 +47,8 @@ public record Levels(int oldest, int newest) {
   /// and generated columns.
   public static final int DEFERRALS = 7;
 
-  /// From this level on the catalog may have triggers of views, and polymorphic functions.
+  /// From this level on the catalog may have triggers of views, polymorphic functions, and keys of
+  /// `jsonb`.
   public static final int VIEW_TRIGGERS = 8;
 
   /// What this build can.

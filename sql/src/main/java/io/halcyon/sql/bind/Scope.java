@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The columns that names may mean: those of the `FROM` items of a query, and of the queries around
@@ -349,8 +351,14 @@ public final class Scope {
         names.add(source.columns().get(i).name());
       }
     }
+    // With these its fields can be named behind a subquery, too.
+    List<TypeDetails.Field> known =
+        IntStream.range(0, fields.size())
+            .mapToObj(i ->
+                new TypeDetails.Field(names.get(i), fields.get(i).type(), fields.get(i).modifier()))
+            .toList();
     return new BoundExpression.RowConstructor(
-        at, Types.RECORD, -1, List.copyOf(fields), List.copyOf(names));
+        at, Types.RECORD.withFields(known), -1, List.copyOf(fields), List.copyOf(names));
   }
 
   /// Returns whether there is a `FROM` item of a name.

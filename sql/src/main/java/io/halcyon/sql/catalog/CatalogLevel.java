@@ -88,6 +88,9 @@ public final class CatalogLevel {
       case FunctionDescriptor function
           when Lists.any(function.argumentTypes(), CatalogLevel::isPolymorphic) ->
           NEWEST;
+      case TableDescriptor table
+          when Lists.any(table.indexes(), index -> ordersJson(table, index)) ->
+          NEWEST;
       case CompositeDescriptor _ -> DEFERRALS;
       case TableDescriptor table when !table.constraintComments().isEmpty() -> DEFERRALS;
       case FunctionDescriptor function
@@ -120,6 +123,15 @@ public final class CatalogLevel {
           INVERTED;
       default -> 0;
     };
+  }
+
+  private static boolean ordersJson(TableDescriptor table, IndexDescriptor index) {
+    return Lists.any(
+        index.parts(),
+        part -> {
+          int type = part.typeIn(table).oid();
+          return type == Types.JSONB.arrayOid() || (type == Types.JSONB.oid() && !index.inverted());
+        });
   }
 
   private static boolean isPolymorphic(int oid) {

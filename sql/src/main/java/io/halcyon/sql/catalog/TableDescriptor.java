@@ -256,12 +256,15 @@ public record TableDescriptor(
 
   /// Returns the table with other texts for its checks and the expressions of its indexes and
   /// triggers.
-  public TableDescriptor respelled(UnaryOperator<String> respelled) {
+  ///
+  /// @param ofTriggers for those that are over `old` and `new`
+  public TableDescriptor respelled(
+      UnaryOperator<String> respelled, UnaryOperator<String> ofTriggers) {
     Draft draft = new Draft(this);
     draft.checks =
         checks.stream().map(check -> check.respelled(respelled.apply(check.condition()))).toList();
     draft.indexes = indexes.stream().map(index -> index.respelled(respelled)).toList();
-    draft.triggers = triggers.stream().map(trigger -> trigger.respelled(respelled)).toList();
+    draft.triggers = triggers.stream().map(trigger -> trigger.respelled(ofTriggers)).toList();
     return draft.done();
   }
 

@@ -89,12 +89,25 @@ final class CatalogFunctions {
     table.rows("pg_get_keywords", (_, _) -> keywords());
     table.rows("pg_available_extensions", (_, _) -> extensions());
     table.rows("_pg_expandarray(anyarray)", (a, _) -> numbered((SqlArray) of(a[0])));
-    table.any("record_field", (a, _) -> ((Row) of(a[0])).values()[(Integer) of(a[1])]);
+    table.typed(
+        "record_field",
+        types -> (a, _) -> field((Row) of(a[0]), (Integer) of(a[1]), types.result()));
     table.typed("row_member", _ -> RowSet.membership());
     table.oneIn("pg_sequence_last_value", CatalogFunctions::lastValue);
     table.oneIn("pg_get_userbyid", CatalogFunctions::roleName);
     table.twoIn("acldefault_sql", CatalogFunctions::defaultPrivileges);
     table.rows("pg_options_to_table", (a, _) -> options((SqlArray) of(a[0])));
+  }
+
+  /// Rows that come by way of `UNION` or `CASE` may have other fields than the first had.
+  private static @Nullable Object field(Row row, int index, SqlType wanted) {
+    SqlType type = index < row.types().size() ? row.types().get(index) : Types.VOID;
+    if (!type.equals(wanted) && !type.equals(Types.UNKNOWN)) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "field %d of a row is not of type %s".formatted(index + 1, wanted));
+    }
+    return row.values()[index];
   }
 
   private static List<Object> extensions() {

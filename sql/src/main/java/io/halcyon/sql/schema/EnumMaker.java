@@ -172,7 +172,11 @@ final class EnumMaker {
             session,
             table.relation(before.schemaName(table.schema())));
     TableDescriptor respelled =
-        table.respelled(text -> Texts.keepingValues(text, old::bind, type, after));
+        table.respelled(
+            text -> Texts.keepingValues(text, old::bind, type, after),
+            text ->
+                Texts.keepingValues(
+                    text, old.ofTriggers(table.relation(""))::condition, type, after));
     for (ColumnDescriptor column : table.columns()) {
       SqlType of = column.sqlType();
       String text = column.defaultText();

@@ -185,7 +185,7 @@ final class Renamer {
       TableDescriptor table, ColumnDescriptor column, String newName) {
     UnaryOperator<String> renamed = text -> Texts.renamingColumn(text, column.name(), newName);
     TableDescriptor changed =
-        table.respelled(renamed).changing(column.id(), known -> known.named(newName));
+        table.respelled(renamed, renamed).changing(column.id(), known -> known.named(newName));
     for (ColumnDescriptor other : table.columns()) {
       String text = other.defaultText();
       if (text != null && other.generated() == ColumnDescriptor.Generated.STORED) {

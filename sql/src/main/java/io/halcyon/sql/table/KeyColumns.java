@@ -10,6 +10,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Interval;
+import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.SqlArray;
@@ -47,7 +48,7 @@ final class KeyColumns {
       case "float4", "float8" -> Scalar.FLOAT8;
       case "numeric" -> Scalar.NUMERIC;
       case "text", "varchar", "bpchar", "name", "char", "citext" -> Scalar.TEXT;
-      case "bytea", "inet", "cidr" -> Scalar.BYTEA;
+      case "bytea", "inet", "cidr", "jsonb" -> Scalar.BYTEA;
       case "uuid" -> Scalar.UUID;
       case "timetz" -> Scalar.TIMETZ;
       case "interval" -> Scalar.INTERVAL;
@@ -60,6 +61,7 @@ final class KeyColumns {
   static boolean exact(SqlType type) {
     return !type.isArray()
         && scalar(type).exact()
+        && !type.equals(Types.JSONB)
         && !type.equals(Types.BPCHAR)
         && !type.equals(Types.CITEXT);
   }
@@ -81,6 +83,7 @@ final class KeyColumns {
     return switch (value) {
       case Numeric numeric -> numericKey(numeric);
       case Bytes(byte[] bytes) -> bytes;
+      case Json json -> JsonKeys.of(json);
       case TimeWithZone(long micros, int zoneSeconds) -> new TimeTzKey(micros, zoneSeconds);
       case Interval(int months, int days, long micros) -> new IntervalKey(months, days, micros);
       case String text when type.equals(Types.BPCHAR) -> text.stripTrailing();

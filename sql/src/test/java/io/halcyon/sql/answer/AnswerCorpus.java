@@ -59,6 +59,7 @@ final class AnswerCorpus {
           "blocks",
           "routines",
           "portals",
+          "documents",
           "instead",
           "polymorphic",
           "renames",
