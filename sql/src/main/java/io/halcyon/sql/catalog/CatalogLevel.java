@@ -34,6 +34,9 @@ public final class CatalogLevel {
   ///
   /// @throws SqlError 55000
   public static void require(Storage storage, CatalogSnapshot before, CatalogSnapshot after) {
+    if (storage.level() >= NEWEST) {
+      return;
+    }
     if (needsDatabases(after) && !hasDatabases(storage, before)) {
       throw tooLow();
     }

@@ -252,10 +252,21 @@ public final class CatalogSnapshot {
 
   /// Returns the same version with objects put in, new or in the place of others, and some gone.
   public CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
+    return new CatalogSnapshot(
+        version, storedBytes, changed(written, removed), scope, new ConcurrentHashMap<>());
+  }
+
+  /// Returns the whole of the version after this one.
+  CatalogSnapshot next(Collection<Descriptor> written, Collection<Integer> removed, long bytes) {
+    return new CatalogSnapshot(
+        version + 1, bytes, changed(written, removed), CLUSTER, new ConcurrentHashMap<>());
+  }
+
+  private NavigableMap<Integer, Descriptor> changed(
+      Collection<Descriptor> written, Collection<Integer> removed) {
     NavigableMap<Integer, Descriptor> all = new TreeMap<>(everything);
     removed.forEach(all::remove);
-    return new CatalogSnapshot(
-        version, storedBytes, completed(all, written), scope, new ConcurrentHashMap<>());
+    return completed(all, written);
   }
 
   /// Returns whether a table or an index is stored under a number.

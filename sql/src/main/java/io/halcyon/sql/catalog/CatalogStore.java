@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.PrefixScan;
@@ -17,6 +18,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Keys: `table 1 | index 1 | id`, with the object as JSON; `table 1 | index 2`, with the version
 /// (8 bytes), which every change locks and writes when it commits, so that two cannot pass each
-/// other; `table 1 | index 3`, with the next id (4 bytes). For the others see {@link CatalogIndex}.
-/// Stateless.
+/// other, and behind it the ids that the last change has written or removed (4 bytes each), unless
+/// they are many; `table 1 | index 3`, with the next id (4 bytes). For the others see {@link
+/// CatalogIndex}. Stateless.
 public final class CatalogStore {
 
   static final ObjectMapper JSON =
@@ -42,6 +46,9 @@ public final class CatalogStore {
   private static final String NEEDS_LEVEL = "needs_level_";
 
   private static final Pattern MARK = Pattern.compile(NEEDS_LEVEL + "([0-9]{1,4}) ");
+
+  /// Transactions without a lease read the version, and these with it.
+  private static final int CHANGED_IDS_MAX = 64;
 
   private CatalogStore() {}
 
@@ -80,6 +87,44 @@ public final class CatalogStore {
     return new CatalogSnapshot(version, descriptors, bytes[0]);
   }
 
+  /// Returns the catalog as a transaction sees it, as {@link #version} reads that. Of the version
+  /// after a known one only what has changed is read, so that a step of a migration does not take
+  /// the longer the more tables there are.
+  ///
+  /// @param known the whole of any committed version
+  public static CatalogSnapshot load(StorageTransaction transaction, CatalogSnapshot known) {
+    byte[] value = transaction.getValidated(versionKey());
+    long version = version(value);
+    if (version == known.version()) {
+      return known;
+    }
+    List<Integer> ids = new ArrayList<>();
+    for (int at = Long.BYTES; value != null && at < value.length; at += Integer.BYTES) {
+      ids.add(ByteBuffer.wrap(value).getInt(at));
+    }
+    // The first database says what there is without being stored.
+    return version != known.version() + 1
+            || ids.isEmpty()
+            || ids.contains(DatabaseDescriptor.FIRST_ID)
+        ? load(transaction)
+        : next(known, ids, transaction.peek(Lists.map(ids, CatalogStore::objectKey)));
+  }
+
+  private static CatalogSnapshot next(
+      CatalogSnapshot known, List<Integer> ids, List<byte @Nullable []> stored) {
+    List<Descriptor> written = new ArrayList<>();
+    long bytes = known.storedBytes;
+    for (int i = 0; i < ids.size(); i++) {
+      Descriptor old = known.find(ids.get(i));
+      byte[] now = stored.get(i);
+      bytes += (now == null ? 0 : now.length) - (old == null ? 0 : format(old).length);
+      if (now != null) {
+        written.add(parse(now));
+      }
+    }
+    return known.next(written, ids, bytes);
+  }
+
   /// Returns what a transaction fails with under which the schema was changed.
   public static SqlError changedMeanwhile() {
     return new SqlError(
@@ -111,10 +156,10 @@ public final class CatalogStore {
       CatalogSnapshot before,
       List<Descriptor> written,
       List<Integer> removed) {
-    byte[] next = ByteBuffer.allocate(Long.BYTES).putLong(before.version() + 1).array();
-    transaction.put(versionKey(), next);
+    Set<Integer> changed = new TreeSet<>(removed);
     for (Descriptor descriptor : written) {
       transaction.put(objectKey(descriptor.id()), format(descriptor));
+      changed.add(descriptor.id());
     }
     for (int id : removed) {
       transaction.delete(objectKey(id));
@@ -124,8 +169,14 @@ public final class CatalogStore {
       if (after.find(id) instanceof TableDescriptor table
           && table.version() == before.whole().table(id).version()) {
         transaction.put(objectKey(id), format(table.next()));
+        changed.add(id);
       }
     }
+    Set<Integer> told = changed.size() > CHANGED_IDS_MAX ? Set.of() : changed;
+    ByteBuffer next =
+        ByteBuffer.allocate(Long.BYTES + Integer.BYTES * told.size()).putLong(before.version() + 1);
+    told.forEach(next::putInt);
+    transaction.put(versionKey(), next.array());
   }
 
   /// Takes ids for new objects; others who want some wait until the transaction has ended.

@@ -219,7 +219,7 @@ public record TableDescriptor(
 
   /// Returns the table with the types themselves where they are not built in.
   public TableDescriptor resolved(IntFunction<@Nullable SqlType> types) {
-    boolean own = columns.stream().anyMatch(ColumnDescriptor::hasOwnType);
+    boolean own = Lists.any(columns, ColumnDescriptor::hasOwnType);
     return own
         ? withColumns(columns.stream().map(column -> column.resolved(types)).toList(), nextColumn)
         : this;

@@ -281,12 +281,13 @@ public final class StoredEngine implements SqlEngine {
   }
 
   private LayoutCache layouts(StorageTransaction transaction) {
-    long version = CatalogStore.version(transaction);
     LayoutCache known = newest;
+    CatalogSnapshot seen = CatalogStore.load(transaction, known.snapshot());
+    long version = seen.version();
     if (known.snapshot().version() == version) {
       return known;
     }
-    LayoutCache loaded = known.over(CatalogStore.load(transaction));
+    LayoutCache loaded = known.over(seen);
     if (version > known.snapshot().version()) {
       newest = loaded;
     }

@@ -2,8 +2,12 @@ package io.halcyon.sql.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.sql.catalog.CatalogSnapshot;
+import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +49,43 @@ class RequestsTest {
 
     session.commit(() -> CONTEXT);
     assertThat(runner.run("select count(*) from t")).containsExactly("101");
+  }
+
+  @Test
+  void ofTheNextCatalogOnlyWhatHasChangedIsRead() {
+    runner.run("create type mood as enum ('sad')");
+    runner.run("create table parent (id int primary key, m mood)");
+    CatalogSnapshot known = runner.storage.look(CatalogStore::load);
+    for (String change :
+        List.of(
+            "create table child (parent int references parent)",
+            "alter type mood add value 'glad'",
+            "create role clerk",
+            "grant select on parent to clerk",
+            "create view v as table child",
+            "drop table parent cascade",
+            "drop view v")) {
+      runner.run(change);
+      CatalogSnapshot before = known;
+      known =
+          runner.storage.look(transaction -> CatalogStore.load(withoutScans(transaction), before));
+
+      CatalogSnapshot whole = runner.storage.look(CatalogStore::load);
+      assertThat(known.version()).isEqualTo(whole.version());
+      assertThat(known.all()).containsExactlyElementsOf(whole.all());
+    }
+  }
+
+  /// Returns a transaction that reads single keys only.
+  private static StorageTransaction withoutScans(StorageTransaction inner) {
+    return (StorageTransaction)
+        Proxy.newProxyInstance(
+            StorageTransaction.class.getClassLoader(),
+            new Class<?>[] {StorageTransaction.class},
+            (_, method, arguments) -> {
+              assertThat(method.getName()).isIn("getValidated", "peek");
+              return method.invoke(inner, arguments);
+            });
   }
 
   @Test
