@@ -26,7 +26,9 @@ class DisplacedEntriesTest {
               .formatted(id, one);
       case 2 -> "update @ set v = %d where id = %d".formatted(one, id);
       case 3 -> "update @ set v = %d - v where v in (%d, %d)".formatted(one + other, one, other);
-      case 4 -> "update @ set id = %d - id".formatted(IDS - 1);
+      // Only within one batch of rows can primary keys change places.
+      case 4 ->
+          "update @ set id = %d - id where id in (%d, %d)".formatted(IDS - 1, id, IDS - 1 - id);
       case 5 -> "update @ set n = n + 1, v = nullif(v, %d) where v <= %d".formatted(other, one);
       case 6 -> "delete from @ where id = " + id;
       case 7 ->
