@@ -23,7 +23,8 @@ public final class PreparedMemory {
 
   /// What memory is taken for.
   public enum Use {
-    STATEMENTS("prepared statements", "DEALLOCATE some, let the driver cache fewer"),
+    STATEMENTS(
+        "prepared statements and cursors", "DEALLOCATE or CLOSE some, let the driver cache fewer"),
     SETTINGS("settings and savepoints", "RESET large settings, RELEASE savepoints");
 
     private final String what;

@@ -3,7 +3,6 @@ package io.halcyon.sql.session;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.SessionStatement;
-import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.procedural.Step;
@@ -26,7 +25,7 @@ record BlockCursors(BlockQueries queries) {
     if (variable.bound != null) {
       throw new SqlError(SqlState.SYNTAX_ERROR, "syntax error at or near \"FOR\"");
     }
-    open(variable, open.scrolls(), open.source().text(), () -> queries.open(open.source()));
+    open(variable, open.scrolls(), open.source().text(), () -> queries.opened(open.source()));
   }
 
   void open(Step.OpenBound open) {
@@ -39,12 +38,12 @@ record BlockCursors(BlockQueries queries) {
     }
     Map<String, Typed> arguments = arguments(bound, open.arguments());
     Variables variables = queries.variables();
-    Supplier<Rows> rows =
+    Supplier<BlockQueries.Opened> rows =
         () -> {
           bound.parameters().forEach(new BlockDeclarations(queries, variables)::declare);
           arguments.forEach(
               (name, value) -> queries.assign(variables.target(List.of(name)), value));
-          return queries.open(new Step.Source(bound.query(), false, List.of()));
+          return queries.opened(new Step.Source(bound.query(), false, List.of()));
         };
     open(
         variable,
@@ -83,7 +82,8 @@ record BlockCursors(BlockQueries queries) {
     return values;
   }
 
-  private void open(Variables.Single variable, boolean scrolls, String text, Supplier<Rows> rows) {
+  private void open(
+      Variables.Single variable, boolean scrolls, String text, Supplier<BlockQueries.Opened> rows) {
     if (variable.typed().value() == null) {
       queries.assign(variable, new Typed(Types.REFCURSOR, cursors().newName()));
     }

@@ -16,6 +16,8 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Coercibility;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -130,7 +132,18 @@ final class BlockQueries {
 
   /// Opens the rows of a query.
   Rows open(Step.Source source) {
-    Statement query = only(statements(source));
+    return opened(source).rows();
+  }
+
+  /// Rows that may outlast the variables whose values their query has.
+  ///
+  /// @param bytes of those, and of its text if that was put together
+  record Opened(Rows rows, long bytes) {}
+
+  Opened opened(Step.Source source) {
+    String made = source.dynamic() ? sql(source) : null;
+    Statement query =
+        only(made == null ? statements(source.text()) : Scripts.parse(made).statements());
     if (!(query instanceof Query
         || query instanceof MaintenanceStatement.Explain
         || returns(query))) {
@@ -138,7 +151,13 @@ final class BlockQueries {
           SqlState.INVALID_CURSOR_DEFINITION,
           "cannot open a statement that returns no rows as cursor");
     }
-    return open(query, source.using().stream().map(this::value).toList(), !source.dynamic());
+    List<Typed> using = source.using().stream().map(this::value).toList();
+    long before = variables.boundBytes();
+    Rows rows = open(query, using, made == null);
+    long given = using.stream().mapToLong(each -> Footprint.ofOne(each.value())).sum();
+    return new Opened(
+        rows,
+        given + (made == null ? variables.boundBytes() - before : PreparedMemory.estimate(made)));
   }
 
   private static boolean returns(Statement statement) {

@@ -6,26 +6,30 @@ import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.session.SessionServices.NamedCursor;
 import io.halcyon.sql.type.SqlType;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A session's cursors, and the statements about them. Owned by its thread.
 final class CursorStatements {
+  /// What the operators of a small query take while it is open.
+  private static final int CURSOR_BYTES = 8 << 10;
+
   private record Declared(NamedCursor named, FetchedRows rows) {}
 
   private final SqlSession session;
-  private final Map<String, Declared> cursors = new HashMap<>();
+  private final KeptByName<Declared> cursors;
   private Function<String, @Nullable Cursor> portals = _ -> null;
   private long unnamed;
 
-  CursorStatements(SqlSession session) {
+  CursorStatements(SqlSession session, PreparedMemory memory) {
+    this.cursors = new KeptByName<>(memory);
     this.session = session;
   }
 
@@ -34,11 +38,15 @@ final class CursorStatements {
   }
 
   boolean isEmpty() {
-    return cursors.isEmpty();
+    return !cursors.any(declared -> declared.rows().isOpen());
   }
 
   List<NamedCursor> list() {
-    return cursors.values().stream().map(Declared::named).toList();
+    return cursors
+        .values()
+        .filter(declared -> declared.rows().isOpen())
+        .map(Declared::named)
+        .toList();
   }
 
   /// Returns the columns of a cursor; null if there is no such cursor.
@@ -49,7 +57,7 @@ final class CursorStatements {
 
   private @Nullable FetchedRows rows(String name) {
     Declared declared = cursors.get(name);
-    if (declared != null) {
+    if (declared != null && declared.rows().isOpen()) {
       return declared.rows();
     }
     Cursor portal = portals.apply(name);
@@ -75,8 +83,8 @@ final class CursorStatements {
           SqlState.NO_ACTIVE_SQL_TRANSACTION,
           "DECLARE CURSOR can only be used in transaction blocks");
     }
-    forgetClosed();
-    if (cursors.containsKey(declare.name())) {
+    Declared there = cursors.get(declare.name());
+    if (there != null && there.rows().isOpen()) {
       throw new SqlError(
           SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already exists".formatted(declare.name()));
     }
@@ -98,34 +106,47 @@ final class CursorStatements {
             session.statementMicros(),
             declare.hold(),
             scrolls);
-    add(named, rows, scrolls);
+    add(named, rows, Footprint.of(parameters));
     client.done("DECLARE CURSOR");
   }
 
   /// Opens one for PL/pgSQL.
-  void open(String name, String query, boolean scrolls, Supplier<Rows> opener) {
+  void open(String name, String query, boolean scrolls, Supplier<BlockQueries.Opened> opener) {
     requireFree(name);
-    Rows rows = opener.get();
+    BlockQueries.Opened opened = opener.get();
     try {
       // A function that the query calls may have taken the name.
       requireFree(name);
     } catch (SqlError e) {
-      rows.close();
+      opened.rows().close();
       throw e;
     }
-    add(new NamedCursor(name, query, session.statementMicros(), false, scrolls), rows, scrolls);
+    add(
+        new NamedCursor(name, query, session.statementMicros(), false, scrolls),
+        opened.rows(),
+        opened.bytes());
   }
 
   private void requireFree(String name) {
-    forgetClosed();
     if (rows(name) != null) {
       throw new SqlError(SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already in use".formatted(name));
     }
   }
 
-  private void add(NamedCursor named, Rows rows, boolean scrolls) {
-    ReadRows kept = scrolls ? new ReadRows(rows.columns(), rows.room()) : null;
-    cursors.put(named.name(), new Declared(named, new FetchedRows(new Cursor(rows), kept)));
+  /// @param bytes of the values that its query was given
+  private void add(NamedCursor named, Rows rows, long bytes) {
+    long size =
+        CURSOR_BYTES
+            + Footprint.ofOne(named.name())
+            + PreparedMemory.estimate(named.text())
+            + bytes;
+    try {
+      ReadRows kept = named.scrolls() ? new ReadRows(rows.columns(), rows.room()) : null;
+      cursors.put(named.name(), new Declared(named, new FetchedRows(new Cursor(rows), kept)), size);
+    } catch (SqlError e) {
+      rows.close();
+      throw e;
+    }
   }
 
   String newName() {
@@ -165,17 +186,17 @@ final class CursorStatements {
   /// @param name null for all
   void close(@Nullable String name) {
     if (name == null) {
-      cursors.values().forEach(declared -> declared.rows().close());
+      cursors.clear().forEach(declared -> declared.rows().close());
     } else {
       FetchedRows rows = declared(name);
       rows.requireUnused(name);
       rows.close();
+      var _ = cursors.remove(name);
     }
-    forgetClosed();
   }
 
   /// Forgets those that have ended with their transaction or savepoint.
   void forgetClosed() {
-    cursors.values().removeIf(declared -> !declared.rows().isOpen());
+    cursors.removeIf(declared -> !declared.rows().isOpen());
   }
 }

@@ -9,7 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Prepared statements or portals of a session, and the memory for them. Owned by its thread.
+/// Prepared statements, portals or cursors of a session, and the memory for them. Owned by its
+/// thread.
 ///
 /// @param <T> what is kept
 public final class KeptByName<T> {
@@ -68,6 +69,17 @@ public final class KeptByName<T> {
 
   Stream<T> values() {
     return kept.values().stream().map(Kept::value);
+  }
+
+  void removeIf(Predicate<T> kind) {
+    if (any(kind)) {
+      Map.copyOf(kept)
+          .forEach((name, each) -> {
+            if (kind.test(each.value)) {
+              var _ = remove(name);
+            }
+          });
+    }
   }
 
   /// Removes all but the one whose name is empty.

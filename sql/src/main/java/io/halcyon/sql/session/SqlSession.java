@@ -79,7 +79,7 @@ public final class SqlSession implements AutoCloseable {
     this.sessions = sessions;
     this.runs = new Runs(this, timeouts);
     this.named = new NamedStatements(this, memory);
-    this.cursors = new CursorStatements(this);
+    this.cursors = new CursorStatements(this, memory);
     this.cancels = new Cancels(engine, timeouts);
   }
 

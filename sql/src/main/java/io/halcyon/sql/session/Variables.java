@@ -36,6 +36,7 @@ final class Variables {
   private boolean yieldToColumns;
   private final Deque<Level> levels = new ArrayDeque<>();
   private Map<String, BoundQuery.Given> tables = Map.of();
+  private long boundBytes;
 
   /// Those of one block or loop.
   private record Level(
@@ -54,6 +55,7 @@ final class Variables {
     Step.@Nullable BoundCursor bound;
 
     private @Nullable Object value;
+    private long bytes = Footprint.ofOne(null);
     private @Nullable Composite owner;
 
     Single(OutputColumn column) {
@@ -197,13 +199,15 @@ final class Variables {
   /// @param value of its type
   /// @throws SqlError 53200 if there is no room for it
   void set(Single variable, @Nullable Object value) {
-    long more = Footprint.ofOne(value) - Footprint.ofOne(variable.value);
+    long bytes = Footprint.ofOne(value);
+    long more = bytes - variable.bytes;
     if (more > 0) {
       var _ = memory.reserve(more);
     } else {
       memory.release(-more);
     }
     variable.value = value;
+    variable.bytes = bytes;
     if (variable.owner != null) {
       variable.owner.absent = false;
     }
@@ -289,7 +293,13 @@ final class Variables {
     };
   }
 
-  private static BoundExpression constant(Single variable, Position at) {
+  /// Returns the sum of the sizes of all values that have gone into statements so far.
+  long boundBytes() {
+    return boundBytes;
+  }
+
+  private BoundExpression constant(Single variable, Position at) {
+    boundBytes += variable.bytes;
     return new BoundExpression.Constant(
         at, variable.column.type(), variable.column.modifier(), variable.value);
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The settings and savepoints of all sessions together have a bound.
+/// The settings, savepoints and cursors of all sessions together have a bound.
 class SettingMemoryTest {
   private static final String LARGE =
       "select set_config('my.big', repeat('x', 200000), false) = ''";
@@ -66,6 +66,20 @@ class SettingMemoryTest {
     }
     assertRefused(refused);
     session.run("rollback");
+    assertThat(memory.bytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"select 1", "select large", "execute 'select $1' using large"})
+  void cursorsCountUntilTheyAreClosed(String query) {
+    String loop =
+        "do $$ declare c refcursor; large text := repeat('x', 200000); begin for i in 1..%d loop c := null; open c for %s; %s end loop; end $$";
+    int times = query.contains("large") ? 30 : 1_000;
+    session.run(loop.formatted(times, query, "close c;"));
+
+    Answer.Failure refused = session.ask(loop.formatted(times, query, "")).error();
+
+    assertThat(Objects.requireNonNull(refused).sqlState()).isEqualTo("53200");
     assertThat(memory.bytes()).isZero();
   }
 
