@@ -88,8 +88,7 @@ public final class CatalogStore {
   }
 
   /// Returns the catalog as a transaction sees it, as {@link #version} reads that. Of the version
-  /// after a known one only what has changed is read, so that a step of a migration does not take
-  /// the longer the more tables there are.
+  /// after a known one only what has changed is read and parsed.
   ///
   /// @param known the whole of any committed version
   public static CatalogSnapshot load(StorageTransaction transaction, CatalogSnapshot known) {

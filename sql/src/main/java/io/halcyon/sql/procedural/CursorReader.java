@@ -39,7 +39,7 @@ record CursorReader(Words words) {
   }
 
   /// Reads `OPEN`, `FETCH`, `MOVE` or `CLOSE`, up to the semicolon.
-  Step.OfCursor step() {
+  Step step() {
     return switch (words.name()) {
       case "open" -> words.isAhead(1, "(", ";") ? bound() : open();
       case "close" -> new Step.Close(words.variable());

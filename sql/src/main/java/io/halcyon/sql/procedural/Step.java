@@ -69,16 +69,11 @@ public sealed interface Step {
   /// @param subscripts none for the whole
   record Assign(List<String> target, List<String> subscripts, String expression) implements Step {}
 
-  /// What is done with the cursor that a variable names.
-  sealed interface OfCursor extends Step {
-    String cursor();
-  }
-
   /// `OPEN cursor FOR …`.
-  record Open(String cursor, boolean scrolls, Source source) implements OfCursor {}
+  record Open(String cursor, boolean scrolls, Source source) implements Step {}
 
   /// `OPEN cursor (arguments)`.
-  record OpenBound(String cursor, List<Argument> arguments) implements OfCursor {}
+  record OpenBound(String cursor, List<Argument> arguments) implements Step {}
 
   /// @param name null if it is meant by its place
   record Argument(@Nullable String name, String expression) {}
@@ -92,10 +87,10 @@ public sealed interface Step {
       SessionStatement.Direction direction,
       @Nullable String count,
       List<List<String>> into)
-      implements OfCursor {}
+      implements Step {}
 
   /// `CLOSE`.
-  record Close(String cursor) implements OfCursor {}
+  record Close(String cursor) implements Step {}
 
   /// A statement of SQL, or `EXECUTE`.
   ///

@@ -22,8 +22,6 @@ import java.util.Set;
 
 /// `CREATE TYPE … AS (…)`, and `ALTER TYPE` of attributes.
 record CompositeMaker(Schema schema) {
-  /// As many as a table may have in PostgreSQL.
-
   String create(QualifiedName name, ObjectStatement.CompositeType body) {
     SchemaDescriptor place = schema.view().schemaForNew(name.parts());
     new EnumMaker(schema).requireFree(place.id(), name.last());

@@ -115,20 +115,22 @@ record TriggerMaker(Schema schema) {
     if (!instead) {
       throw SqlError.unsupported("a trigger for each statement on a view", create.at());
     }
-    String lack =
-        !create.forEachRow()
-            ? "must be FOR EACH ROW"
-            : create.when() != null
-                ? "cannot have WHEN conditions"
-                : Lists.any(create.events(), each -> !each.columns().isEmpty())
-                    ? "cannot have column lists"
-                    : null;
-    if (lack != null) {
-      throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "INSTEAD OF triggers " + lack);
+    if (!create.forEachRow()) {
+      throw notInstead("must be FOR EACH ROW");
+    }
+    if (create.when() != null) {
+      throw notInstead("cannot have WHEN conditions");
+    }
+    if (Lists.any(create.events(), each -> !each.columns().isEmpty())) {
+      throw notInstead("cannot have column lists");
     }
     if (!create.transitions().isEmpty()) {
       throw unfit(relation, "Triggers on views cannot have transition tables.");
     }
+  }
+
+  private static SqlError notInstead(String rule) {
+    return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "INSTEAD OF triggers " + rule);
   }
 
   private static SqlError unfit(Relation relation, String detail) {

@@ -56,9 +56,9 @@ final class CursorStatements {
   }
 
   private @Nullable FetchedRows rows(String name) {
-    Declared declared = cursors.get(name);
-    if (declared != null && declared.rows().isOpen()) {
-      return declared.rows();
+    FetchedRows declared = find(name);
+    if (declared != null) {
+      return declared;
     }
     Cursor portal = portals.apply(name);
     return portal == null ? null : new FetchedRows(portal, null);
@@ -83,8 +83,7 @@ final class CursorStatements {
           SqlState.NO_ACTIVE_SQL_TRANSACTION,
           "DECLARE CURSOR can only be used in transaction blocks");
     }
-    Declared there = cursors.get(declare.name());
-    if (there != null && there.rows().isOpen()) {
+    if (find(declare.name()) != null) {
       throw new SqlError(
           SqlState.DUPLICATE_CURSOR, "cursor \"%s\" already exists".formatted(declare.name()));
     }
@@ -157,11 +156,17 @@ final class CursorStatements {
   ///
   /// @throws SqlError 34000 if there is none
   FetchedRows declared(String name) {
-    Declared declared = cursors.get(name);
-    if (declared == null || !declared.rows().isOpen()) {
+    FetchedRows declared = find(name);
+    if (declared == null) {
       throw unknown(name);
     }
-    return declared.rows();
+    return declared;
+  }
+
+  /// One that has been closed may not have been forgotten yet.
+  private @Nullable FetchedRows find(String name) {
+    Declared declared = cursors.get(name);
+    return declared != null && declared.rows().isOpen() ? declared.rows() : null;
   }
 
   void fetch(SessionStatement.Fetch fetch, Client client) {
