@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +37,9 @@ class ClusterChaosTest {
   private static final int NODES = 3;
   private static final int ROUTERS = 2;
   private static final int SHARDS = 3;
+
+  /// So few that a node which was away often needs a checkpoint.
+  private static final int LOG_ENTRIES = 20;
 
   /// A run in rounds ends when they are over; this is only a bound.
   private static final Duration BRIEF = Duration.ofMinutes(8);
@@ -127,7 +131,18 @@ class ClusterChaosTest {
             Duration.ofSeconds(1));
     String image = backend == Backend.CONTAINERS ? ThisBuild.image() : LocalSpec.IMAGE;
     LocalSpec cluster =
-        new LocalSpec(backend, NODES, ROUTERS, SHARDS, directory, ThisBuild.launch(), image, disks);
+        new LocalSpec(
+            backend,
+            NODES,
+            ROUTERS,
+            SHARDS,
+            directory,
+            ThisBuild.launch(),
+            image,
+            LocalSpec.shortLogs(LOG_ENTRIES),
+            List.of(),
+            disks,
+            Set.of());
 
     ChaosReport report =
         new ChaosRun(spec, new LocalCluster(cluster, cluster.launch()), Watcher.NOBODY)

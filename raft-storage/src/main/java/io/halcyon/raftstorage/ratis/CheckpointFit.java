@@ -21,9 +21,11 @@ import org.apache.ratis.server.raftlog.RaftLog;
 final class CheckpointFit {
   private CheckpointFit() {}
 
-  /// Sees to it that the log ends no later than a checkpoint, unless it has all of that and more.
-  /// To be called while the checkpoint counts as being fetched, when no entries are taken; may wait
-  /// for the disk.
+  /// Sees to it that the log ends before a checkpoint does, unless it has all of that. To be called
+  /// while the checkpoint counts as being fetched, when no entries are taken; may wait for the
+  /// disk.
+  ///
+  /// It stays so until the install: a follower that lacks a committed entry cannot be elected.
   ///
   /// @return whether the checkpoint is to be installed
   static boolean makeWay(RaftServer.Division division, AppliedPosition checkpoint)
@@ -31,10 +33,13 @@ final class CheckpointFit {
     RaftLog log = division.getRaftLog();
     CompletableFuture<Long> cut;
     synchronized (division) {
+      if (division.getInfo().isLeader() || division.getInfo().isCandidate()) {
+        return false;
+      }
       TermIndex last = log.getLastEntryTermIndex();
       TermIndex own = log.getTermIndex(checkpoint.index());
       if (own == null || own.getTerm() == checkpoint.term()) {
-        return last == null || last.getIndex() <= checkpoint.index();
+        return last == null || last.getIndex() < checkpoint.index();
       }
       // Another entry has been committed in its place.
       cut = log.truncate(checkpoint.index());

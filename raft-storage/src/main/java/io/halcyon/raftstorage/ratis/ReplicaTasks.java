@@ -95,7 +95,7 @@ final class ReplicaTasks {
   }
 
   /// Fetches a checkpoint that covers the log up to `minIndex`. The result is its position, or null
-  /// if there is nothing to install: the leader is empty, the own log has more, or the fetch has
+  /// if there is nothing to install: the leader is empty, the own log has as much, or the fetch has
   /// failed. The leader asks again if its log will not do.
   ///
   /// Ratis asks for no other before it has taken the result, and would log an exceptional one as an

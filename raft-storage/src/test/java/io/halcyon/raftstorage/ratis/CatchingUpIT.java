@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
+import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.log.TestEntries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -26,9 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Seeded sequences of restarts, cuts, new leaders and members, purges, and fetches that fail or
-/// take long. Afterwards every replica must get everything, with no further write to help it.
-/// `-Dhalcyon.seeds=N` runs more of them, from `-Dhalcyon.seed` on.
+/// Seeded sequences of restarts, crashes, cuts, new leaders and members, purges, and fetches that
+/// fail or take long; odd seeds have five voters, even ones three. Afterwards every replica must
+/// get everything, with no further write to help it. `-Dhalcyon.seeds=N` runs more of them, from
+/// `-Dhalcyon.seed` on.
 class CatchingUpIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int STEPS = 30;
@@ -37,12 +40,11 @@ class CatchingUpIT {
   private static RatisNodes nodes;
 
   private RatisCluster cluster;
-  private final List<NodeId> voters =
-      new ArrayList<>(List.of(new NodeId(1), new NodeId(2), new NodeId(3)));
+  private final List<NodeId> voters = new ArrayList<>();
   private final Set<NodeId> running = new TreeSet<>();
   private final List<String> acknowledged = new ArrayList<>();
   private final List<String> tried = new ArrayList<>();
-  private NodeId learner = new NodeId(4);
+  private NodeId learner = new NodeId(6);
   private boolean learns;
   private RatisNodes.Held fetches;
 
@@ -64,12 +66,12 @@ class CatchingUpIT {
 
   @AfterEach
   void stopShard() {
-    nodes.isolate(null);
+    nodes.isolate(List.of());
     running.forEach(cluster::stop);
   }
 
   static IntStream seeds() {
-    int first = Integer.getInteger("halcyon.seed", 1);
+    int first = Integer.getInteger("halcyon.seed", 200);
     return IntStream.range(first, first + Integer.getInteger("halcyon.seeds", 1));
   }
 
@@ -77,6 +79,7 @@ class CatchingUpIT {
   @MethodSource("seeds")
   void everyReplicaGetsEverything(int seed) {
     RandomGenerator random = Randomness.seeded(seed);
+    IntStream.rangeClosed(1, seed % 2 == 1 ? 5 : 3).mapToObj(NodeId::new).forEach(voters::add);
     voters.forEach(this::start);
     for (int i = 0; i < STEPS; i++) {
       step(random);
@@ -96,13 +99,13 @@ class CatchingUpIT {
 
   private void step(RandomGenerator random) {
     NodeId voter = voters.get(random.nextInt(voters.size()));
-    switch (random.nextInt(14)) {
+    switch (random.nextInt(18)) {
       case 0 -> write(10);
       case 1, 2, 3 -> IntStream.range(0, 4).forEach(_ -> write(9_000));
       case 4 -> purge();
       case 5 -> {
         mend();
-        stop(voter);
+        minority(random).forEach(this::stop);
       }
       case 6 -> voters.forEach(this::start);
       case 7 -> {
@@ -120,14 +123,60 @@ class CatchingUpIT {
         mend();
         fetches = nodes.holdFetches(cluster.shard());
       }
-      case 11 -> cutOff(voter, random.nextInt(20));
+      case 11 -> cutOff(minority(random), random.nextInt(20));
       case 12 -> promoteInPlaceOf(voter);
+      case 13 -> {
+        mend();
+        crash(minority(random));
+      }
+      case 14 -> {
+        crash(List.copyOf(running));
+        mend();
+      }
+      case 15 -> crashAfterFetch(voter, random.nextBoolean());
+      case 16 -> leaveBehind(minority(random));
       default -> wipeLearner();
     }
   }
 
+  private List<NodeId> minority(RandomGenerator random) {
+    List<NodeId> shuffled = new ArrayList<>(voters);
+    Collections.shuffle(shuffled, random);
+    return shuffled.subList(0, voters.size() / 2);
+  }
+
+  /// They need a checkpoint afterwards, and may have to wait for it.
+  private void leaveBehind(List<NodeId> side) {
+    cutOff(side, 5);
+    IntStream.range(0, 4).forEach(_ -> write(9_000));
+    purge();
+    fetches = nodes.holdFetches(cluster.shard());
+    nodes.isolate(List.of());
+  }
+
+  /// @param installing whether it goes on hearing from the leader, and so begins to install
+  private void crashAfterFetch(NodeId node, boolean installing) {
+    leaveBehind(List.of(node));
+    StoreHome home = cluster.home(node);
+    cluster.await("a fetch, if one is needed", () -> home.receiving() || hasAll(node));
+    nodes.silence(installing ? List.of() : List.of(node));
+    fetches.letGo();
+    cluster.await("the end of the fetch", () -> !home.receiving());
+    crash(List.of(node));
+    start(node);
+  }
+
+  /// Nobody hears of what they do between the instant whose files they keep and their end.
+  private void crash(List<NodeId> victims) {
+    nodes.silence(victims);
+    List<CrashImage> images = victims.stream().map(n -> nodes.image(n, cluster.shard())).toList();
+    victims.forEach(this::stop);
+    images.forEach(CrashImage::restore);
+    nodes.isolate(List.of());
+  }
+
   private void mend() {
-    nodes.isolate(null);
+    nodes.isolate(List.of());
     fetches.letGo();
     voters.forEach(this::start);
   }
@@ -144,12 +193,14 @@ class CatchingUpIT {
     cluster.stop(node);
   }
 
-  /// If it leads, it is left with entries that will not be committed.
-  private void cutOff(NodeId node, int entries) {
+  /// If one of them leads, they are left with entries that will not be committed.
+  private void cutOff(List<NodeId> side, int entries) {
     mend();
-    nodes.isolate(node);
+    nodes.isolate(side);
     for (int i = 0; i < entries; i++) {
-      var _ = propose(node, newKey(), 10);
+      for (NodeId node : side) {
+        var _ = propose(node, newKey(), 10);
+      }
     }
   }
 
@@ -193,7 +244,7 @@ class CatchingUpIT {
   private void change(List<NodeId> members, List<NodeId> learners) {
     if (!learners.isEmpty()) {
       // A learner is taken in when it answers.
-      nodes.isolate(null);
+      nodes.isolate(List.of());
     }
     insist(
         "the change",
@@ -240,16 +291,16 @@ class CatchingUpIT {
         });
   }
 
-  /// Waits until a replica has applied the whole log of a leader that all follow.
   private void awaitAll(NodeId node) {
-    cluster.await(
-        node + " to catch up",
-        () -> {
-          assertThat(cluster.listener(node).failures).as("failures of %s", node).isEmpty();
-          var led = cluster.log(cluster.leader()).status();
-          return cluster.log(node).status().appliedIndex() >= led.progress().lastIndex()
-              && running.stream().allMatch(each -> cluster.log(each).status().term() == led.term());
-        });
+    cluster.await(node + " to catch up", () -> hasAll(node));
+  }
+
+  /// Returns whether a replica has applied the whole log of a leader that all follow.
+  private boolean hasAll(NodeId node) {
+    assertThat(cluster.listener(node).failures).as("failures of %s", node).isEmpty();
+    var led = cluster.log(cluster.leader()).status();
+    return cluster.log(node).status().appliedIndex() >= led.progress().lastIndex()
+        && running.stream().allMatch(each -> cluster.log(each).status().term() == led.term());
   }
 
   private List<String> keys(NodeId node) {

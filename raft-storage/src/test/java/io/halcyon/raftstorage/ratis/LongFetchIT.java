@@ -163,10 +163,35 @@ class LongFetchIT {
     fetches.letGo();
     var first = TermIndex.valueOf(cluster.listener(leader).ledTerm, confirmed + 1);
     cluster.await(
-        "the install", () -> notice(third, first) == InstallSnapshotResult.SNAPSHOT_INSTALLED);
-    cluster.await("the flush", () -> cluster.log(third).store().durableIndex() == confirmed);
-
+        "the answer", () -> notice(third, first) == InstallSnapshotResult.SNAPSHOT_UNAVAILABLE);
     write("after", "v");
+    awaitAll(third);
+    assertThat(cluster.listener(third).failures).isEmpty();
+  }
+
+  /// Its log would be longer than the checkpoint by the time that is installed.
+  @Test
+  void aReplicaThatIsElectedAfterAFetchFollowsAgain() throws IOException {
+    TermIndex last = entries(third).getLastEntryTermIndex();
+    awaitAll(heir);
+    notice(third, TermIndex.valueOf(last.getTerm(), last.getIndex() + 1));
+    cluster.await("the fetch", () -> fetches.waiting() == 1);
+    nodes.isolate(List.of(leader));
+    fetches.letGo();
+    cluster.await("its end", () -> !cluster.home(third).receiving());
+    var elected = division(third);
+    elected
+        .getRaftServer()
+        .startLeaderElection(
+            ElectionRequests.timeoutNow(elected, division(leader).getId(), elected.getId(), last));
+    cluster.await("the new leader", () -> cluster.listener(third).ledTerm > 0);
+    nodes.isolate(List.of());
+    leader = third;
+    write("meanwhile", "v");
+
+    handOver();
+    write("after", "v");
+
     awaitAll(third);
     assertThat(cluster.listener(third).failures).isEmpty();
   }
@@ -253,7 +278,11 @@ class LongFetchIT {
         .setId(from.getGroupId().toByteString());
     request.getNotificationBuilder().setFirstAvailableTermIndex(first.toProto());
     try {
-      return division(to).getRaftServer().installSnapshot(request.build()).getResult();
+      return division(leader)
+          .getRaftServer()
+          .getServerRpc()
+          .installSnapshot(request.build())
+          .getResult();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

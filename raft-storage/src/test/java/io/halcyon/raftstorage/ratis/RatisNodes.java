@@ -11,6 +11,7 @@ import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.log.TestCluster;
 import io.halcyon.raftstorage.ratis.rpc.HalcyonTransport;
+import io.halcyon.raftstorage.transport.LinkFilter;
 import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.raftstorage.transport.PeerTransportConfig;
@@ -23,12 +24,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /// Ratis hosts of several nodes in one process, on loopback; many tests share them, each with a
 /// shard of its own, because a server takes seconds to close.
@@ -184,15 +186,33 @@ final class RatisNodes implements AutoCloseable {
   }
 
   ReplicatedLog open(NodeId node, ShardId shard, List<NodeId> members, RecordingListener listener) {
-    Path store = nodeDirectory(node).resolve("store" + shard);
-    return host(node).open(shard, members, store, environment, listener);
+    return host(node).open(shard, members, store(node, shard, ""), environment, listener);
   }
 
-  /// Cuts a node off from all others, and mends all other links.
-  void isolate(@Nullable NodeId node) {
-    transports
-        .values()
-        .forEach(each -> each.filter((from, to) -> !from.equals(node) && !to.equals(node)));
+  private Path store(NodeId node, ShardId shard, String suffix) {
+    return nodeDirectory(node).resolve("store" + shard + suffix);
+  }
+
+  /// Returns the files of an open replica as they are now.
+  CrashImage image(NodeId node, ShardId shard) {
+    var division = Objects.requireNonNull(host(node).division(shard));
+    Path log = division.getRaftStorage().getStorageDir().getRoot().toPath();
+    var stores = Stream.of("", ".fetching", ".ready", ".retired").map(s -> store(node, shard, s));
+    return CrashImage.of(Stream.concat(Stream.of(log), stores).toList());
+  }
+
+  /// Cuts some nodes off from the others, and mends all other links.
+  void isolate(List<NodeId> side) {
+    link((from, to) -> side.contains(from) == side.contains(to));
+  }
+
+  /// Cuts some nodes off from each other too.
+  void silence(List<NodeId> silent) {
+    link((from, to) -> !silent.contains(from) && !silent.contains(to));
+  }
+
+  private void link(LinkFilter filter) {
+    transports.values().forEach(each -> each.filter(filter));
   }
 
   /// Closes a node's server; it starts again when it is used again.
