@@ -42,6 +42,9 @@ async def use(connection):
     await connection.execute("create type pair as (n int, word text)")
     assert await connection.fetchval("select array_agg(word || n) from unnest($1::pair[])", [(1, "a"), (2, None)]) == ["a1", None]
 
+    spans = (asyncpg.Range(1, 5), [asyncpg.Range(None, datetime.date(2026, 1, 1))])
+    assert tuple(await connection.fetchrow("select $1::int8range, $2::datemultirange", *spans)) == spans
+
     everything = "select * from item where id = $1"
     width = len(await connection.fetchrow(everything, 1))
     await connection.execute("alter table item add note text")
@@ -57,4 +60,4 @@ async def main():
 
 
 asyncio.run(main())
-print(f"covered: asyncpg {asyncpg.__version__}: binary values, records, errors, timeouts, COPY, cursors, EXPLAIN, changed tables, pools")
+print(f"covered: asyncpg {asyncpg.__version__}: binary values, records, ranges, errors, timeouts, COPY, cursors, EXPLAIN, changed tables, pools")

@@ -37,6 +37,8 @@ django.setup()
 
 from django.contrib.auth.models import Permission, User  # noqa: E402
 from django.contrib.contenttypes.models import ContentType  # noqa: E402
+from django.contrib.postgres.constraints import ExclusionConstraint  # noqa: E402
+from django.contrib.postgres.fields import IntegerRangeField  # noqa: E402
 from django.core.management import call_command  # noqa: E402
 from django.db import IntegrityError, connection, models, transaction  # noqa: E402
 from django.db.models import Avg, Count, F, Q  # noqa: E402
@@ -114,6 +116,21 @@ with transaction.atomic():
     except IntegrityError:
         pass
     assert Author.objects.update_or_create(name="Ada", defaults={"made": timezone.now()})[1] is False
+
+
+class Loan(models.Model):
+    copy = models.IntegerField()
+    days = IntegerRangeField()
+
+    class Meta:
+        app_label = "library"
+        constraints = [ExclusionConstraint(name="one_reader", expressions=[("days", "&&"), ("copy", "=")])]
+
+
+with connection.schema_editor() as editor:
+    editor.create_model(Loan)
+Loan.objects.bulk_create([Loan(copy=1, days=(1, 5)), Loan(copy=1, days=(4, 9)), Loan(copy=2, days=(4, 9))], ignore_conflicts=True)
+assert [loan.days.upper for loan in Loan.objects.filter(days__overlap=(4, 6)).order_by("copy")] == [5, 9]
 ada.delete()
 assert Book.objects.count() == 0 and ContentType.objects.count() > 4
 call_command("flush", interactive=False, verbosity=0)
@@ -126,4 +143,4 @@ connection.creation.create_test_db(verbosity=0, autoclobber=True, serialize=Fals
 User.objects.create(username="only in the test")
 connection.creation.destroy_test_db(os.environ["PGDATABASE"], verbosity=0)
 connection.close()
-print(f"covered: Django {django.get_version()}: test databases, migrate, schema editor, introspection, ORM, paging, aggregates, locks, flush, inspectdb")
+print(f"covered: Django {django.get_version()}: test databases, migrate, schema editor, introspection, ORM, paging, aggregates, ranges, locks, flush, inspectdb")

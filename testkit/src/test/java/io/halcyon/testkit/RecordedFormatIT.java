@@ -82,6 +82,17 @@ class RecordedFormatIT {
           CREATE TRIGGER spend INSTEAD OF INSERT ON spenders FOR EACH ROW EXECUTE FUNCTION spend()
           """);
 
+  private static final List<String> OF_LEVEL_NINE =
+      List.of(
+          """
+          CREATE TABLE stays (room int, nights daterange, prices nummultirange UNIQUE, EXCLUDE USING gist (nights WITH &&, room WITH =));
+          INSERT INTO stays VALUES (1, '[2026-01-01,2026-01-05]', '{(,1.50],[3,4)}'), (1, 'empty', '{}')
+          """,
+          "ALTER TABLE orders ADD EXCLUDE (id WITH =)",
+          "CREATE INDEX spans ON orders (numrange(0, total))",
+          "CREATE DOMAIN term AS tstzrange",
+          "CREATE FUNCTION extent(anyrange) RETURNS anyelement LANGUAGE sql AS 'SELECT upper($1) - lower($1)'");
+
   @TempDir Path directory;
 
   private EmbeddedCluster cluster() throws IOException {
@@ -96,7 +107,8 @@ class RecordedFormatIT {
         Levels.INVERTED_INDEXES,
         Levels.VALUES_APART,
         Levels.DEFERRALS,
-        Levels.VIEW_TRIGGERS
+        Levels.VIEW_TRIGGERS,
+        Levels.RANGES
       })
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
@@ -149,10 +161,17 @@ class RecordedFormatIT {
       }
       if (level < Levels.VIEW_TRIGGERS) {
         refusedUntilFinalized(sql, OF_LEVEL_EIGHT.toArray(String[]::new));
+      }
+      if (level < Levels.RANGES) {
+        refusedUntilFinalized(sql, OF_LEVEL_NINE.toArray(String[]::new));
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        OF_LEVEL_NINE.forEach(sql::update);
+      }
+      if (level < Levels.VIEW_TRIGGERS) {
         OF_LEVEL_EIGHT.forEach(sql::update);
       }
+      readLevelNine(sql);
       assertThat(
               sql.query("INSERT INTO spenders VALUES ('x') RETURNING twice(sum)::text")
                   .getFirst()
@@ -186,6 +205,17 @@ class RecordedFormatIT {
           .extracting(row -> row.getString(0))
           .containsExactly("3sx!");
     }
+  }
+
+  private static void readLevelNine(SqlClient sql) {
+    sql.query("SELECT bt_index_check('spans'), bt_index_check('stays_prices_key')");
+    assertThat(
+            sql.query(
+                "SELECT concat(nights, prices, extent(int4range(1, 3))) FROM stays ORDER BY prices"))
+        .extracting(row -> row.getString(0))
+        .containsExactly("empty{}2", "[2026-01-01,2026-01-06){(,1.50],[3,4)}2");
+    assertThatThrownBy(() -> sql.update("INSERT INTO stays VALUES (1, '[2026-01-05,)')"))
+        .hasMessageContaining("exclusion constraint");
   }
 
   private static void writeLevelSeven(SqlClient sql) {
@@ -327,6 +357,7 @@ class RecordedFormatIT {
     writeLevelSix(sql);
     writeLevelSeven(sql);
     OF_LEVEL_EIGHT.forEach(sql::update);
+    OF_LEVEL_NINE.forEach(sql::update);
   }
 
   private void pack(Path archive) throws IOException {

@@ -51,8 +51,11 @@ public record Levels(int oldest, int newest) {
   /// `jsonb`.
   public static final int VIEW_TRIGGERS = 8;
 
+  /// From this level on columns may have ranges, and tables exclusion constraints.
+  public static final int RANGES = 9;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, VIEW_TRIGGERS);
+  public static final Levels BUILD = new Levels(1, RANGES);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {

@@ -11,6 +11,8 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Order;
+import io.halcyon.sql.value.Range;
+import io.halcyon.sql.value.Ranges;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +135,7 @@ public final class Aggregates {
       case "max" -> extreme(call.types().getFirst(), true);
       case "bool_and", "every" -> new Fold((left, right) -> (Boolean) left && (Boolean) right);
       case "bool_or" -> new Fold((left, right) -> (Boolean) left || (Boolean) right);
+      case "range_intersect_agg" -> new Fold(Aggregates::common);
       case "bit_and" -> new Fold((left, right) -> bits(left, right, '&'));
       case "bit_or" -> new Fold((left, right) -> bits(left, right, '|'));
       case "bit_xor" -> new Fold((left, right) -> bits(left, right, '^'));
@@ -151,6 +154,12 @@ public final class Aggregates {
       boolean keep = greatest ? compared >= 0 : compared <= 0;
       return keep ? left : right;
     });
+  }
+
+  private static Object common(Object left, Object right) {
+    return left instanceof Range range
+        ? range.commonWith((Range) right)
+        : ((Ranges) left).intersection((Ranges) right);
   }
 
   private static Object bits(Object left, Object right, char operation) {

@@ -8,11 +8,14 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Multirange;
+import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.ValueLimit;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,6 +26,7 @@ final class Collections {
   static final Set<String> NAMES =
       Set.of(
           "array_agg",
+          "range_agg",
           "string_agg",
           "json_agg",
           "jsonb_agg",
@@ -34,6 +38,7 @@ final class Collections {
   static @Nullable Accumulator of(String name, Call call) {
     return switch (name) {
       case "array_agg" -> collected(call, rows -> arrayOf(rows, call));
+      case "range_agg" -> collected(call, Collections::union);
       case "string_agg" -> collected(call, Collections::joined);
       case "json_agg" -> collected(call, rows -> jsonArray(rows, call));
       case "jsonb_agg" -> collected(call, rows -> jsonbArray(rows, call));
@@ -59,6 +64,14 @@ final class Collections {
     return call.types().getFirst().isArray()
         ? SqlArray.ofArrays(element, values)
         : SqlArray.of(element, values);
+  }
+
+  private static @Nullable Object union(List<@Nullable Object[]> rows) {
+    List<Ranges> given =
+        rows.stream().map(row -> (Ranges) row[0]).filter(Objects::nonNull).toList();
+    return given.isEmpty()
+        ? null
+        : Multirange.of(given.stream().flatMap(each -> each.parts().stream()).toList());
   }
 
   private static @Nullable Object joined(List<@Nullable Object[]> rows) {

@@ -3,6 +3,7 @@ package io.halcyon.sql.bind;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -90,4 +91,11 @@ public record RelationDescriptor(
   /// @param hidden whether it can neither be named nor is part of `*`: the key of a table without a
   ///   primary key
   public record Column(String name, SqlType type, int modifier, boolean notNull, boolean hidden) {}
+
+  /// Returns a table with the stored values of its rows as one column more.
+  public RelationDescriptor withStoredValues() {
+    List<Column> all = new ArrayList<>(columns);
+    all.add(new Column("", Types.BYTEA, -1, true, true));
+    return new RelationDescriptor(id, version, schema, name, all, kind, null);
+  }
 }

@@ -7,18 +7,25 @@ import io.halcyon.sql.search.TsQuery;
 import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.text.JsonText;
 import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Cut;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
+import io.halcyon.sql.value.Multirange;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.Range;
+import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// | timetz | microseconds, zone |
 /// | jsonb | its text, parsed again when it is read |
 /// | bit, varbit | its digits |
+/// | ranges, multiranges | the bounds of each part: 0 or 1 for below or above all, else `2 (length + 1) + whether above \| bytes` |
 /// | arrays | dimensions, each length and lower bound, then each element: 0 for NULL, or `length + 1 \| bytes` |
 ///
 /// Numbers without a size are varints, zigzag where they have a sign.
@@ -72,6 +80,7 @@ public final class ValueCodec {
     return type.isArray()
         ? writes(Types.elementOf(type))
         : type.carrier() != Carrier.OBJECT
+            || type.isRanges()
             || (type.kind() == SqlType.Kind.BASE && OBJECTS.contains(type.name()));
   }
 
@@ -98,6 +107,7 @@ public final class ValueCodec {
       case TsVector vector -> out.bytes(SearchBytes.write(vector));
       case TsQuery query -> out.bytes(SearchBytes.write(query));
       case SqlArray array -> array(array, out);
+      case Ranges ranges -> ranges(RangeType.of(type).subtype(), ranges, out);
       default -> throw SqlError.unsupported("storing values of type " + type);
     }
   }
@@ -132,6 +142,37 @@ public final class ValueCodec {
     }
   }
 
+  private static void ranges(SqlType subtype, Ranges ranges, ByteSink out) {
+    ByteSink bytes = new ByteSink();
+    for (Range part : ranges.parts()) {
+      for (Cut cut : List.of(part.lower(), part.upper())) {
+        Object value = cut.value();
+        bytes.reset();
+        if (value != null) {
+          writeAny(subtype, value, bytes);
+        }
+        out.unsigned((value == null ? 0 : 2L * (bytes.length() + 1)) + (cut.above() ? 1 : 0));
+        out.append(bytes);
+      }
+    }
+  }
+
+  private static Ranges ranges(SqlType type, ByteSource in) {
+    SqlType subtype = RangeType.of(type).subtype();
+    List<Range> parts = new ArrayList<>();
+    while (in.remaining() > 0) {
+      parts.add(new Range(cut(subtype, in), cut(subtype, in)));
+    }
+    Multirange all = new Multirange(parts);
+    return type.kind() == SqlType.Kind.RANGE ? all.hull() : all;
+  }
+
+  private static Cut cut(SqlType subtype, ByteSource in) {
+    long head = in.unsigned();
+    return new Cut(
+        head < 2 ? null : readAny(subtype, in.slice((int) (head / 2 - 1))), head % 2 == 1);
+  }
+
   /// Writes a value of any carrier.
   public static void writeAny(SqlType type, Object value, ByteSink out) {
     switch (value) {
@@ -147,6 +188,9 @@ public final class ValueCodec {
   public static Object read(SqlType type, ByteSource in) {
     if (type.isArray()) {
       return array(type, in);
+    }
+    if (type.isRanges()) {
+      return ranges(type, in);
     }
     return switch (type.name()) {
       case "bytea", "inet", "cidr" -> new Bytes(in.rest());

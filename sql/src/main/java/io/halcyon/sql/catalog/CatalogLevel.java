@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
-  static final int NEWEST = 8;
+  static final int NEWEST = 9;
 
+  private static final int VIEW_TRIGGERS = 8;
   private static final int DEFERRALS = 7;
   private static final int POLICIES = 6;
   private static final int INVERTED = 4;
@@ -87,13 +88,23 @@ public final class CatalogLevel {
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
-      case ViewDescriptor view when !view.triggers().isEmpty() -> NEWEST;
+      case TableDescriptor table
+          when Lists.any(table.indexes(), IndexDescriptor::excludes)
+              || types(table).anyMatch(CatalogLevel::hasRanges) ->
+          NEWEST;
+      case DomainDescriptor domain when hasRanges(domain.type()) -> NEWEST;
+      case FunctionDescriptor function
+          when Lists.any(
+              function.argumentTypes(),
+              type -> type == Types.ANYRANGE.oid() || type == Types.ANYMULTIRANGE.oid()) ->
+          NEWEST;
+      case ViewDescriptor view when !view.triggers().isEmpty() -> VIEW_TRIGGERS;
       case FunctionDescriptor function
           when Lists.any(function.argumentTypes(), CatalogLevel::isPolymorphic) ->
-          NEWEST;
+          VIEW_TRIGGERS;
       case TableDescriptor table
           when Lists.any(table.indexes(), index -> ordersJson(table, index)) ->
-          NEWEST;
+          VIEW_TRIGGERS;
       case CompositeDescriptor _ -> DEFERRALS;
       case TableDescriptor table when !table.constraintComments().isEmpty() -> DEFERRALS;
       case FunctionDescriptor function
@@ -135,6 +146,11 @@ public final class CatalogLevel {
           int type = part.typeIn(table).oid();
           return type == Types.JSONB.arrayOid() || (type == Types.JSONB.oid() && !index.inverted());
         });
+  }
+
+  private static boolean hasRanges(int oid) {
+    SqlType type = Types.find(oid);
+    return type != null && (type.isArray() ? Types.elementOf(type) : type).isRanges();
   }
 
   private static boolean isPolymorphic(int oid) {

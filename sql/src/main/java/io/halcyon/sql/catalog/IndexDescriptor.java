@@ -5,6 +5,7 @@ import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param partCount how many do, one after the other. If they are the columns by which rows are
 ///   distributed, entries are where their rows are (the index is *local*), else it is *global*
 /// @param storage the number of the keys of its entries; 0 for that of its table
-/// @param deferrable whether rows of one transaction may share a unique key for a while
+/// @param deferrable whether rows of one transaction may violate its constraint for a while
 public record IndexDescriptor(
     int id,
     int number,
@@ -101,26 +102,38 @@ public record IndexDescriptor(
   /// @param expression as SQL; null for a column
   /// @param type OID of an expression's type; 0 for a column
   /// @param terms what an inverted index takes of its values; null in an ordered index
+  /// @param exclusion null unless the index is that of an exclusion constraint
   public record Part(
       int column,
       @Nullable String expression,
       int type,
       boolean descending,
       boolean nullsFirst,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OperatorClass terms) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OperatorClass terms,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Exclusion exclusion) {
     /// A part of an ordered index.
     public Part(
         int column, @Nullable String expression, int type, boolean descending, boolean nullsFirst) {
-      this(column, expression, type, descending, nullsFirst, null);
+      this(column, expression, type, descending, nullsFirst, null, null);
     }
 
     private Part withExpression(String text, int newType) {
-      return new Part(0, text, newType, descending, nullsFirst, terms);
+      return new Part(0, text, newType, descending, nullsFirst, terms, exclusion);
     }
 
     /// Returns it as a part of an inverted index.
     public Part inverted(OperatorClass by) {
-      return new Part(column, expression, type, descending, nullsFirst, by);
+      return new Part(column, expression, type, descending, nullsFirst, by, null);
+    }
+
+    /// Returns it as a part of an exclusion constraint.
+    public Part excluding(Exclusion by) {
+      return new Part(column, expression, type, descending, nullsFirst, null, by);
+    }
+
+    /// Returns the operator of a part of an exclusion constraint.
+    public Exclusion.Operator operator() {
+      return Objects.requireNonNull(exclusion).operator();
     }
 
     /// Returns the type of its values.
@@ -154,6 +167,20 @@ public record IndexDescriptor(
   /// row. Their keys are `term | primary key`, in which `partFrom` and `partCount` count.
   public boolean inverted() {
     return parts.getFirst().terms() != null;
+  }
+
+  /// Returns whether it is there for an exclusion constraint.
+  public boolean excludes() {
+    return parts.getFirst().exclusion() != null;
+  }
+
+  /// Returns its parts in the order in which they were written.
+  public List<Part> written() {
+    return parts.stream()
+        .sorted(
+            Comparator.comparingInt(
+                part -> part.exclusion() == null ? 0 : part.exclusion().place()))
+        .toList();
   }
 
   public boolean isPublic() {
@@ -198,6 +225,10 @@ public record IndexDescriptor(
             })
             .toList();
     return with(name, others, newPredicate, comment, storage);
+  }
+
+  public IndexDescriptor withParts(List<Part> newParts) {
+    return with(name, newParts, predicate, comment, storage);
   }
 
   public IndexDescriptor named(String newName) {

@@ -96,12 +96,14 @@ public final class RowLoad implements AutoCloseable {
   }
 
   /// Returns what inserts rows into a table; null unless that is new, or seems empty, and no
-  /// function may come between its rows, and no unique constraint waits.
+  /// function may come between its rows, no unique constraint waits, and it has no exclusion
+  /// constraint.
   static @Nullable RowLoad ifEmpty(
       EngineTransaction transaction, TableDescriptor table, EvaluationContext context) {
     Routines routines = transaction.snapshot().routines();
     if (Lists.any(table.triggers(), TriggerDescriptor::enabled)
         || Lists.any(table.indexes(), transaction.changes().deferrals()::deferred)
+        || Lists.any(table.indexes(), IndexDescriptor::excludes)
         || routines.mayWrite(UserCalls.in(transaction.layout(table.id()).defaults()))
         || transaction.callers().holdSnapshot()) {
       return null;

@@ -123,7 +123,7 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
       if (work.rewrite() != null) {
         StorageNumbers.drop(transaction.storage(), work.before().table());
       }
-      if (!work.last().isEmpty()) {
+      if (!work.last().isEmpty() || !work.exclusions().isEmpty()) {
         TableDescriptor stored = transaction.snapshot().table(work.after().id());
         engine.worker(work, stored, session).requireLast(transaction.storage());
       }

@@ -4,7 +4,6 @@ import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowChecks;
 import io.halcyon.sql.catalog.ColumnDescriptor;
-import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.TableLayout;
 import java.util.List;
 
@@ -16,7 +15,7 @@ final class Targets {
     TableLayout layout = within.layout(relation.id());
     List<Target.Kind> kinds = layout.table().columns().stream().map(Targets::kind).toList();
     return new Target(
-        relation, Changes.stored(relation), layout.defaults(), kinds, RowChecks.NONE, List.of());
+        relation, relation.withStoredValues(), layout.defaults(), kinds, RowChecks.NONE, List.of());
   }
 
   private static Target.Kind kind(ColumnDescriptor column) {

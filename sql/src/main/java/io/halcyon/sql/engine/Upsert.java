@@ -29,8 +29,8 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// `INSERT … ON CONFLICT`: finds out by the unique indexes that were named (or by all of them)
-/// which rows are there already, and leaves those alone or changes them.
+/// `INSERT … ON CONFLICT`: finds out by the unique indexes and exclusion constraints that were
+/// named (or by all of them) which rows are there already, and leaves those alone or changes them.
 final class Upsert {
   private final EngineTransaction transaction;
   private final TableLayout layout;
@@ -39,6 +39,7 @@ final class Upsert {
   private final RowChecks checks;
   private final EvaluationContext context;
   private final List<IndexDescriptor> arbiters;
+  private final List<IndexDescriptor> exclusions;
   private final Set<Bytes> seen = new HashSet<>();
 
   Upsert(
@@ -53,8 +54,15 @@ final class Upsert {
     this.table = layout.table();
     this.update = conflict.update();
     this.context = context;
-    this.arbiters = arbiters(conflict);
-    if (Lists.any(arbiters, IndexDescriptor::deferrable)) {
+    List<IndexDescriptor> all = arbiters(conflict);
+    this.arbiters = Lists.filter(all, IndexDescriptor::unique);
+    this.exclusions = Lists.filter(all, IndexDescriptor::excludes);
+    if (update != null && !exclusions.isEmpty()) {
+      throw new SqlError(
+          SqlState.WRONG_OBJECT_TYPE,
+          "ON CONFLICT DO UPDATE not supported with exclusion constraints");
+    }
+    if (Lists.any(all, IndexDescriptor::deferrable)) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "ON CONFLICT does not support deferrable unique constraints/exclusion constraints as arbiters");
@@ -62,11 +70,11 @@ final class Upsert {
   }
 
   private List<IndexDescriptor> arbiters(BoundChange.Conflict conflict) {
-    List<IndexDescriptor> unique =
-        table.indexes().stream().filter(IndexDescriptor::unique).toList();
+    List<IndexDescriptor> all =
+        Lists.filter(table.indexes(), index -> index.unique() || index.excludes());
     if (conflict.constraint() != null) {
       List<IndexDescriptor> named =
-          unique.stream().filter(index -> index.name().equals(conflict.constraint())).toList();
+          all.stream().filter(index -> index.name().equals(conflict.constraint())).toList();
       if (named.isEmpty()) {
         throw new SqlError(
             SqlState.UNDEFINED_OBJECT,
@@ -77,11 +85,11 @@ final class Upsert {
       return named;
     }
     if (conflict.elements().isEmpty()) {
-      return unique;
+      return all;
     }
     List<IndexDescriptor> found =
-        unique.stream()
-            .filter(index -> layout.isOn(index.number(), conflict.elements()))
+        all.stream()
+            .filter(index -> index.unique() && layout.isOn(index.number(), conflict.elements()))
             .filter(index -> layout.hasAllRows(index.number(), conflict.predicate()))
             // One that has all rows finds whatever a partial one would.
             .sorted(Comparator.comparing(index -> index.predicate() != null))
@@ -112,17 +120,32 @@ final class Upsert {
   /// @param changed takes the rows that were inserted, and those that were changed, as they are now
   void insert(Batch rows, Consumer<Batch> changed) {
     for (Batch portion : triggers().portions(table, rows)) {
-      place(triggers().proposed(table, portion), changed);
+      Batch proposed = triggers().proposed(table, portion);
+      // A row that may not be there is an error even where another is in its place.
+      new PolicyChecks(checks.inserted(), context).accept(proposed);
+      transaction.changes().requireValid(table, proposed);
+      if (exclusions.isEmpty()) {
+        place(proposed, changed);
+      } else {
+        placeOneByOne(proposed, changed);
+      }
+    }
+  }
+
+  /// Whether a row is excluded depends on which of those before it were.
+  private void placeOneByOne(Batch rows, Consumer<Batch> changed) {
+    for (int i = 0; i < rows.size(); i++) {
+      Batch row = rows.between(i, i + 1);
+      if (!Lists.any(
+          exclusions, each -> transaction.changes().exclusions().exclude(table, each, row))) {
+        place(row, changed);
+      }
     }
   }
 
   private void place(Batch rows, Consumer<Batch> changed) {
-    // A row that may not be there is an error even where another is in its place.
-    new PolicyChecks(checks.inserted(), context).accept(rows);
-    transaction.changes().requireValid(table, rows);
     boolean[] conflicts = new boolean[rows.size()];
     Map<Integer, byte[]> keyOf = new HashMap<>();
-    IndexDescriptor first = arbiters.getFirst();
     find(rows, conflicts, keyOf);
     Batch fresh = chosen(rows, conflicts, false);
     if (fresh.size() > 0) {
@@ -139,7 +162,8 @@ final class Upsert {
         }
       }
       if (!keys.isEmpty()) {
-        Batch before = transaction.changes().rowsAt(table, first.number(), keys, context);
+        Batch before =
+            transaction.changes().rowsAt(table, arbiters.getFirst().number(), keys, context);
         requireUnchanged(before);
         // Unlike in PostgreSQL before WHERE, which could tell what is in them.
         new PolicyChecks(checks.updating(), context).accept(before);

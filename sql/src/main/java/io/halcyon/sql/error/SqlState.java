@@ -76,6 +76,7 @@ public final class SqlState {
   public static final String FOREIGN_KEY_VIOLATION = "23503";
   public static final String UNIQUE_VIOLATION = "23505";
   public static final String CHECK_VIOLATION = "23514";
+  public static final String EXCLUSION_VIOLATION = "23P01";
   public static final String INVALID_CATALOG_NAME = "3D000";
   public static final String DUPLICATE_DATABASE = "42P04";
   public static final String OBJECT_IN_USE = "55006";

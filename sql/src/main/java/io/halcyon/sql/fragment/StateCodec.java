@@ -29,7 +29,10 @@ public final class StateCodec {
 
   /// Returns whether values of a type can be written.
   public static boolean writes(SqlType type) {
-    return !type.isArray() && type.details() == null && !NOT_WRITTEN.contains(type.name());
+    return !type.isArray()
+        && !type.isRanges()
+        && type.details() == null
+        && !NOT_WRITTEN.contains(type.name());
   }
 
   public static void write(@Nullable Object value, ByteSink out) {

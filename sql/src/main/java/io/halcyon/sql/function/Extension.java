@@ -18,7 +18,8 @@ public enum Extension {
   UUID_OSSP("uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)"),
   PG_TRGM("pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"),
   BTREE_GIN("btree_gin", "1.3", "support for indexing common datatypes in GIN"),
-  CITEXT("citext", "1.6", "data type for case-insensitive character strings");
+  CITEXT("citext", "1.6", "data type for case-insensitive character strings"),
+  BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST");
 
   /// Below the first OID of what users make, so that `pg_dump` takes them for the system's.
   private static final int OIDS_FROM = 15_000;

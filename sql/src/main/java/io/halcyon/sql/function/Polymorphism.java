@@ -1,5 +1,7 @@
 package io.halcyon.sql.function;
 
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -7,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Polymorphic types: `anyelement` and its kin. Follows `check_generic_type_consistency` and
-/// `enforce_generic_type_consistency` of PostgreSQL's `parse_coerce.c`; without ranges.
+/// `enforce_generic_type_consistency` of PostgreSQL's `parse_coerce.c`; without
+/// `anycompatiblerange`.
 public final class Polymorphism {
   private Polymorphism() {}
 
@@ -26,7 +29,9 @@ public final class Polymorphism {
 
   /// Returns whether an argument declared as one type tells what another stands for.
   public static boolean determines(SqlType argument, SqlType result) {
-    return isPolymorphic(argument) && isFirstFamily(argument) == isFirstFamily(result);
+    return isRange(result)
+        ? isRange(argument)
+        : isPolymorphic(argument) && isFirstFamily(argument) == isFirstFamily(result);
   }
 
   private static boolean isFirstFamily(SqlType type) {
@@ -46,12 +51,16 @@ public final class Polymorphism {
         || type.equals(Types.ANYCOMPATIBLEMULTIRANGE);
   }
 
-  /// Returns whether a type stands for ranges, of which there are none here.
+  /// Returns whether a type is `anyrange` or `anymultirange`.
   public static boolean isRange(SqlType type) {
-    return type.equals(Types.ANYRANGE)
-        || type.equals(Types.ANYMULTIRANGE)
-        || type.equals(Types.ANYCOMPATIBLERANGE)
-        || type.equals(Types.ANYCOMPATIBLEMULTIRANGE);
+    return type.equals(Types.ANYRANGE) || type.equals(Types.ANYMULTIRANGE);
+  }
+
+  /// Returns whether a type stands for others, and functions here can have it.
+  public static boolean isSupported(SqlType type) {
+    return isPolymorphic(type)
+        && !type.equals(Types.ANYCOMPATIBLERANGE)
+        && !type.equals(Types.ANYCOMPATIBLEMULTIRANGE);
   }
 
   /// Returns whether the given types fit the polymorphic ones among those wanted.
@@ -74,6 +83,7 @@ public final class Polymorphism {
     private final List<SqlType> wanted;
     private @Nullable SqlType element;
     private @Nullable SqlType array;
+    private @Nullable RangeType range;
     private final List<SqlType> compatibles = new ArrayList<>();
     private boolean anyPolymorphic;
     private boolean nonArray;
@@ -90,10 +100,6 @@ public final class Polymorphism {
       for (int i = 0; i < wanted.size(); i++) {
         SqlType want = wanted.get(i);
         SqlType have = actual.get(i);
-        if (isRange(want) && !have.equals(Types.UNKNOWN)) {
-          return new Failure(
-              "argument declared " + want + " is not a range type but type " + have, null, false);
-        }
         anyPolymorphic |= isFirstFamily(want);
         nonArray |= want.equals(Types.ANYNONARRAY);
         anEnum |= want.equals(Types.ANYENUM);
@@ -123,6 +129,8 @@ public final class Polymorphism {
           return notAlike("anyarray", array, have);
         }
         array = have;
+      } else if (isRange(want)) {
+        return range(want, have);
       } else if (want.equals(Types.ANYCOMPATIBLEARRAY)) {
         if (!have.isArray()) {
           return notAnArray("anycompatiblearray", have);
@@ -132,6 +140,19 @@ public final class Polymorphism {
         compatibles.add(have);
       }
       return null;
+    }
+
+    private @Nullable Failure range(SqlType want, SqlType have) {
+      if (have.kind()
+          != (want.equals(Types.ANYRANGE) ? SqlType.Kind.RANGE : SqlType.Kind.MULTIRANGE)) {
+        return new Failure(
+            "argument declared " + want + " is not a range type but type " + have, null, false);
+      }
+      if (range != null && range != RangeType.of(have)) {
+        return notAlike(want.name(), range.range(), have);
+      }
+      range = RangeType.of(have);
+      return one(Types.ANYELEMENT, range.subtype());
     }
 
     private static Failure notAlike(String name, SqlType first, SqlType second) {
@@ -164,6 +185,12 @@ public final class Polymorphism {
           return new Failure(
               "type matched to anycompatiblenonarray is an array type: " + common, null, false);
         }
+      }
+      if (range == null && Lists.any(wanted, Polymorphism::isRange)) {
+        return new Failure(
+            "could not determine polymorphic type anyrange because input has type unknown",
+            null,
+            true);
       }
       List<SqlType> arguments = new ArrayList<>(wanted.size());
       for (int i = 0; i < wanted.size(); i++) {
@@ -226,7 +253,12 @@ public final class Polymorphism {
       if (type.equals(Types.ANYCOMPATIBLE) || type.equals(Types.ANYCOMPATIBLENONARRAY)) {
         return common;
       }
-      return isRange(type) ? null : type;
+      if (isRange(type)) {
+        return range == null
+            ? null
+            : type.equals(Types.ANYRANGE) ? range.range() : range.multirange();
+      }
+      return type;
     }
   }
 }

@@ -2,6 +2,7 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.Calendar;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Order;
@@ -55,6 +56,8 @@ final class ComparisonFunctions {
           Map.entry("citext_", Types.CITEXT),
           Map.entry("tsvector_", Types.TSVECTOR),
           Map.entry("tsquery_", Types.TSQUERY),
+          Map.entry("range_", RangeType.INT4.range()),
+          Map.entry("multirange_", RangeType.INT4.multirange()),
           Map.entry("jsonb_", Types.JSONB));
 
   private ComparisonFunctions() {}

@@ -22,6 +22,7 @@ public final class Kernels {
     DateTimeFunctions.define(TABLE);
     TimeFunctions.define(TABLE);
     OverlapsFunctions.define(TABLE);
+    InRangeFunctions.define(TABLE);
     RangeFunctions.define(TABLE);
     SeriesFunctions.define(TABLE);
     BooleanFunctions.define(TABLE);

@@ -2,179 +2,123 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.value.Interval;
-import io.halcyon.sql.value.Numeric;
-import io.halcyon.sql.value.TimeWithZone;
+import io.halcyon.sql.text.RangeBounds;
+import io.halcyon.sql.type.RangeType;
+import io.halcyon.sql.value.Cut;
+import io.halcyon.sql.value.Multirange;
+import io.halcyon.sql.value.Range;
+import io.halcyon.sql.value.Ranges;
+import io.halcyon.sql.value.SqlArray;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// `in_range`: whether a value is at or below, or at or above, another one moved by an offset. That
-/// is what frames of windows in `RANGE` mode are made of.
+/// Functions and operators of ranges and multiranges.
 final class RangeFunctions {
+
+  private static final String RANGE = "range";
+  private static final String MULTIRANGE = "multirange";
+
+  /// By the middle of PostgreSQL's names.
+  private static final Map<String, BiPredicate<Ranges, Ranges>> RELATIONS =
+      Map.of(
+          "overlaps", Ranges::overlaps,
+          "contains", Ranges::contains,
+          "contained_by", (a, b) -> b.contains(a),
+          "adjacent", Ranges::isAdjacentTo,
+          "before", Ranges::isBefore,
+          "after", (a, b) -> b.isBefore(a),
+          "overleft", Ranges::endsNoLaterThan,
+          "overright", Ranges::beginsNoEarlierThan);
+
   private RangeFunctions() {}
 
-  /// Whether `val` is on the wanted side of `base - offset` or `base + offset`.
-  private interface InRange<V, O> {
-    boolean of(V val, V base, O offset, boolean sub, boolean less, SessionContext session);
-  }
-
   static void define(KernelTable table) {
-    for (String pair :
-        List.of("8_int8", "4_int8", "4_int4", "4_int2", "2_int8", "2_int4", "2_int2")) {
-      RangeFunctions.<Number, Number>define(
-          table,
-          "in_range_int" + pair,
-          (val, base, offset, sub, less, _) ->
-              integers(val.longValue(), base.longValue(), offset.longValue(), sub, less));
+    constructors(table);
+    for (String kind : List.of(RANGE, MULTIRANGE)) {
+      properties(table, kind);
     }
-    for (String name : List.of("in_range_float8_float8", "in_range_float4_float8")) {
-      RangeFunctions.<Double, Double>define(
-          table, name, (val, base, offset, sub, less, _) -> floats(val, base, offset, sub, less));
-    }
-    RangeFunctions.<Numeric, Numeric>define(
-        table,
-        "in_range_numeric_numeric",
-        (val, base, offset, sub, less, _) -> numerics(val, base, offset, sub, less));
-    times(table);
+    RELATIONS.forEach((name, relation) -> {
+      for (String form :
+          List.of(
+              "range_%s",
+              "range_%s_multirange", "multirange_%s_range", "multirange_%s_multirange")) {
+        table.two(form.replace("%s", name), (Ranges a, Ranges b) -> relation.test(a, b));
+      }
+    });
+    table.two("range_union", (Range a, Range b) -> contiguous(a.union(b), "union"));
+    table.two("range_minus", (Range a, Range b) -> contiguous(a.without(b), "difference"));
+    table.two("range_intersect", (Range a, Range b) -> a.commonWith(b));
+    table.two("range_merge", (Range a, Range b) -> a.union(b).hull());
+    table.one("range_merge_from_multirange", (Ranges a) -> a.hull());
+    table.two("multirange_union", (Ranges a, Ranges b) -> a.union(b));
+    table.two("multirange_minus", (Ranges a, Ranges b) -> a.without(b));
+    table.two("multirange_intersect", (Ranges a, Ranges b) -> a.intersection(b));
+    table.rows("multirange_unnest", (a, _) -> ((Ranges) Objects.requireNonNull(a[0])).parts());
   }
 
-  private static <V, O> void define(KernelTable table, String name, InRange<V, O> function) {
-    table.any(
-        name,
-        (a, session) -> {
-          @SuppressWarnings("unchecked")
-          V val = (V) given(a[0]);
-          @SuppressWarnings("unchecked")
-          V base = (V) given(a[1]);
-          @SuppressWarnings("unchecked")
-          O offset = (O) given(a[2]);
-          return function.of(
-              val, base, offset, (Boolean) given(a[3]), (Boolean) given(a[4]), session);
-        });
+  private static void constructors(KernelTable table) {
+    table.typed("range_constructor2", types -> (a, _) -> range(types, a, "[)"));
+    table.typed("range_constructor3", types -> (a, _) -> range(types, a, (String) a[2]));
+    table.any("multirange_constructor0", (_, _) -> Multirange.of(List.of()));
+    table.one("multirange_constructor1", (Range only) -> new Multirange(only.parts()));
+    table.one("multirange_constructor2", RangeFunctions::multirange);
   }
 
-  private static Object given(@Nullable Object argument) {
-    return Objects.requireNonNull(argument);
+  private static void properties(KernelTable table, String kind) {
+    table.one(kind + "_lower", (Ranges a) -> a.hull().lower().value());
+    table.one(kind + "_upper", (Ranges a) -> a.hull().upper().value());
+    table.one(kind + "_empty", (Ranges a) -> a.isEmpty());
+    table.one(kind + "_lower_inc", (Ranges a) -> a.hull().includesLower());
+    table.one(kind + "_upper_inc", (Ranges a) -> a.hull().includesUpper());
+    table.one(kind + "_lower_inf", (Ranges a) -> !a.isEmpty() && a.hull().lower().value() == null);
+    table.one(kind + "_upper_inf", (Ranges a) -> !a.isEmpty() && a.hull().upper().value() == null);
+    table.two(kind + "_contains_elem", (Ranges a, Object value) -> a.containsValue(value));
+    table.two("elem_contained_by_" + kind, (Object value, Ranges a) -> a.containsValue(value));
   }
 
-  private static SqlError invalidOffset() {
-    return new SqlError(
-        SqlState.INVALID_PRECEDING_OR_FOLLOWING_SIZE,
-        "invalid preceding or following size in window function");
+  /// @param bounds `[)` or the like
+  private static Range range(CallTypes types, @Nullable Object[] values, @Nullable String bounds) {
+    if (bounds == null) {
+      throw new SqlError(
+          SqlState.DATA_EXCEPTION, "range constructor flags argument must not be null");
+    }
+    if (!List.of("[]", "[)", "(]", "()").contains(bounds)) {
+      throw new SqlError(SqlState.SYNTAX_ERROR, "invalid range bound flags")
+          .withHint("Valid values are \"[]\", \"[)\", \"(]\", and \"()\".");
+    }
+    return RangeBounds.range(
+        RangeType.of(types.result()),
+        Cut.lower(values[0], bounds.startsWith("[")),
+        Cut.upper(values[1], bounds.endsWith("]")));
   }
 
-  private static boolean integers(long val, long base, long offset, boolean sub, boolean less) {
-    if (offset < 0) {
-      throw invalidOffset();
+  private static Multirange multirange(SqlArray ranges) {
+    if (ranges.dimensions() > 1) {
+      throw new SqlError(
+          SqlState.CARDINALITY_VIOLATION,
+          "multiranges cannot be constructed from multidimensional arrays");
     }
-    long moved = sub ? base - offset : base + offset;
-    boolean overflow = sub ? moved > base : moved < base;
-    if (overflow) {
-      return sub != less;
+    List<Range> parts = new ArrayList<>();
+    for (Object each : ranges.elements()) {
+      if (!(each instanceof Range part)) {
+        throw new SqlError(
+            SqlState.NULL_VALUE_NOT_ALLOWED, "multirange values cannot contain null members");
+      }
+      parts.add(part);
     }
-    return less ? val <= moved : val >= moved;
+    return Multirange.of(parts);
   }
 
-  private static boolean floats(double val, double base, double offset, boolean sub, boolean less) {
-    if (Double.isNaN(offset) || offset < 0) {
-      throw invalidOffset();
+  private static Range contiguous(Multirange result, String operation) {
+    if (result.parts().size() > 1) {
+      throw new SqlError(
+          SqlState.DATA_EXCEPTION,
+          "result of range %s would not be contiguous".formatted(operation));
     }
-    if (Double.isNaN(val)) {
-      return Double.isNaN(base) || !less;
-    }
-    if (Double.isNaN(base)) {
-      return less;
-    }
-    if (Double.isInfinite(offset) && Double.isInfinite(base) && (sub ? base > 0 : base < 0)) {
-      return true;
-    }
-    double moved = sub ? base - offset : base + offset;
-    return less ? val <= moved : val >= moved;
-  }
-
-  private static boolean numerics(
-      Numeric val, Numeric base, Numeric offset, boolean sub, boolean less) {
-    if (offset.isNan() || offset.signum() < 0) {
-      throw invalidOffset();
-    }
-    if (val.isNan()) {
-      return base.isNan() || !less;
-    }
-    if (base.isNan()) {
-      return less;
-    }
-    if (offset.isInfinite() && base.isInfinite() && (sub ? base.signum() > 0 : base.signum() < 0)) {
-      return true;
-    }
-    Numeric moved =
-        sub ? NumericArithmetic.subtract(base, offset) : NumericArithmetic.add(base, offset);
-    int compared = val.compareTo(moved);
-    return less ? compared <= 0 : compared >= 0;
-  }
-
-  private static void times(KernelTable table) {
-    RangeFunctions.<Integer, Interval>define(
-        table,
-        "in_range_date_interval",
-        (val, base, offset, sub, less, _) ->
-            side(
-                Long.compare(
-                    Timestamps.ofDate(val),
-                    Timestamps.add(Timestamps.ofDate(base), span(offset, sub))),
-                less));
-    RangeFunctions.<Long, Interval>define(
-        table,
-        "in_range_timestamp_interval",
-        (val, base, offset, sub, less, _) ->
-            side(Long.compare(val, Timestamps.add(base, span(offset, sub))), less));
-    RangeFunctions.<Long, Interval>define(
-        table,
-        "in_range_timestamptz_interval",
-        (val, base, offset, sub, less, session) ->
-            side(
-                Long.compare(val, Timestamps.addZoned(base, span(offset, sub), session.zone())),
-                less));
-    RangeFunctions.<Interval, Interval>define(
-        table,
-        "in_range_interval_interval",
-        (val, base, offset, sub, less, _) ->
-            side(val.compareTo(Intervals.add(base, span(offset, sub))), less));
-    RangeFunctions.<Long, Interval>define(
-        table,
-        "in_range_time_interval",
-        (val, base, offset, sub, less, _) -> time(val, base, offset, sub, less));
-    RangeFunctions.<TimeWithZone, Interval>define(
-        table,
-        "in_range_timetz_interval",
-        (val, base, offset, sub, less, _) -> {
-          requireTime(offset);
-          long moved = sub ? base.micros() - offset.micros() : base.micros() + offset.micros();
-          return side(val.compareTo(new TimeWithZone(moved, base.zoneSeconds())), less);
-        });
-  }
-
-  /// Only the time of the offset counts, and the sum may leave the day.
-  private static boolean time(long val, long base, Interval offset, boolean sub, boolean less) {
-    requireTime(offset);
-    return integers(val, base, offset.micros(), sub, less);
-  }
-
-  private static void requireTime(Interval offset) {
-    if (offset.micros() < 0) {
-      throw invalidOffset();
-    }
-  }
-
-  private static Interval span(Interval offset, boolean sub) {
-    if (offset.compareTo(Interval.ZERO) < 0) {
-      throw invalidOffset();
-    }
-    return sub ? Intervals.negate(offset) : offset;
-  }
-
-  private static boolean side(int compared, boolean less) {
-    return less ? compared <= 0 : compared >= 0;
+    return result.hull();
   }
 }

@@ -8,6 +8,8 @@ import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Numeric;
 import io.halcyon.sql.value.ObjectVector;
+import io.halcyon.sql.value.Range;
+import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
@@ -48,6 +50,7 @@ public final class Footprint {
       case SqlArray array -> OBJECT_BYTES + of(array.elements());
       case TsVector vector -> OBJECT_BYTES * (1 + 3L * vector.lexemes().size() + vector.words());
       case TsQuery query -> OBJECT_BYTES * (1 + 2L * query.nodes());
+      case Ranges ranges -> of(ranges);
       case Row row -> OBJECT_BYTES + of(row.values());
       case Json json -> of(json);
       default -> OBJECT_BYTES;
@@ -59,6 +62,14 @@ public final class Footprint {
     long size = (long) CELL_BYTES * values.length;
     for (Object value : values) {
       size += ofOne(value);
+    }
+    return size;
+  }
+
+  private static long of(Ranges ranges) {
+    long size = OBJECT_BYTES;
+    for (Range part : ranges.parts()) {
+      size += OBJECT_BYTES + ofOne(part.lower().value()) + ofOne(part.upper().value());
     }
     return size;
   }

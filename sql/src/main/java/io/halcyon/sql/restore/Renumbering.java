@@ -171,7 +171,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
                     id(part.type()),
                     part.descending(),
                     part.nullsFirst(),
-                    part.terms()))
+                    part.terms(),
+                    part.exclusion()))
             .toList(),
         old.include(),
         old.predicate(),

@@ -1,5 +1,6 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.ast.Expression;
@@ -234,6 +235,22 @@ final class ConstraintMaker {
                     null)
                 .asConstraint(constraint.attributes().mayWait(), constraint.attributes().waits()));
     requireKeyTypes(index);
+    add(index);
+  }
+
+  /// Adds the index of an exclusion constraint; other constraints are left alone.
+  void addExclusion(Constraint constraint) {
+    if (constraint.body() instanceof Constraint.Exclusion written) {
+      List<String> columns =
+          new ArrayList<>(Lists.map(written.elements(), each -> IndexMaker.nameOf(each.element())));
+      columns.addAll(written.parameters().include());
+      add(
+          new ExclusionMaker(schema, table)
+              .index(constraint, written, name(constraint, columns, "excl")));
+    }
+  }
+
+  private void add(IndexDescriptor index) {
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.add(index);
     table = table.withIndexes(indexes, table.nextIndex() + 1);

@@ -68,9 +68,11 @@ record FunctionChecks(Schema schema) {
             function.argumentTypes(),
             each -> Polymorphism.determines(schema.snapshot().type(each), type))) {
       String inputs =
-          Polymorphism.determines(Types.ANYELEMENT, type)
-              ? "anyelement, anyarray, anynonarray, anyenum, anyrange, or anymultirange"
-              : "anycompatible, anycompatiblearray, anycompatiblenonarray, anycompatiblerange, or anycompatiblemultirange";
+          Polymorphism.isRange(type)
+              ? "anyrange or anymultirange"
+              : Polymorphism.determines(Types.ANYELEMENT, type)
+                  ? "anyelement, anyarray, anynonarray, anyenum, anyrange, or anymultirange"
+                  : "anycompatible, anycompatiblearray, anycompatiblenonarray, anycompatiblerange, or anycompatiblemultirange";
       throw invalid("cannot determine result data type")
           .withDetail(
               "A result of type %s requires at least one input of type %s."

@@ -221,8 +221,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
 
   private SqlType type(TypeName name) {
     SqlType type = new TypeBinder(schema.view()).bind(name).type();
-    boolean polymorphic =
-        Polymorphism.isPolymorphic(type) && !Polymorphism.isRange(type) && !create.procedure();
+    boolean polymorphic = Polymorphism.isSupported(type) && !create.procedure();
     if ((type.category() == 'P' && !type.isRow() && !polymorphic) || type.equals(Types.UNKNOWN)) {
       throw SqlError.unsupported(
           "the type %s in the signature of a function".formatted(type), name.at());

@@ -13,7 +13,6 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OperatorClass;
-import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -47,10 +46,8 @@ final class IndexMaker {
   String add(TableStatement.CreateIndex create) {
     IndexMethod method = IndexMethod.of(create, schema);
     TableDescriptor table = schema.stored(create.table().name());
-    SchemaDescriptor place =
-        (SchemaDescriptor) java.util.Objects.requireNonNull(schema.snapshot().find(table.schema()));
-    IndexDescriptor index = described(create, method, table, place);
-    if (schema.snapshot().taken(place.id(), index.name())) {
+    IndexDescriptor index = described(create, method, table);
+    if (schema.snapshot().taken(table.schema(), index.name())) {
       schema.skipIf(create.ifNotExists(), Schema.taken(index.name()));
       return "CREATE INDEX";
     }
@@ -84,19 +81,22 @@ final class IndexMaker {
     return "REINDEX";
   }
 
-  private IndexDescriptor described(
-      TableStatement.CreateIndex create,
-      IndexMethod method,
-      TableDescriptor table,
-      SchemaDescriptor place) {
-    RelationDescriptor relation = table.relation(place.name());
+  /// Returns what an element adds to the name of an index.
+  static String nameOf(IndexElement element) {
+    String name = ColumnNames.of(element.expression());
+    return name.equals("?column?") ? "expr" : name;
+  }
+
+  /// Returns the next index of a table.
+  IndexDescriptor described(
+      TableStatement.CreateIndex create, IndexMethod method, TableDescriptor table) {
+    RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
     RowExpressions expressions = RowExpressions.over(schema.view(), schema.session(), relation);
     List<IndexDescriptor.Part> parts = new ArrayList<>();
     List<String> names = new ArrayList<>();
     for (IndexElement element : create.elements()) {
       parts.add(method.classed(part(element, table, expressions), element, table));
-      String name = ColumnNames.of(element.expression());
-      names.add(name.equals("?column?") ? "expr" : name);
+      names.add(nameOf(element));
     }
     List<Integer> include = new ArrayList<>();
     for (String name : create.parameters().include()) {
@@ -120,7 +120,7 @@ final class IndexMaker {
                 table.nextIndex(),
                 given == null
                     ? Names.relation(
-                        schema.snapshot(), place.id(), List.of(), table.name(), names, "idx")
+                        schema.snapshot(), table.schema(), List.of(), table.name(), names, "idx")
                     : given,
                 create.unique(),
                 false,
@@ -181,6 +181,11 @@ final class IndexMaker {
             SqlState.DATATYPE_MISMATCH,
             "operator class \"%s\" does not accept data type %s".formatted(terms.sqlName(), type));
       }
+      if (part.exclusion() != null && part.operator().isOfRanges() && !type.isRanges()) {
+        throw new SqlError(
+            SqlState.UNDEFINED_FUNCTION,
+            "operator does not exist: %s %s %s".formatted(type, part.operator().symbol(), type));
+      }
       if (terms == null || !(type.equals(Types.JSONB) || type.equals(Types.TSVECTOR))) {
         KeyTypes.require(type);
       }
@@ -189,7 +194,7 @@ final class IndexMaker {
 
   /// Returns an index with its place on shards: with its rows, if its keys contain, one after the
   /// other, the columns by which these are distributed, as those of an inverted index do; else by
-  /// the first part of its keys.
+  /// the first part of its keys, as is that of any exclusion constraint.
   static IndexDescriptor placed(TableDescriptor table, IndexDescriptor index) {
     IndexDescriptor primary = table.primary();
     int count = primary.partCount();
@@ -197,7 +202,9 @@ final class IndexMaker {
         primary.parts().subList(primary.partFrom(), primary.partFrom() + count);
     int from = index.inverted() ? 1 + primary.partFrom() : 0;
     int length = index.inverted() ? count : 1;
-    for (int at = 0; !index.inverted() && at + count <= index.parts().size(); at++) {
+    for (int at = 0;
+        !index.inverted() && !index.excludes() && at + count <= index.parts().size();
+        at++) {
       if (index.parts().subList(at, at + count).equals(wanted)) {
         from = at;
         length = count;

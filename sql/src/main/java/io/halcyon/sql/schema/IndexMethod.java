@@ -1,7 +1,9 @@
 package io.halcyon.sql.schema;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Constraint;
 import io.halcyon.sql.ast.IndexElement;
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.SortItem;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.Collations;
@@ -33,9 +35,15 @@ enum IndexMethod {
           case "btree", "hash", "brin" -> BTREE;
           case "gin" -> GIN;
           default -> {
+            if (asked.matches("(sp)?gist")
+                && Lists.any(create.elements(), each -> typeOf(each, create, schema).isRanges())) {
+              yield BTREE;
+            }
             if (!asked.equals("gist")
                 || !create.elements().stream()
-                    .allMatch(each -> isOfTrigrams(each) || isOfLexemes(each, create, schema))) {
+                    .allMatch(each ->
+                        isOfTrigrams(each)
+                            || typeOf(each, create, schema).equals(Types.TSVECTOR))) {
               throw SqlError.unsupported("index method \"" + asked + "\"", create.at())
                   .withHint("There are btree and gin.");
             }
@@ -46,17 +54,22 @@ enum IndexMethod {
     if (!name.equals(asked)) {
       schema.remark("an index by method \"%s\" is made as a %s".formatted(asked, name));
     }
-    if (create.parameters().tablespace() != null) {
-      throw SqlError.unsupported("TABLESPACE", create.at());
-    }
-    for (var option : create.parameters().options()) {
-      if (!method.idleParameters().contains(option.name())) {
-        throw SqlError.unsupported("index parameter \"" + option.name() + "\"", create.at());
-      }
-    }
+    method.requireIdle(create.parameters(), create.at());
     method.refuseIf(create.unique(), "unique indexes");
     method.refuseIf(!create.parameters().include().isEmpty(), "included columns");
     return method;
+  }
+
+  /// Requires that the parameters of an index ask for nothing that would matter.
+  void requireIdle(Constraint.IndexParameters parameters, Position at) {
+    if (parameters.tablespace() != null) {
+      throw SqlError.unsupported("TABLESPACE", at);
+    }
+    for (var option : parameters.options()) {
+      if (!idleParameters().contains(option.name())) {
+        throw SqlError.unsupported("index parameter \"" + option.name() + "\"", at);
+      }
+    }
   }
 
   /// Returns those about pages and buffers, of which there are none.
@@ -71,13 +84,12 @@ enum IndexMethod {
         && element.operatorClass().last().equals("gist_trgm_ops");
   }
 
-  private static boolean isOfLexemes(
+  private static SqlType typeOf(
       IndexElement element, TableStatement.CreateIndex create, Schema schema) {
     RelationDescriptor table = schema.snapshot().described(schema.stored(create.table().name()));
     return RowExpressions.over(schema.view(), schema.session(), table)
         .bind(element.expression())
-        .type()
-        .equals(Types.TSVECTOR);
+        .type();
   }
 
   private void refuseIf(boolean asked, String what) {

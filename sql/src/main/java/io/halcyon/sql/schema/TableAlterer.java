@@ -319,6 +319,10 @@ final class TableAlterer {
         maker.addKey(constraint);
         schema.put(maker.table());
       }
+      case Constraint.Exclusion _ -> {
+        maker.addExclusion(constraint);
+        schema.put(maker.table());
+      }
       case Constraint.ForeignKey _ -> {
         maker.addForeignKey(constraint, validated);
         schema.put(maker.table());

@@ -87,6 +87,7 @@ final class TableMaker {
     List<Constraint> keys = distinctKeys(constraints);
     made.primaryKey(keys, create.parameters().distributeBy());
     keys.forEach(made::addKey);
+    constraints.forEach(made::addExclusion);
     made.checks(constraints);
     // A table may refer to itself, so it must be known.
     schema.transaction().edit().put(made.table());
@@ -215,9 +216,7 @@ final class TableMaker {
                         key.match(),
                         key.onUpdate(),
                         key.onDelete())));
-        case Constraint.Check _ -> ofTable.add(constraint);
-        case Constraint.Exclusion _ ->
-            throw SqlError.unsupported("EXCLUDE constraints", constraint.at());
+        case Constraint.Check _, Constraint.Exclusion _ -> ofTable.add(constraint);
         case Constraint.Collation(var name) -> Collations.require(name, constraint.at());
       }
     }
@@ -247,7 +246,8 @@ final class TableMaker {
           SqlState.INVALID_TABLE_DEFINITION,
           "column \"%s\" has pseudo-type %s".formatted(column, type));
     }
-    boolean plain = type.kind() == SqlType.Kind.BASE || type.kind() == SqlType.Kind.ENUM;
+    boolean plain =
+        type.kind() == SqlType.Kind.BASE || type.kind() == SqlType.Kind.ENUM || type.isRanges();
     if (!plain || !ValueCodec.writes(type)) {
       throw SqlError.unsupported("a column of type " + type, at);
     }

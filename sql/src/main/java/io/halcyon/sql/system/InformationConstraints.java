@@ -81,7 +81,7 @@ final class InformationConstraints {
 
   private void constraints(TableDescriptor table) {
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
-      if (index.constraint()) {
+      if (index.constraint() && index.unique()) {
         constraint(table, index.name(), index.primary() ? "PRIMARY KEY" : "UNIQUE");
         deferral(index);
         if (!index.primary()) {
@@ -123,7 +123,7 @@ final class InformationConstraints {
 
   private void keyColumns(TableDescriptor table) {
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
-      if (index.constraint()) {
+      if (index.constraint() && index.unique()) {
         keyColumns(table, index.name(), index.columns(), null);
       }
     }
@@ -173,7 +173,7 @@ final class InformationConstraints {
 
   private void usedColumns(TableDescriptor table) {
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
-      if (index.constraint()) {
+      if (index.constraint() && index.unique()) {
         usedColumns(table, index.name(), table, index.columns());
       }
     }

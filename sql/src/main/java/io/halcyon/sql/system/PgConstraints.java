@@ -39,15 +39,16 @@ final class PgConstraints {
   }
 
   private static void index(SystemRows rows, TableDescriptor table, IndexDescriptor index) {
-    List<Integer> columns = new ArrayList<>(index.columns());
+    List<Integer> columns =
+        new ArrayList<>(Lists.map(index.written(), IndexDescriptor.Part::column));
     columns.addAll(index.include());
     List<Integer> options =
-        index.parts().stream()
+        index.written().stream()
             .map(part -> (part.descending() ? 1 : 0) + (part.nullsFirst() ? 2 : 0))
             .toList();
-    List<Long> collations = index.parts().stream().map(part -> collation(table, part)).toList();
+    List<Long> collations = index.written().stream().map(part -> collation(table, part)).toList();
     List<String> expressions =
-        index.parts().stream()
+        index.written().stream()
             .map(IndexDescriptor.Part::expression)
             .filter(Objects::nonNull)
             .toList();
@@ -69,7 +70,8 @@ final class PgConstraints {
             .set("indpred", index.predicate())
             .set("indimmediate", !index.deferrable())
             .all(true, "indisready", "indislive")
-            .all(false, "indisexclusion", "indisclustered", "indcheckxmin", "indisreplident");
+            .set("indisexclusion", index.excludes())
+            .all(false, "indisclustered", "indcheckxmin", "indisreplident");
   }
 
   private static long collation(TableDescriptor table, IndexDescriptor.Part part) {
@@ -107,9 +109,11 @@ final class PgConstraints {
       }
       for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
         if (index.constraint()) {
-          String type = index.primary() ? "p" : "u";
+          String type = index.primary() ? "p" : index.excludes() ? "x" : "u";
           constraint(rows, SystemTexts.constraintId(index), index.name(), type, table);
-          var _ = rows.set("conindid", index.id()).set("conkey", numbers(index.columns()));
+          var _ =
+              rows.set("conindid", index.id())
+                  .set("conkey", numbers(Lists.map(index.written(), IndexDescriptor.Part::column)));
           deferral(rows, index);
         }
       }

@@ -19,12 +19,14 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// `pg_class`, `pg_attribute` and `pg_attrdef`. Stateless.
 final class PgRelations {
   private static final long HEAP = 2;
-  private static final long BTREE = 403;
-  private static final long GIN = 2742;
+  private static final Map<String, Long> METHODS =
+      new TreeMap<>(Map.of("btree", 403L, "gist", 783L, "gin", 2742L));
   private static final int ATTRDEFS_FROM = 1 << 29;
 
   private PgRelations() {}
@@ -38,8 +40,9 @@ final class PgRelations {
             "pg_catalog.pg_am",
             (_, _, rows) -> {
               var _ = rows.next().set("oid", HEAP).set("amname", "heap").set("amtype", "t");
-              var _ = rows.next().set("oid", BTREE).set("amname", "btree").set("amtype", "i");
-              var _ = rows.next().set("oid", GIN).set("amname", "gin").set("amtype", "i");
+              METHODS.forEach((name, oid) -> {
+                var _ = rows.next().set("oid", oid).set("amname", name).set("amtype", "i");
+              });
             }));
   }
 
@@ -107,7 +110,7 @@ final class PgRelations {
       int parts = index.parts().size() + index.include().size();
       relation(rows, index.id(), index.name(), table.schema(), "i", parts);
       var _ =
-          rows.set("relam", index.inverted() ? GIN : BTREE)
+          rows.set("relam", METHODS.get(SystemTexts.method(index)))
               .set("relreplident", "n")
               .set("relowner", catalog.owner(table.id()).id());
     }

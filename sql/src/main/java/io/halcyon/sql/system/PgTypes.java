@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails.Label;
 import io.halcyon.sql.type.Types;
@@ -25,8 +26,18 @@ final class PgTypes {
     return List.of(
         SystemTable.of("pg_catalog.pg_type", PgTypes::types),
         SystemTable.of("pg_catalog.pg_enum", PgTypes::labels),
-        // The ranges among the built-in types cannot be used.
-        SystemTable.of("pg_catalog.pg_range", (_, _, _) -> {}));
+        SystemTable.of("pg_catalog.pg_range", (_, _, rows) -> ranges(rows)));
+  }
+
+  private static void ranges(SystemRows rows) {
+    for (RangeType type : RangeType.values()) {
+      var _ =
+          rows.next()
+              .set("rngtypid", type.range().oid())
+              .set("rngsubtype", type.subtype().oid())
+              .set("rngmultitypid", type.multirange().oid())
+              .all(0, "rngcollation", "rngsubopc", "rngcanonical", "rngsubdiff");
+    }
   }
 
   private static void types(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {

@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.Exclusion;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -265,7 +266,7 @@ public final class SystemTexts {
     IndexDescriptor index = indexOf(table, oid);
     if (part > 0) {
       return part <= index.parts().size()
-          ? part(table, index.parts().get(part - 1), path, catalog)
+          ? part(table, index.written().get(part - 1), path, catalog)
           : "";
     }
     return "CREATE "
@@ -317,20 +318,39 @@ public final class SystemTexts {
   /// Returns what stands behind the name of the table in `CREATE INDEX`.
   static String indexed(
       TableDescriptor table, IndexDescriptor index, List<String> path, CatalogSnapshot catalog) {
+    return indexed(table, index, false, path, catalog);
+  }
+
+  /// Returns the access method of PostgreSQL's that would have an index.
+  static String method(IndexDescriptor index) {
+    boolean gist =
+        index.excludes() && index.parts().getLast().operator() != Exclusion.Operator.EQUAL;
+    return index.inverted() ? "gin" : gist ? "gist" : "btree";
+  }
+
+  private static String indexed(
+      TableDescriptor table,
+      IndexDescriptor index,
+      boolean asConstraint,
+      List<String> path,
+      CatalogSnapshot catalog) {
     List<String> parts = new ArrayList<>();
-    for (IndexDescriptor.Part one : index.parts()) {
+    for (IndexDescriptor.Part one : index.written()) {
       String order = one.descending() ? " DESC" : "";
       boolean usual = one.nullsFirst() == one.descending();
       String nulls = usual ? "" : one.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
       OperatorClass terms = one.terms();
       String operators = terms == null || terms.isUsual() ? "" : " " + terms.sqlName();
-      parts.add(part(table, one, path, catalog) + operators + order + nulls);
+      String with = asConstraint ? " WITH " + one.operator().symbol() : "";
+      parts.add(part(table, one, path, catalog) + operators + order + nulls + with);
     }
     String where =
         index.predicate() == null
             ? ""
             : " WHERE (" + ExpressionTexts.shown(index.predicate(), path, catalog) + ")";
-    return (index.inverted() ? "USING gin (" : "USING btree (")
+    return "USING "
+        + method(index)
+        + " ("
         + String.join(", ", parts)
         + ")"
         + include(table, index)
@@ -377,7 +397,7 @@ public final class SystemTexts {
       }
       for (IndexDescriptor index : table.indexes()) {
         if (constraintId(index) == oid) {
-          return key(table, index);
+          return key(table, index, path, catalog);
         }
       }
       for (TriggerDescriptor trigger : table.triggers()) {
@@ -403,7 +423,11 @@ public final class SystemTexts {
   }
 
   /// Returns the constraint that an index is there for.
-  static String key(TableDescriptor table, IndexDescriptor index) {
+  static String key(
+      TableDescriptor table, IndexDescriptor index, List<String> path, CatalogSnapshot catalog) {
+    if (index.excludes()) {
+      return "EXCLUDE " + indexed(table, index, true, path, catalog) + index.deferral();
+    }
     return (index.primary() ? "PRIMARY KEY " : "UNIQUE ")
         + (index.nullsNotDistinct() ? "NULLS NOT DISTINCT (" : "(")
         + String.join(", ", names(table, index.columns()))

@@ -41,7 +41,7 @@ public final class TableText {
     }
     for (IndexDescriptor index : indexes()) {
       if (index.constraint()) {
-        elements.add(SystemTexts.key(table, index));
+        elements.add(SystemTexts.key(table, index, List.of(), catalog));
       }
     }
     return elements;

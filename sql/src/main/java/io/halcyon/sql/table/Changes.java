@@ -19,7 +19,6 @@ import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.EntrySource.Manner;
-import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
@@ -51,6 +50,7 @@ public final class Changes {
   private final Deferrals deferrals;
   private final DisplacedEntries displaced;
   private final ForeignKeys foreignKeys = new ForeignKeys(this);
+  private final Exclusions exclusions = new Exclusions(this);
   private final Triggers triggers = new Triggers(this);
   // The statements that wait for a function to return, the innermost first.
   private final Deque<StatementChanges> interrupted = new ArrayDeque<>();
@@ -134,6 +134,7 @@ public final class Changes {
     }
     now.displaced.forEach(deferrals::runOrKeep);
     now.displaced.clear();
+    exclusions.statementEnded();
     foreignKeys.statementEnded();
     settled.run();
     StatementChanges.drain(now.afterRows);
@@ -216,6 +217,10 @@ public final class Changes {
     return triggers;
   }
 
+  public Exclusions exclusions() {
+    return exclusions;
+  }
+
   public Presumed presumed() {
     return writes.presumed();
   }
@@ -295,6 +300,7 @@ public final class Changes {
       writing(table, null);
       writer(table).insert(rows);
       count(table, rows);
+      exclusions.rowsCame(table, null, rows);
       foreignKeys.childrenCame(table, null, rows);
     }
   }
@@ -343,6 +349,7 @@ public final class Changes {
       writing(table, before);
       writer(table).update(before, after);
       count(table, before);
+      exclusions.rowsCame(table, before, after);
       foreignKeys.childrenCame(table, before, after);
       parentsWent(table, before, after);
     }
@@ -429,21 +436,7 @@ public final class Changes {
 
   /// Returns a table with the stored values of its rows as one column more.
   public RelationDescriptor stored(TableDescriptor table) {
-    return stored(table.relation(schemaOf(table)));
-  }
-
-  /// Returns a table with the stored values of its rows as one column more.
-  public static RelationDescriptor stored(RelationDescriptor relation) {
-    List<RelationDescriptor.Column> columns = new ArrayList<>(relation.columns());
-    columns.add(new RelationDescriptor.Column("", Types.BYTEA, -1, true, true));
-    return new RelationDescriptor(
-        relation.id(),
-        relation.version(),
-        relation.schema(),
-        relation.name(),
-        columns,
-        relation.kind(),
-        null);
+    return table.relation(schemaOf(table)).withStoredValues();
   }
 
   CatalogSnapshot catalog() {

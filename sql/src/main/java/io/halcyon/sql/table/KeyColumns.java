@@ -13,11 +13,11 @@ import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Values of SQL types as columns of keys, and back. Stateless.
@@ -41,6 +41,9 @@ final class KeyColumns {
     if (type.kind() == SqlType.Kind.ENUM) {
       return Scalar.FLOAT8;
     }
+    if (type.isRanges()) {
+      return Scalar.BYTEA;
+    }
     return switch (type.name()) {
       case "bool" -> Scalar.BOOL;
       case "int2", "int4", "date" -> Scalar.INT4;
@@ -61,6 +64,7 @@ final class KeyColumns {
   static boolean exact(SqlType type) {
     return !type.isArray()
         && scalar(type).exact()
+        && !type.isRanges()
         && !type.equals(Types.JSONB)
         && !type.equals(Types.BPCHAR)
         && !type.equals(Types.CITEXT);
@@ -83,6 +87,7 @@ final class KeyColumns {
     return switch (value) {
       case Numeric numeric -> numericKey(numeric);
       case Bytes(byte[] bytes) -> bytes;
+      case Ranges ranges -> RangeKeys.of(type, ranges);
       case Json json -> JsonKeys.of(json);
       case TimeWithZone(long micros, int zoneSeconds) -> new TimeTzKey(micros, zoneSeconds);
       case Interval(int months, int days, long micros) -> new IntervalKey(months, days, micros);
@@ -104,12 +109,15 @@ final class KeyColumns {
         : NumericKey.Special.NEGATIVE_INFINITY;
   }
 
-  /// Returns the value of an exact column that was read from a key.
+  /// Returns the value of an exact column that was read from a key; of a numeric, an equal one.
   static Object fromKey(Object key) {
     return switch (key) {
       case byte[] bytes -> new Bytes(bytes);
       case TimeTzKey(long micros, int zoneWestSeconds) -> new TimeWithZone(micros, zoneWestSeconds);
-      case UUID uuid -> uuid;
+      case NumericKey.Finite(var number) -> Numeric.of(number);
+      case NumericKey.Special.NAN -> Numeric.NAN;
+      case NumericKey.Special.POSITIVE_INFINITY -> Numeric.INFINITY;
+      case NumericKey.Special.NEGATIVE_INFINITY -> Numeric.MINUS_INFINITY;
       default -> key;
     };
   }

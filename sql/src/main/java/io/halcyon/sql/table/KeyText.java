@@ -1,6 +1,8 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.text.TextFormats;
@@ -43,5 +45,15 @@ final class KeyText {
               value == null ? "null" : TextFormats.write(types.get(i), value, context.session()));
     }
     return "(" + String.join(", ", names) + ")=(" + texts + ")";
+  }
+
+  /// Returns how the parts of an index are called.
+  static List<String> names(TableDescriptor table, IndexDescriptor index) {
+    return Lists.map(
+        index.written(),
+        part ->
+            part.column() == 0
+                ? String.valueOf(part.expression())
+                : table.columnById(part.column()).name());
   }
 }

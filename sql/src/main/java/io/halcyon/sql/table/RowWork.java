@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogStore;
@@ -164,6 +165,13 @@ public record RowWork(TableLayout before, CatalogSnapshot catalog, @Nullable Rew
   /// Returns the foreign keys that are checked row by row: both sides are stored as they will stay.
   List<ForeignKeyDescriptor> followed() {
     return references().stream().filter(this::isFollowed).map(Reference::key).toList();
+  }
+
+  /// Returns the exclusion constraints that are not known to hold; they are checked when all else
+  /// is done.
+  public List<IndexDescriptor> exclusions() {
+    return Lists.filter(
+        after().indexes(), index -> index.excludes() && built().contains(index.number()));
   }
 
   /// Returns the foreign keys that can be checked only when all else is done.

@@ -206,9 +206,12 @@ public final class RowWorker {
     followed.forEach(key -> references.requireKept(changed, before, after, target.table(), key));
   }
 
-  /// Checks the foreign keys that are left to the end, in a transaction that sees all that was
+  /// Checks the constraints that are left to the end, in a transaction that sees all that was
   /// written.
   public void requireLast(StorageTransaction transaction) {
+    work.exclusions()
+        .forEach(
+            each -> Exclusions.requireOfAll(transaction, target, each, work.schema(), context));
     work.last().forEach(each -> lastReferences.requireAll(transaction, each.child(), each.key()));
   }
 }

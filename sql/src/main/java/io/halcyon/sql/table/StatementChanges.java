@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,9 @@ final class StatementChanges {
 
   /// The checks of its {@linkplain DisplacedEntries displaced entries}.
   final List<Deferrals.Due> displaced = new ArrayList<>(0);
+
+  /// By the ids of exclusion constraints.
+  final Map<Integer, Exclusions.Unchecked> unchecked = new LinkedHashMap<>();
 
   /// The rows that it has changed, by table and event, where triggers read them.
   final Map<List<Object>, Firing.Transitions> transitions = new HashMap<>();

@@ -299,7 +299,8 @@ final class TableWriter {
   }
 
   private boolean mayWait(Entries entries) {
-    return displaced != null && entries.layout().index().deferrable();
+    IndexDescriptor index = entries.layout().index();
+    return displaced != null && index.unique() && index.deferrable();
   }
 
   private static List<DisplacedEntries.Places> places(Entries entries, Batch rows) {
@@ -429,13 +430,7 @@ final class TableWriter {
 
   private SqlError duplicate(EntryLayout of, @Nullable Object[] values) {
     String name = of.index().name();
-    List<String> names =
-        Lists.map(
-            of.index().parts(),
-            part ->
-                part.column() == 0
-                    ? String.valueOf(part.expression())
-                    : layout.table().columnById(part.column()).name());
+    List<String> names = KeyText.names(layout.table(), of.index());
     List<SqlType> types = of.parts().stream().map(EntryLayout.KeyPart::type).toList();
     return new SqlError(
             SqlState.UNIQUE_VIOLATION,

@@ -8,6 +8,7 @@ import io.halcyon.sql.search.TsQuery;
 import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.session.Fitted;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
@@ -17,6 +18,7 @@ import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
@@ -78,6 +80,7 @@ public final class BinaryFormats {
       case Json json -> versioned(JsonText.write(json));
       case SqlArray array -> array(array);
       case Row row -> row(row);
+      case Ranges ranges -> BinaryRanges.write(RangeType.of(type), ranges);
       case BitString bits -> bits(bits);
       case TsVector vector -> SearchBytes.write(vector);
       case TsQuery query -> SearchBytes.write(query);
@@ -121,11 +124,11 @@ public final class BinaryFormats {
     return out.toByteArray();
   }
 
-  private static void writeInt(int value, ByteArrayOutputStream out) {
+  static void writeInt(int value, ByteArrayOutputStream out) {
     out.writeBytes(ByteBuffer.allocate(4).putInt(value).array());
   }
 
-  private static void writePart(SqlType type, @Nullable Object part, ByteArrayOutputStream out) {
+  static void writePart(SqlType type, @Nullable Object part, ByteArrayOutputStream out) {
     byte[] bytes = part == null ? null : write(type, part);
     writeInt(bytes == null ? -1 : bytes.length, out);
     if (bytes != null) {
@@ -193,13 +196,19 @@ public final class BinaryFormats {
     }
   }
 
-  private static SqlError malformed() {
+  static SqlError malformed() {
     return new SqlError(SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
   }
 
   private static Object read(SqlType type, ByteBuffer in) {
     if (type.isArray()) {
       return readArray(type, in);
+    }
+    if (type.kind() == SqlType.Kind.RANGE) {
+      return BinaryRanges.readRange(RangeType.of(type), in);
+    }
+    if (type.kind() == SqlType.Kind.MULTIRANGE) {
+      return BinaryRanges.readMultirange(RangeType.of(type), in);
     }
     if (type.isComposite()) {
       return readRow(type, in);
@@ -265,7 +274,7 @@ public final class BinaryFormats {
   }
 
   /// Reads an element or a field, behind its length.
-  private static @Nullable Object readPart(SqlType type, ByteBuffer in) {
+  static @Nullable Object readPart(SqlType type, ByteBuffer in) {
     int length = in.getInt();
     if (length > in.remaining()) {
       throw malformed();

@@ -29,7 +29,10 @@ final class RowText {
       }
       StringBuilder field = new StringBuilder();
       int start = at + 1;
-      at = field(text, start, field);
+      at = field(text, start, ",)", field);
+      if (at < 0) {
+        throw malformed(text, "Unexpected end of input.");
+      }
       if (at > start) {
         TypeDetails.Field of = fields.get(i);
         values[i] =
@@ -49,12 +52,12 @@ final class RowText {
     return Row.of(type, values);
   }
 
-  /// Reads a field; returns where the comma or parenthesis behind it is.
-  private static int field(String text, int start, StringBuilder field) {
+  /// Reads a field; returns where the character is that ends it, or -1 if none does.
+  static int field(String text, int start, String ends, StringBuilder field) {
     boolean quoted = false;
     for (int at = start; at < text.length(); at++) {
       char c = text.charAt(at);
-      if (!quoted && (c == ',' || c == ')')) {
+      if (!quoted && ends.indexOf(c) >= 0) {
         return at;
       }
       boolean escapes = c == '\\' || (quoted && text.startsWith("\"\"", at));
@@ -66,7 +69,7 @@ final class RowText {
         field.append(c);
       }
     }
-    throw malformed(text, "Unexpected end of input.");
+    return -1;
   }
 
   private static SqlError malformed(String text, String detail) {
@@ -90,7 +93,7 @@ final class RowText {
     return text.append(')').toString();
   }
 
-  private static void append(StringBuilder text, String field) {
+  static void append(StringBuilder text, String field) {
     ValueLimit.require((long) text.length() + field.length());
     boolean quoted = field.isEmpty();
     for (int i = 0; i < field.length() && !quoted; i++) {

@@ -15,6 +15,7 @@ import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Json;
 import io.halcyon.sql.value.Network;
 import io.halcyon.sql.value.Numeric;
+import io.halcyon.sql.value.Ranges;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.TimeWithZone;
@@ -36,6 +37,9 @@ public final class TextFormats {
     }
     if (type.kind() == SqlType.Kind.ENUM) {
       return place(type, text);
+    }
+    if (type.isRanges()) {
+      return RangeText.read(type, text, session);
     }
     if (type.isComposite()) {
       return RowText.read(type, text, session);
@@ -146,6 +150,7 @@ public final class TextFormats {
           vector.list().stream().map(String::valueOf).collect(Collectors.joining(" "));
       case SqlArray array -> ArrayText.write(array, session);
       case TsQuery query -> SearchText.write(query);
+      case Ranges ranges -> RangeText.write(type, ranges, session);
       case Row row -> RowText.write(row, session);
       default -> value.toString();
     };

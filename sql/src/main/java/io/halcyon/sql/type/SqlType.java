@@ -64,6 +64,11 @@ public record SqlType(
     return oid == Types.INT2_OID || oid == Types.INT4_OID || oid == Types.INT8_OID;
   }
 
+  /// Returns whether it is a range or a multirange.
+  public boolean isRanges() {
+    return kind == Kind.RANGE || kind == Kind.MULTIRANGE;
+  }
+
   /// Returns whether its values are rows of fields that the catalog knows.
   public boolean isComposite() {
     return kind == Kind.COMPOSITE && details != null;

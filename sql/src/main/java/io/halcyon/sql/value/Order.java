@@ -43,6 +43,9 @@ public final class Order {
   }
 
   private static @Nullable Comparator<Object> objects(SqlType type) {
+    if (type.isRanges()) {
+      return (left, right) -> ((Ranges) left).compareTo((Ranges) right);
+    }
     return switch (type.isComposite() ? "record" : type.name()) {
       case "text", "varchar", "name", "char" ->
           (left, right) -> strings((String) left, (String) right);

@@ -45,6 +45,8 @@ final class AnswerCorpus {
   /// Sessions whose statements go on from each other, from an empty database to an empty one.
   static final List<String> SESSIONS =
       List.of(
+          "ranges",
+          "exclusions",
           "materialized",
           "domain",
           "temporary",

@@ -1,0 +1,92 @@
+package io.halcyon.sql.schema;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Constraint;
+import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.TableRef;
+import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.catalog.Exclusion;
+import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/// `EXCLUDE`: the index that an exclusion constraint is (docs/adr/0089).
+record ExclusionMaker(Schema schema, TableDescriptor table) {
+
+  /// Returns the table's next index.
+  IndexDescriptor index(Constraint constraint, Constraint.Exclusion written, String name) {
+    String method = Objects.requireNonNullElse(written.method(), "btree");
+    if (!Set.of("btree", "hash", "gist", "spgist").contains(method)) {
+      throw Set.of("gin", "brin").contains(method)
+          ? new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "access method \"%s\" does not support exclusion constraints".formatted(method))
+          : new SqlError(
+              SqlState.UNDEFINED_OBJECT, "access method \"%s\" does not exist".formatted(method));
+    }
+    IndexMethod.BTREE.requireIdle(written.parameters(), constraint.at());
+    IndexDescriptor plain =
+        new IndexMaker(schema)
+            .described(asIndex(constraint, written, name), IndexMethod.BTREE, table);
+    List<IndexDescriptor.Part> parts = new ArrayList<>();
+    for (IndexDescriptor.Part part : plain.parts()) {
+      Constraint.ExclusionElement element = written.elements().get(parts.size());
+      if (part.descending() || part.nullsFirst()) {
+        throw SqlError.unsupported("an order in an exclusion constraint", element.element().at());
+      }
+      parts.add(
+          part.excluding(
+              new Exclusion(operator(element, part.typeIn(table), method), parts.size())));
+    }
+    parts.sort(Comparator.comparing(IndexDescriptor.Part::operator));
+    return IndexMaker.placed(table, plain.withParts(parts))
+        .asConstraint(constraint.attributes().mayWait(), constraint.attributes().waits());
+  }
+
+  private TableStatement.CreateIndex asIndex(
+      Constraint constraint, Constraint.Exclusion written, String name) {
+    return new TableStatement.CreateIndex(
+        constraint.at(),
+        false,
+        false,
+        false,
+        name,
+        new TableRef.Relation(
+            constraint.at(),
+            new QualifiedName(constraint.at(), List.of(table.name())),
+            false,
+            null,
+            null),
+        null,
+        Lists.map(written.elements(), Constraint.ExclusionElement::element),
+        false,
+        written.parameters(),
+        written.where());
+  }
+
+  private static Exclusion.Operator operator(
+      Constraint.ExclusionElement element, SqlType type, String method) {
+    String symbol = element.operator().symbol();
+    Exclusion.Operator operator = Exclusion.Operator.of(symbol).orElse(null);
+    if (operator == null || (operator.isOfRanges() && !type.isRanges())) {
+      throw SqlError.unsupported(
+              "operator %s of type %s in an exclusion constraint".formatted(symbol, type),
+              element.element().at())
+          .withHint("There are = and <>, and for ranges && and -|-.");
+    }
+    if (operator != Exclusion.Operator.EQUAL && !method.endsWith("gist")) {
+      throw new SqlError(
+              SqlState.WRONG_OBJECT_TYPE,
+              "operator %s is not one of access method \"%s\"".formatted(symbol, method))
+          .withHint("Write EXCLUDE USING gist.");
+    }
+    return operator;
+  }
+}
