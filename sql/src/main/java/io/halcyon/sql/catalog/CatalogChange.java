@@ -41,16 +41,11 @@ final class CatalogChange {
   CatalogChange(CatalogSnapshot from, CatalogSnapshot to) {
     this.before = from.whole();
     this.after = to.whole();
-    before.all().forEach(old -> note(old.id(), old, after.find(old.id())));
-    after.all().stream()
-        .filter(now -> before.find(now.id()) == null)
-        .forEach(now -> note(now.id(), null, now));
+    Difference.between(before, after)
+        .forEach(each -> note(each.latest().id(), each.old(), each.now()));
   }
 
   private void note(int id, @Nullable Descriptor old, @Nullable Descriptor now) {
-    if (old != null && old.equals(now)) {
-      return;
-    }
     if (old instanceof RoleDescriptor was) {
       if (now instanceof RoleDescriptor is && was.withoutObjects().equals(is.withoutObjects())) {
         touched.addAll(objectsBetween(was, is));

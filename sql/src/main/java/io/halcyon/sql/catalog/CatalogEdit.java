@@ -59,7 +59,7 @@ public final class CatalogEdit {
   public void put(Descriptor descriptor) {
     written.put(descriptor.id(), descriptor);
     removed.remove(descriptor.id());
-    renew();
+    now = now.with(List.of(descriptor), List.of());
   }
 
   /// Removes an object.
@@ -71,11 +71,11 @@ public final class CatalogEdit {
   public void removeAll(Collection<Integer> ids) {
     ids.forEach(written::remove);
     ids.stream().filter(id -> base.whole().find(id) != null).forEach(removed::add);
-    renew();
+    now = isEmpty() ? base : now.with(List.of(), ids);
   }
 
-  private void renew() {
-    now = written.isEmpty() && removed.isEmpty() ? base : base.with(written.values(), removed);
+  private boolean isEmpty() {
+    return written.isEmpty() && removed.isEmpty();
   }
 
   /// Goes on from a later committed version, with the changes so far on top of that.
@@ -142,7 +142,7 @@ public final class CatalogEdit {
     written.putAll(state.written());
     removed.clear();
     removed.addAll(state.removed());
-    renew();
+    now = isEmpty() ? base : base.with(written.values(), removed);
   }
 
   public void release(String name) {

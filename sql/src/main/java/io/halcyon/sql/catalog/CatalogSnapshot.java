@@ -1,11 +1,10 @@
 package io.halcyon.sql.catalog;
 
-import io.halcyon.sql.ast.Query;
-import io.halcyon.sql.ast.Statement;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.catalog.RelationNames.Name;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayDeque;
@@ -38,8 +37,6 @@ public final class CatalogSnapshot {
   /// In the place of a database's id: all of them.
   public static final int CLUSTER = 0;
 
-  private record Name(int schema, String name) {}
-
   private final long version;
   // Of the version as it was loaded, whatever has been put in since.
   final long storedBytes;
@@ -49,12 +46,9 @@ public final class CatalogSnapshot {
   private final Map<String, DatabaseDescriptor> databases = new LinkedHashMap<>();
   private final Map<String, SchemaDescriptor> schemas = new HashMap<>();
   private final Map<String, RoleDescriptor> roles = new LinkedHashMap<>();
-  private final Map<Name, Relation> relations = new HashMap<>();
-  private final Map<Name, TableDescriptor> indexes = new HashMap<>();
-  // tables by the table that their foreign keys refer to
-  private final Map<Integer, List<TableDescriptor>> referring = new HashMap<>();
-  private final Map<Name, OwnType> types = new HashMap<>();
-  private final Map<Integer, SqlType> ownTypes = new HashMap<>();
+  private final RelationNames names;
+  private final Map<Name, OwnType> types;
+  private final Map<Integer, SqlType> ownTypes;
   private final Map<Integer, RelationDescriptor> bound = new HashMap<>();
   private final Routines routines;
   // The same version in other scopes, as far as they were asked for; all of them share this.
@@ -88,15 +82,51 @@ public final class CatalogSnapshot {
     this.everything = everything;
     this.scopes = scopes;
     this.byId = new TreeMap<>(everything);
+    this.names = new RelationNames();
+    this.types = new HashMap<>();
+    this.ownTypes = new HashMap<>();
     if (scope != CLUSTER) {
       byId.values().removeIf(object -> !isSeenIn(scope, object));
     }
     byId.values().forEach(this::fileEnum);
     byId.values().forEach(this::fileOverEnums);
-    byId.replaceAll((_, descriptor) ->
-        descriptor instanceof TableDescriptor table ? table.resolved(ownTypes::get) : descriptor);
+    byId.replaceAll((_, descriptor) -> resolved(descriptor));
+    byId.values().forEach(names::add);
     byId.values().forEach(this::file);
     this.routines = new Routines(this, byId.values());
+  }
+
+  /// Takes over from an earlier one all but some objects, on none of which others' places or types
+  /// depend.
+  private CatalogSnapshot(
+      long version,
+      long storedBytes,
+      NavigableMap<Integer, Descriptor> everything,
+      CatalogSnapshot earlier,
+      Set<Integer> changed) {
+    this.version = version;
+    this.storedBytes = storedBytes;
+    this.scope = earlier.scope;
+    this.everything = everything;
+    this.scopes = new ConcurrentHashMap<>();
+    this.byId = new TreeMap<>(earlier.byId);
+    this.names = new RelationNames(earlier.names);
+    this.types = earlier.types;
+    this.ownTypes = earlier.ownTypes;
+    changed.forEach(id -> names.remove(byId.remove(id)));
+    for (int id : changed) {
+      Descriptor now = everything.get(id);
+      if (now != null && (scope == CLUSTER || isSeenIn(scope, now))) {
+        byId.put(id, resolved(now));
+        names.add(byId.get(id));
+      }
+    }
+    byId.values().forEach(this::file);
+    this.routines = new Routines(this, byId.values());
+  }
+
+  private Descriptor resolved(Descriptor object) {
+    return object instanceof TableDescriptor table ? table.resolved(ownTypes::get) : object;
   }
 
   /// Puts objects in, and those that are there without being stored.
@@ -232,18 +262,6 @@ public final class CatalogSnapshot {
     if (descriptor instanceof RoleDescriptor role) {
       roles.put(role.name(), role);
     }
-    if (descriptor instanceof Relation relation) {
-      relations.put(new Name(relation.schema(), relation.name()), relation);
-    }
-    if (descriptor instanceof TableDescriptor table) {
-      for (IndexDescriptor index : table.indexes()) {
-        indexes.put(new Name(table.schema(), index.name()), table);
-      }
-      table.foreignKeys().stream()
-          .map(ForeignKeyDescriptor::table)
-          .distinct()
-          .forEach(id -> referring.computeIfAbsent(id, _ -> new ArrayList<>()).add(table));
-    }
   }
 
   public long version() {
@@ -252,21 +270,36 @@ public final class CatalogSnapshot {
 
   /// Returns the same version with objects put in, new or in the place of others, and some gone.
   public CatalogSnapshot with(Collection<Descriptor> written, Collection<Integer> removed) {
-    return new CatalogSnapshot(
-        version, storedBytes, changed(written, removed), scope, new ConcurrentHashMap<>());
+    return changed(version, storedBytes, written, removed);
   }
 
   /// Returns the whole of the version after this one.
   CatalogSnapshot next(Collection<Descriptor> written, Collection<Integer> removed, long bytes) {
-    return new CatalogSnapshot(
-        version + 1, bytes, changed(written, removed), CLUSTER, new ConcurrentHashMap<>());
+    return whole().changed(version + 1, bytes, written, removed);
   }
 
-  private NavigableMap<Integer, Descriptor> changed(
-      Collection<Descriptor> written, Collection<Integer> removed) {
+  private CatalogSnapshot changed(
+      long newVersion, long bytes, Collection<Descriptor> written, Collection<Integer> removed) {
     NavigableMap<Integer, Descriptor> all = new TreeMap<>(everything);
     removed.forEach(all::remove);
-    return completed(all, written);
+    completed(all, written);
+    Set<Integer> ids = new HashSet<>(removed);
+    written.forEach(object -> ids.add(object.id()));
+    return names.anyTwice()
+            || Lists.any(ids, id -> bearsOnOthers(everything.get(id)) || bearsOnOthers(all.get(id)))
+        ? new CatalogSnapshot(newVersion, bytes, all, scope, new ConcurrentHashMap<>())
+        : new CatalogSnapshot(newVersion, bytes, all, this, ids);
+  }
+
+  private static boolean bearsOnOthers(@Nullable Descriptor object) {
+    return object instanceof OwnType
+        || object instanceof SchemaDescriptor
+        || object instanceof DatabaseDescriptor;
+  }
+
+  /// Returns whether a name in a schema is that of several relations or indexes.
+  public boolean hasNameTwice() {
+    return names.anyTwice();
   }
 
   /// Returns whether a table or an index is stored under a number.
@@ -325,12 +358,12 @@ public final class CatalogSnapshot {
   }
 
   public @Nullable Relation relation(int schema, String name) {
-    return relations.get(new Name(schema, name));
+    return names.relation(new Name(schema, name));
   }
 
   /// Returns the table that has an index of a name.
   public @Nullable TableDescriptor tableOfIndex(int schema, String name) {
-    return indexes.get(new Name(schema, name));
+    return names.tableOfIndex(new Name(schema, name));
   }
 
   /// Returns the type of a name that users have made; null if there is none.
@@ -400,7 +433,7 @@ public final class CatalogSnapshot {
 
   /// Returns the tables with foreign keys that refer to a table.
   public List<TableDescriptor> referring(int table) {
-    return List.copyOf(referring.getOrDefault(table, List.of()));
+    return names.referring(table);
   }
 
   /// Returns the tables that foreign keys may lead to when the rows of one change, itself included.
@@ -419,9 +452,7 @@ public final class CatalogSnapshot {
   /// Returns whether a name is taken in a schema, by a relation, an index or a composite type.
   public boolean taken(int schema, String name) {
     Name wanted = new Name(schema, name);
-    return relations.containsKey(wanted)
-        || indexes.containsKey(wanted)
-        || types.get(wanted) instanceof CompositeDescriptor;
+    return names.has(wanted) || types.get(wanted) instanceof CompositeDescriptor;
   }
 
   /// Returns a relation as the binder sees it.
@@ -429,44 +460,8 @@ public final class CatalogSnapshot {
     return switch (relation) {
       case TableDescriptor table ->
           bound.computeIfAbsent(table.id(), _ -> table.relation(schemaName(table.schema())));
-      case ViewDescriptor view -> bound.computeIfAbsent(view.id(), _ -> view(view));
-      case SequenceDescriptor sequence -> sequence(sequence);
+      case ViewDescriptor view -> bound.computeIfAbsent(view.id(), _ -> view.relation(this));
+      case SequenceDescriptor sequence -> sequence.relation(this);
     };
-  }
-
-  private RelationDescriptor sequence(SequenceDescriptor sequence) {
-    return new RelationDescriptor(
-        sequence.id(),
-        version,
-        schemaName(sequence.schema()),
-        sequence.name(),
-        List.of(
-            new RelationDescriptor.Column("last_value", Types.INT8, -1, true, false),
-            new RelationDescriptor.Column("log_cnt", Types.INT8, -1, true, false),
-            new RelationDescriptor.Column("is_called", Types.BOOL, -1, true, false)),
-        RelationDescriptor.Kind.SEQUENCE,
-        null);
-  }
-
-  private RelationDescriptor view(ViewDescriptor view) {
-    Statement parsed = Parser.parse(view.query()).getFirst();
-    List<RelationDescriptor.Column> columns = new ArrayList<>();
-    for (int i = 0; i < view.columns().size(); i++) {
-      columns.add(
-          new RelationDescriptor.Column(
-              view.columns().get(i),
-              type(view.types().get(i)),
-              view.modifiers().get(i),
-              false,
-              false));
-    }
-    return new RelationDescriptor(
-        view.id(),
-        version,
-        schemaName(view.schema()),
-        view.name(),
-        columns,
-        RelationDescriptor.Kind.VIEW,
-        (Query) parsed);
   }
 }

@@ -1,6 +1,9 @@
 package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.type.Types;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A sequence. Its position is stored apart, under a key of its own.
@@ -143,5 +146,20 @@ public record SequenceDescriptor(
         newComment,
         place.position(),
         place.from());
+  }
+
+  /// Returns it as the binder sees it.
+  RelationDescriptor relation(CatalogSnapshot catalog) {
+    return new RelationDescriptor(
+        id,
+        catalog.version(),
+        catalog.schemaName(schema),
+        name,
+        List.of(
+            new RelationDescriptor.Column("last_value", Types.INT8, -1, true, false),
+            new RelationDescriptor.Column("log_cnt", Types.INT8, -1, true, false),
+            new RelationDescriptor.Column("is_called", Types.BOOL, -1, true, false)),
+        RelationDescriptor.Kind.SEQUENCE,
+        null);
   }
 }

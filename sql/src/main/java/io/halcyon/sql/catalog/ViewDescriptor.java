@@ -2,7 +2,11 @@ package io.halcyon.sql.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
+import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.parser.Parser;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -117,5 +121,23 @@ public record ViewDescriptor(
     return new ViewDescriptor(
         id, schema, name, columns, types, modifiers, query, uses, others, options, check, comment,
         triggers);
+  }
+
+  /// Returns it as the binder sees it.
+  RelationDescriptor relation(CatalogSnapshot catalog) {
+    List<RelationDescriptor.Column> shown = new ArrayList<>();
+    for (int i = 0; i < columns.size(); i++) {
+      shown.add(
+          new RelationDescriptor.Column(
+              columns.get(i), catalog.type(types.get(i)), modifiers.get(i), false, false));
+    }
+    return new RelationDescriptor(
+        id,
+        catalog.version(),
+        catalog.schemaName(schema),
+        name,
+        shown,
+        RelationDescriptor.Kind.VIEW,
+        (Query) Parser.parse(query).getFirst());
   }
 }

@@ -1,8 +1,8 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
-import io.halcyon.sql.catalog.Descriptor;
-import java.util.ArrayList;
+import io.halcyon.sql.catalog.Difference;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,17 +20,7 @@ public final class Audit {
     if (!log.isInfoEnabled()) {
       return;
     }
-    List<String> names = new ArrayList<>();
-    for (Descriptor now : after.all()) {
-      if (!now.equals(before.find(now.id()))) {
-        names.add(now.name());
-      }
-    }
-    for (Descriptor old : before.all()) {
-      if (after.find(old.id()) == null) {
-        names.add(old.name());
-      }
-    }
+    List<String> names = Lists.map(Difference.between(before, after), each -> each.latest().name());
     log.atInfo()
         .addKeyValue("user", user)
         .addKeyValue("database", after.database().name())

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.CatalogEdit;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Difference;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.OwnType;
@@ -48,7 +49,7 @@ public final class ChangeGuard {
     if (!authority.isSuperuser()) {
       judge(authority, statement, before, edit.snapshot());
     }
-    for (Descriptor now : List.copyOf(edit.snapshot().all())) {
+    for (Descriptor now : Difference.written(Difference.between(before, edit.snapshot()))) {
       if (before.find(now.id()) != null || !isOwned(now)) {
         continue;
       }
@@ -72,9 +73,10 @@ public final class ChangeGuard {
   private static void judge(
       Authority authority, Statement statement, CatalogSnapshot before, CatalogSnapshot after) {
     Set<Integer> made = new HashSet<>();
-    for (Descriptor now : List.copyOf(after.all())) {
+    List<Difference> differences = Difference.between(before, after);
+    for (Descriptor now : Difference.written(differences)) {
       Descriptor old = before.find(now.id());
-      if (!isOwned(now) || now.equals(old) || onlyCountsFewerColumns(old, now)) {
+      if (!isOwned(now) || onlyCountsFewerColumns(old, now)) {
         continue;
       }
       if (old == null) {
@@ -96,9 +98,9 @@ public final class ChangeGuard {
         authority.requireOwner(table.id());
       }
     }
-    for (Descriptor old : before.all()) {
-      if (isOwned(old) && after.find(old.id()) == null) {
-        authority.requireOwner(old.id());
+    for (Difference each : differences) {
+      if (each.now() == null && isOwned(each.latest())) {
+        authority.requireOwner(each.latest().id());
       }
     }
   }

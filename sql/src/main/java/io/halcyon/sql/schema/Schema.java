@@ -17,6 +17,7 @@ import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.Difference;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -225,8 +226,9 @@ public final class Schema {
     CatalogLevel.require(storage, before, snapshot());
     transaction.temporary().defined(transaction.edit().requireRoom());
     transaction.catalogChanged();
-    UniqueNames.requireSince(before, snapshot());
-    new Soundness(this).requireSince(before);
+    List<Difference> differences = Difference.between(before, snapshot());
+    UniqueNames.requireSince(before, snapshot(), differences);
+    new Soundness(this).requireSince(before, differences);
     RowWork work = plan == null ? null : plan.work(snapshot());
     return new Changed(tag, work == null || work.isNone() ? null : work);
   }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
@@ -10,6 +11,7 @@ import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Difference;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.OwnType;
@@ -34,7 +36,7 @@ record Soundness(Schema schema) {
   /// Requires that whatever could be bound in an earlier catalog still can, and what is new, too.
   ///
   /// @throws SqlError 2BP01
-  void requireSince(CatalogSnapshot before) {
+  void requireSince(CatalogSnapshot before, List<Difference> differences) {
     CatalogSnapshot after = schema.snapshot();
     String outdated = new PinnedFunctions(before).outdatedIn(after);
     if (outdated != null) {
@@ -45,15 +47,11 @@ record Soundness(Schema schema) {
           .withHint(
               "Drop that first, and make it again afterwards; or give the function another name.");
     }
-    boolean all = before.all().stream().anyMatch(old -> concernsAll(old, after.find(old.id())));
-    for (Descriptor now : after.all()) {
+    boolean all = Lists.any(differences, each -> concernsAll(each.old(), each.now()));
+    for (Descriptor now : all ? after.all() : Difference.written(differences)) {
       Descriptor old = before.find(now.id());
-      boolean changed = all || !now.equals(old);
-      SqlError broken = changed ? problem(now, after) : null;
-      if (changed
-          && broken == null
-          && !after.routines().isEmpty()
-          && now instanceof TableDescriptor table) {
+      SqlError broken = problem(now, after);
+      if (broken == null && !after.routines().isEmpty() && now instanceof TableDescriptor table) {
         requireFitForStoring(table, after);
       }
       if (broken != null && (old == null || problem(old, before) == null)) {
@@ -69,7 +67,7 @@ record Soundness(Schema schema) {
 
   /// Any text may name a type or a function, also with its schema, and any view that groups may
   /// rest on a primary key.
-  private static boolean concernsAll(Descriptor old, @Nullable Descriptor now) {
+  private static boolean concernsAll(@Nullable Descriptor old, @Nullable Descriptor now) {
     return switch (old) {
       case OwnType _ -> !old.equals(now);
       case FunctionDescriptor was ->
@@ -77,7 +75,7 @@ record Soundness(Schema schema) {
       case SchemaDescriptor was -> now != null && !was.name().equals(now.name());
       case TableDescriptor was when now instanceof TableDescriptor is ->
           was.hasPrimaryKey() && was.primary().id() != is.primary().id();
-      default -> false;
+      case null, default -> false;
     };
   }
 

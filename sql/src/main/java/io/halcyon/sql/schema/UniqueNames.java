@@ -2,12 +2,14 @@ package io.halcyon.sql.schema;
 
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.Difference;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,10 +24,13 @@ final class UniqueNames {
   private record Name(int within, String name) {}
 
   /// @throws SqlError 42P07 for relations and indexes, 42710 for constraints
-  static void requireSince(CatalogSnapshot before, CatalogSnapshot after) {
-    Set<Name> twice = ambiguous(after);
+  static void requireSince(
+      CatalogSnapshot before, CatalogSnapshot after, List<Difference> differences) {
+    // Those of constraints can only be twice within one table.
+    Set<Name> twice =
+        ambiguous(after.hasNameTwice() ? after.all() : Difference.written(differences));
     if (!twice.isEmpty()) {
-      twice.removeAll(ambiguous(before));
+      twice.removeAll(ambiguous(before.all()));
     }
     if (!twice.isEmpty()) {
       Name name = twice.iterator().next();
@@ -39,10 +44,10 @@ final class UniqueNames {
     }
   }
 
-  private static Set<Name> ambiguous(CatalogSnapshot catalog) {
+  private static Set<Name> ambiguous(Collection<Descriptor> objects) {
     Set<Name> seen = new HashSet<>();
     Set<Name> twice = new LinkedHashSet<>();
-    for (Descriptor object : catalog.all()) {
+    for (Descriptor object : objects) {
       for (Name name : names(object)) {
         if (!seen.add(name)) {
           twice.add(name);

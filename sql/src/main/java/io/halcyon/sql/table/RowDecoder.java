@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.evaluate.CompiledExpression;
@@ -16,6 +17,7 @@ import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -62,9 +64,14 @@ final class RowDecoder {
 
   /// Returns only the columns of the primary key, of the entries of another index.
   Batch keyColumns(EntryLayout index, Page page) {
+    return columns(index, page, Lists.map(rows.parts(), EntryLayout.KeyPart::ordinal));
+  }
+
+  /// Returns only some columns, which the entries of another index hold.
+  Batch columns(EntryLayout index, Page page, Collection<Integer> ordinals) {
     int[] wanted = new int[slots.length];
     Arrays.fill(wanted, -1);
-    rows.parts().forEach(part -> wanted[part.ordinal()] = part.ordinal());
+    ordinals.forEach(ordinal -> wanted[ordinal] = ordinal);
     return decoded(index, page, wanted, (_, _) -> null);
   }
 

@@ -44,6 +44,7 @@ final class RowSource implements BatchSource {
   private final boolean raw;
   private final RowDecoder decoder;
   private final List<CompiledExpression> conditions;
+  private @Nullable EntrySieve sieve;
   private boolean candidates;
   private boolean shardsHelp;
   private ShardWork work = ShardWork.NONE;
@@ -118,6 +119,18 @@ final class RowSource implements BatchSource {
     return this;
   }
 
+  /// Spares it the rows of entries that show by themselves that they are not wanted.
+  ///
+  /// @param match bounds the keys that it reads
+  RowSource sieved(IndexMatch match) {
+    if (fetches && access.conditions().size() > match.equal().size()) {
+      List<BoundExpression> unbounded = new ArrayList<>(access.conditions());
+      unbounded.removeAll(match.among(unbounded));
+      sieve = new EntrySieve(index, unbounded, width, context);
+    }
+    return this;
+  }
+
   /// Makes it end early when it is told to, as {@link io.halcyon.sql.access.Tables#openWhile}.
   RowSource onlyWhile(DoublePredicate goesOn) {
     this.goesOn = goesOn;
@@ -179,6 +192,9 @@ final class RowSource implements BatchSource {
       if (page == null) {
         return null;
       }
+      if (page.keys().isEmpty()) {
+        continue;
+      }
       Batch rows = met(page);
       passed += rows.size();
       if (candidates && rows.size() > 0) {
@@ -194,11 +210,20 @@ final class RowSource implements BatchSource {
     }
   }
 
-  /// Returns entries that hold all columns that are needed.
+  /// Returns entries that hold all columns that are needed; none if the sieve has left none.
   private EntrySource.@Nullable Page nextFetched() {
     EntrySource.Page page = unfetched == null ? nextPage() : unfetched;
     if (page == null) {
       return null;
+    }
+    if (sieve != null && unfetched == null) {
+      examined += page.keys().size();
+      page = sieve.pass(page, decoder);
+      examined -= page.keys().size();
+      if (page.keys().isEmpty()) {
+        context.room().requireGoing();
+        return page;
+      }
     }
     EntrySource.Page whole = fetches ? fetched(page) : page;
     context.room().paged(whole.bytes());

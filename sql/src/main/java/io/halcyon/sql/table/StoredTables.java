@@ -448,6 +448,7 @@ public final class StoredTables implements Tables {
               : byTerms.apply(searching);
       RowSource found =
           new RowSource(searching, layout, index.entries(), entries, access, context)
+              .sieved(match)
               .asCandidates();
       if (wanted == Long.MAX_VALUE && inAnyOrder) {
         found = found.withShards(ShardWork.NONE);
@@ -464,8 +465,8 @@ public final class StoredTables implements Tables {
                 new Manner(path.reverse(), rowsMax, rowsEach),
                 index.index().primary() ? ofPoints(access.lock(), ranges.size()) : null);
     RowSource rows =
-        new RowSource(
-            transaction, layout, index.entries(), entries, lockedAsFound(access), context);
+        new RowSource(transaction, layout, index.entries(), entries, lockedAsFound(access), context)
+            .sieved(match);
     boolean many = access.rowsMax() > SHARD_ROWS_MIN || !exact;
     return many && inAnyOrder ? rows.withShards(work) : rows;
   }

@@ -60,6 +60,9 @@ final class InMemoryStorage implements Storage {
   /// The same by thread: statistics are loaded in the background.
   final Map<Thread, Integer> requestsOf = new ConcurrentHashMap<>();
 
+  /// How many single keys were asked for.
+  final AtomicInteger keysRead = new AtomicInteger();
+
   /// How many rows of ranges were returned.
   final AtomicInteger rowsRead = new AtomicInteger();
 
@@ -215,6 +218,7 @@ final class InMemoryStorage implements Storage {
 
     @Override
     public List<byte @Nullable []> get(List<byte[]> keys) {
+      keysRead.addAndGet(keys.size());
       asked();
       return peek(keys);
     }
