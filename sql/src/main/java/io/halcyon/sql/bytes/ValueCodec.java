@@ -25,7 +25,9 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -171,6 +173,21 @@ public final class ValueCodec {
     long head = in.unsigned();
     return new Cut(
         head < 2 ? null : readAny(subtype, in.slice((int) (head / 2 - 1))), head % 2 == 1);
+  }
+
+  /// Returns whether two values would be stored alike, which not all are that are equal.
+  public static boolean identical(SqlType type, @Nullable Object one, @Nullable Object other) {
+    if (one == null
+        || !one.equals(other)
+        || type.carrier() != Carrier.OBJECT
+        || one instanceof String) {
+      return Objects.equals(one, other);
+    }
+    ByteSink these = new ByteSink();
+    ByteSink those = new ByteSink();
+    write(type, one, these);
+    write(type, Objects.requireNonNull(other), those);
+    return Arrays.equals(these.toBytes(), those.toBytes());
   }
 
   /// Writes a value of any carrier.

@@ -1,12 +1,14 @@
 package io.halcyon.sql.evaluate;
 
 import io.halcyon.core.key.Hashes;
+import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.IntVector;
 import io.halcyon.sql.value.LetterCase;
 import io.halcyon.sql.value.LongVector;
 import io.halcyon.sql.value.Order;
+import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
 import java.util.Arrays;
@@ -75,12 +77,23 @@ public final class GroupKey {
       return LetterCase.lower(text);
     }
     if (value instanceof SqlArray(SqlType element, int[] lengths, int[] lowerBounds, var elements)
-        && (element.equals(Types.CITEXT) || element.equals(Types.BPCHAR))) {
+        && hasLookalikes(element)) {
       @Nullable Object[] same = elements.clone();
       Arrays.setAll(same, i -> normalized(element, elements[i]));
       return new SqlArray(element, lengths, lowerBounds, same);
     }
+    if (value instanceof Row row) {
+      return of(row.types(), row.values());
+    }
     return value;
+  }
+
+  /// Returns whether a type has values that are equal in SQL, and not in Java.
+  private static boolean hasLookalikes(SqlType type) {
+    return type.carrier() == Carrier.DOUBLE
+        || type.isRow()
+        || type.equals(Types.CITEXT)
+        || type.equals(Types.BPCHAR);
   }
 
   boolean isInteger() {

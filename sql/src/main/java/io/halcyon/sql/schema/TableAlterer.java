@@ -54,7 +54,7 @@ final class TableAlterer {
       return tag;
     }
     Set<String> retyped = new HashSet<>();
-    for (AlterAction action : alter.actions()) {
+    for (AlterAction action : Pass.inOrder(alter.actions())) {
       if (action instanceof AlterAction.SetOwner set) {
         new OwnerChanger(schema).give(alter.name(), set.owner());
         continue;

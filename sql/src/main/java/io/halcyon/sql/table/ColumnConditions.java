@@ -23,15 +23,28 @@ final class ColumnConditions {
     SqlType type = column.type();
     BoundExpression left =
         new BoundExpression.Column(NOWHERE, type, column.modifier(), 0, ordinal, "", column.name());
-    Operator operator = Operators.exact("=", type, type);
-    if (operator == null) {
-      type = Types.TEXT;
-      left = new BoundExpression.Relabel(NOWHERE, type, -1, left);
-      operator = Operators.exact("=", type, type);
-    }
-    Function function =
-        Objects.requireNonNull(
-            Functions.find(Objects.requireNonNull(operator).function()), "equality");
+    SqlType declared = declared(type);
+    Operator equality =
+        Objects.requireNonNull(Operators.exact("=", declared, declared), type.name());
+    Function function = Objects.requireNonNull(Functions.find(equality.function()));
     return BoundExpression.QuantifiedArray.among(left, function, type, values);
+  }
+
+  /// Returns the type for which the `=` is declared that compares values of one that keys can have.
+  private static SqlType declared(SqlType type) {
+    return switch (type.kind()) {
+      case ENUM -> Types.ANYENUM;
+      case RANGE -> Types.ANYRANGE;
+      case MULTIRANGE -> Types.ANYMULTIRANGE;
+      case BASE, COMPOSITE, DOMAIN, PSEUDO -> {
+        if (type.isArray()) {
+          yield Types.ANYARRAY;
+        }
+        if (Types.namesObjects(type)) {
+          yield Types.OID;
+        }
+        yield type.equals(Types.VARCHAR) ? Types.TEXT : type.equals(Types.CIDR) ? Types.INET : type;
+      }
+    };
   }
 }

@@ -1,11 +1,13 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
+import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -107,7 +109,7 @@ final class ForeignKeys {
     List<Check> checks = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
       Object[] values = values(rows, row, ordinals, child, key);
-      if (values != null && (before == null || changed(before, rows, row, ordinals))) {
+      if (values != null && (before == null || changed(child, before, rows, row, ordinals))) {
         checks.add(new Check(child, key, values, false));
       }
     }
@@ -118,14 +120,16 @@ final class ForeignKeys {
     return columns.stream().map(table::ordinal).toList();
   }
 
-  private static boolean changed(Batch before, Batch after, int row, List<Integer> ordinals) {
-    for (int ordinal : ordinals) {
-      Object old = before.columns().get(ordinal).get(row);
-      if (!Objects.equals(old, after.columns().get(ordinal).get(row))) {
-        return true;
-      }
-    }
-    return false;
+  /// As in PostgreSQL, 1.5 changes if it becomes 1.50.
+  private static boolean changed(
+      TableDescriptor table, Batch before, Batch after, int row, List<Integer> ordinals) {
+    return Lists.any(
+        ordinals,
+        at ->
+            !ValueCodec.identical(
+                table.columns().get(at).sqlType(),
+                before.columns().get(at).get(row),
+                after.columns().get(at).get(row)));
   }
 
   /// Returns a row's values; null if it refers to nothing.
@@ -182,7 +186,7 @@ final class ForeignKeys {
     ActionKind action = after == null ? key.onDelete() : key.onUpdate();
     List<Check> went = new ArrayList<>();
     for (int row = 0; row < before.size(); row++) {
-      if (after != null && !changed(before, after, row, ordinals)) {
+      if (after != null && !changed(parent, before, after, row, ordinals)) {
         continue;
       }
       Object[] values = new Object[ordinals.size()];

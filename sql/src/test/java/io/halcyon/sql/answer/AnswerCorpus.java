@@ -45,6 +45,9 @@ final class AnswerCorpus {
   /// Sessions whose statements go on from each other, from an empty database to an empty one.
   static final List<String> SESSIONS =
       List.of(
+          "actions",
+          "lookalikes",
+          "references",
           "ranges",
           "exclusions",
           "materialized",
