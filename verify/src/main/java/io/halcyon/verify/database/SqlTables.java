@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
 final class SqlTables implements Tables {
   private static final String UNIQUE_VIOLATION = "23505";
   private static final String FOREIGN_KEY_VIOLATION = "23503";
+  private static final String EXCLUSION_VIOLATION = "23P01";
+  private static final List<String> ISOLATIONS =
+      List.of("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED");
 
   /// About as many for each of three shards as it keeps of a scan in one piece.
   private static final int PADDING_ROWS = 3_000;
@@ -126,9 +129,13 @@ final class SqlTables implements Tables {
 
   /// @param refusals the states that say that a constraint speaks against it
   private boolean allowed(String refusals, String statement, Object... parameters) {
+    return allowed(refusals, () -> sql.update(schema.in(statement), parameters));
+  }
+
+  private static boolean allowed(String refusals, Runnable change) {
     return translated(() -> {
       try {
-        sql.update(schema.in(statement), parameters);
+        change.run();
         return true;
       } catch (SqlException e) {
         if (refusals.contains(e.sqlState())) {
@@ -164,6 +171,40 @@ final class SqlTables implements Tables {
   @Override
   public void shadow() {
     SHADOW.forEach(this::update);
+  }
+
+  @Override
+  public void openRooms() {
+    update(
+        "CREATE TABLE IF NOT EXISTS @booking (room bigint, hours int8range, EXCLUDE USING gist (room WITH =, hours WITH &&))");
+  }
+
+  @Override
+  public void book(Booking booking, int choice) {
+    var _ =
+        allowed(
+            EXCLUSION_VIOLATION,
+            () -> {
+              try (SqlSession session = sql.open()) {
+                session.update(
+                    "BEGIN ISOLATION LEVEL " + ISOLATIONS.get(choice % ISOLATIONS.size()));
+                session.update(
+                    schema.in("INSERT INTO @booking VALUES ($1, int8range($2, $3))"),
+                    booking.room(),
+                    booking.from(),
+                    booking.until());
+                session.update("COMMIT");
+              }
+            });
+  }
+
+  @Override
+  public List<Booking> vacate(long room) {
+    String delete =
+        schema.in("DELETE FROM @booking WHERE room = $1 RETURNING lower(hours), upper(hours)");
+    return translated(() -> sql.query(delete, room)).stream()
+        .map(row -> new Booking(room, row.getLong(0), row.getLong(1)))
+        .toList();
   }
 
   @Override

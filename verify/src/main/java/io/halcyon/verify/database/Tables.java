@@ -3,8 +3,8 @@ package io.halcyon.verify.database;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What only tables have: a queue, a sequence, and members of teams, kept in order by constraints.
-/// One thread at a time.
+/// What only tables have: a queue, a sequence, and members of teams and bookings, kept in order by
+/// constraints. One thread at a time.
 ///
 /// Every method may throw {@link io.halcyon.core.failure.HalcyonException}, whose failure tells
 /// whether it may have taken effect, and {@link WrongAnswerException}.
@@ -18,6 +18,14 @@ public interface Tables {
   /// @param teams their ids
   /// @param scored the ids of the members with a score, by its index
   record Seen(List<Member> members, List<Long> teams, List<Long> scored) {}
+
+  /// A room for the hours from one to before another.
+  record Booking(long room, long from, long until) {
+
+    public boolean overlaps(Booking other) {
+      return room == other.room && from < other.until && other.from < until;
+    }
+  }
 
   /// Makes what the other methods use, unless it is there.
   void create();
@@ -55,6 +63,17 @@ public interface Tables {
   /// Has a trigger keep the members' scores in a second table, with an inverted index. To be called
   /// before there are any; harmless when repeated.
   void shadow();
+
+  /// Makes the table of bookings, with its exclusion constraint; harmless when repeated.
+  void openRooms();
+
+  /// Makes a booking, unless another overlaps it.
+  ///
+  /// @param choice under which isolation: a number of any size
+  void book(Booking booking, int choice);
+
+  /// Removes the bookings of a room, and returns them.
+  List<Booking> vacate(long room);
 
   /// Changes the schema of the members, in a way that no other statement need notice.
   ///

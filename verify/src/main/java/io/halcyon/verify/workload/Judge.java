@@ -70,6 +70,7 @@ public final class Judge {
           List.of(promise(history, new QueueCheck(QueueWorkload.QUEUE, QueueWorkload.TAKEN, true)));
       case SEQUENCE -> List.of(promise(history, new SequenceCheck(SequenceWorkload.GIVEN, true)));
       case FEED, SQL_FEED -> List.of(promise(history, new NothingWrongCheck(FeedWorkload.WRONG)));
+      case BOOKINGS -> List.of(promise(history, new NothingWrongCheck(BookingsWorkload.WRONG)));
       case CONSTRAINTS, TRIGGERS ->
           List.of(promise(history, new NothingWrongCheck(ConstraintsWorkload.WRONG)));
     };

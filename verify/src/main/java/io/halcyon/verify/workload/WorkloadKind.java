@@ -34,7 +34,8 @@ public enum WorkloadKind {
       "constraints", "unique and foreign keys and an index hold while the schema changes", true),
   JOBS("jobs", "the same as sql-list-append, while its table is indexed and written anew", true),
   SCANS("scans", "the same as sql-list-append, with scans that the shards have cached", true),
-  TRIGGERS("triggers", "the same as constraints, by a trigger and an inverted index", true);
+  TRIGGERS("triggers", "the same as constraints, by a trigger and an inverted index", true),
+  BOOKINGS("bookings", "under an exclusion constraint no room is booked twice", true);
 
   private final String title;
   private final String promise;
@@ -90,6 +91,7 @@ public enum WorkloadKind {
           case QUEUE -> new QueueWorkload(setting);
           case SEQUENCE -> new SequenceWorkload(setting);
           case CONSTRAINTS, TRIGGERS -> new ConstraintsWorkload(setting, this == TRIGGERS);
+          case BOOKINGS -> new BookingsWorkload(setting);
           case JOBS -> new JobsWorkload(new ListAppendWorkload(setting));
           case SCANS -> new ScansWorkload(new ListAppendWorkload(setting));
         };
@@ -128,7 +130,8 @@ public enum WorkloadKind {
           CONSTRAINTS,
           JOBS,
           SCANS,
-          TRIGGERS ->
+          TRIGGERS,
+          BOOKINGS ->
           true;
     };
   }

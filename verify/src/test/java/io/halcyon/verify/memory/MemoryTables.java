@@ -133,6 +133,40 @@ final class MemoryTables implements Tables {
   }
 
   @Override
+  public void openRooms() {}
+
+  @Override
+  public void book(Booking booking, int choice) {
+    session.transact(txn -> {
+      if (bookings(txn, booking.room()).stream().noneMatch(booking::overlaps)) {
+        txn.put(key(booking), Long.toString(booking.until()));
+      }
+      return true;
+    });
+  }
+
+  @Override
+  public List<Booking> vacate(long room) {
+    return session.transact(txn -> {
+      List<Booking> all = bookings(txn, room);
+      all.forEach(each -> txn.put(key(each), GONE));
+      return all;
+    });
+  }
+
+  private static String key(Booking booking) {
+    return "room/" + booking.room() + "/" + booking.from();
+  }
+
+  private static List<Booking> bookings(Txn txn, long room) {
+    String prefix = "room/" + room + "/";
+    Map<String, String> pairs = txn.scan(prefix);
+    return ids(pairs, prefix).stream()
+        .map(from -> new Booking(room, from, Long.parseLong(pairs.get(prefix + from))))
+        .toList();
+  }
+
+  @Override
   public void alter(int choice) {}
 
   @Override

@@ -143,6 +143,7 @@ class WorkloadsTest {
         Arguments.of(WorkloadKind.CONSTRAINTS, Defect.WRITE_SKEW),
         Arguments.of(WorkloadKind.CONSTRAINTS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.TRIGGERS, Defect.LOST_UPDATE),
+        Arguments.of(WorkloadKind.BOOKINGS, Defect.WRITE_SKEW),
         Arguments.of(WorkloadKind.JOBS, Defect.LOST_UPDATE),
         Arguments.of(WorkloadKind.SCANS, Defect.STALE_READ));
   }
@@ -169,7 +170,8 @@ class WorkloadsTest {
         "QUEUE",
         "SEQUENCE",
         "CONSTRAINTS",
-        "TRIGGERS"
+        "TRIGGERS",
+        "BOOKINGS"
       })
   void damagedValuesAreFoundOut(WorkloadKind kind) {
     assertThat(run(kind, Defect.DAMAGE, 1, true).damaged()).isPositive();
