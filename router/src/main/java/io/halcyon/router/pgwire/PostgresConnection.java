@@ -377,7 +377,7 @@ final class PostgresConnection implements OpenSession.Control {
           throw gone;
         }
         log.atError().setCause(e).log("a statement broke");
-        failed(message, new SqlError(SqlState.INTERNAL_ERROR, "internal error: " + e), sql);
+        failed(message, SqlError.unexpected(e), sql);
       }
       if (isLast(message)) {
         session.settings().tell(client);

@@ -317,8 +317,7 @@ public final class SqlConversation implements OpenSession.Control {
     } catch (RuntimeException | StackOverflowError | LinkageError | InvariantViolation e) {
       log.atError().setCause(e).log("a statement broke");
       session.failed();
-      SqlError error = new SqlError(SqlState.INTERNAL_ERROR, "internal error: " + e);
-      end.setError(Errors.detail(error, sql));
+      end.setError(Errors.detail(SqlError.unexpected(e), sql));
     } finally {
       synchronized (lock) {
         running = null;

@@ -1,7 +1,6 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
 import java.util.stream.Stream;
 
 /// Bounds how deep users' functions and procedures call each other. The stack must never overflow
@@ -16,7 +15,7 @@ public final class StackDepth {
   /// @throws SqlError 54001 if there is no room for one more call
   public static void requireRoom() {
     if (StackWalker.getInstance().walk(Stream::count) > FRAMES_MAX) {
-      throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+      throw SqlError.tooDeep();
     }
   }
 }

@@ -115,4 +115,16 @@ public final class SqlError extends RuntimeException {
   public int position(String sql) {
     return at == null ? 0 : sql.codePointCount(0, Math.min(at.offset(), sql.length())) + 1;
   }
+
+  /// Returns the error for what is nested too deeply: 54001.
+  public static SqlError tooDeep() {
+    return new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+  }
+
+  /// Returns what a client is told of something that nobody has expected.
+  public static SqlError unexpected(Throwable problem) {
+    return problem instanceof StackOverflowError
+        ? tooDeep()
+        : new SqlError(SqlState.INTERNAL_ERROR, "internal error: " + problem);
+  }
 }

@@ -118,7 +118,7 @@ final class PathParser {
 
   private PathNode or() {
     if (++depth > DEPTH_MAX) {
-      throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+      throw SqlError.tooDeep();
     }
     PathNode left = and();
     while (symbol("||")) {
@@ -230,7 +230,7 @@ final class PathParser {
     if (c == '+' || c == '-') {
       at++;
       if (++depth > DEPTH_MAX) {
-        throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+        throw SqlError.tooDeep();
       }
       PathNode operand = unary();
       depth--;

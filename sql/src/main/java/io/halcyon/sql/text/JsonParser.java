@@ -5,17 +5,44 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads JSON as PostgreSQL's `jsonapi.c` does, with its errors. Owned by one call.
 public final class JsonParser {
-  /// Deeper nesting is refused, so that reading and writing fit a thread's stack.
-  static final int DEPTH_MAX = 2000;
+  /// Deeper nesting is refused, so that what goes through values by recursion fits a thread's
+  /// stack.
+  private static final int DEPTH_MAX = 2000;
 
   private final String text;
   private final boolean unescape;
   private int at;
-  private int depth;
   private int values;
+
+  /// An array or object that has begun.
+  private static final class Open {
+    final boolean object;
+    final int start;
+    final List<JsonNode.Member> members = new ArrayList<>();
+    String key = "";
+
+    Open(boolean object, int start) {
+      this.object = object;
+      this.start = start;
+    }
+
+    char end() {
+      return object ? '}' : ']';
+    }
+
+    JsonNode node(int end) {
+      return new JsonNode(
+          object ? JsonNode.Kind.OBJECT : JsonNode.Kind.ARRAY,
+          start,
+          end,
+          "",
+          List.copyOf(members));
+    }
+  }
 
   private JsonParser(String text, boolean unescape) {
     this.text = text;
@@ -28,7 +55,7 @@ public final class JsonParser {
   /// @throws SqlError if it is not JSON
   public static JsonNode parse(String text, boolean unescape) {
     JsonParser parser = new JsonParser(text, unescape);
-    JsonNode node = parser.value("Expected JSON value, but found \"%s\".");
+    JsonNode node = parser.value();
     parser.spaces();
     if (parser.at < text.length()) {
       throw parser.unexpected("Expected end of input, but found \"%s\".");
@@ -97,20 +124,58 @@ public final class JsonParser {
     return invalid("Token \"" + text.substring(start, end) + "\" is invalid.");
   }
 
-  private JsonNode value(String detail) {
+  /// Without recursion: whether a stored value can be read must not depend on how large frames are.
+  private JsonNode value() {
+    List<Open> open = new ArrayList<>();
+    while (true) {
+      JsonNode done = begin(open);
+      while (done != null) {
+        if (open.isEmpty()) {
+          return done;
+        }
+        done = add(done, open);
+      }
+    }
+  }
+
+  /// Reads a scalar, or up to the first value within an array or object; returns null then.
+  private @Nullable JsonNode begin(List<Open> open) {
     ValueLimit.requireParts(++values);
-    spaces();
+    boolean object = accept('{');
+    if (!object && !accept('[')) {
+      return scalar("Expected JSON value, but found \"%s\".");
+    }
+    Open inner = new Open(object, at - 1);
+    requireDepth(open.size() + 1);
+    if (accept(inner.end())) {
+      return inner.node(at);
+    }
+    open.add(inner);
+    inner.key = object ? key("Expected string or \"}\", but found \"%s\".") : "";
+    return null;
+  }
+
+  /// Gives a value to the innermost; returns that if it ends with it, else reads up to its next
+  /// value.
+  private @Nullable JsonNode add(JsonNode value, List<Open> open) {
+    Open inner = open.getLast();
+    inner.members.add(new JsonNode.Member(inner.key, value));
+    if (accept(inner.end())) {
+      return open.removeLast().node(at);
+    }
+    if (!accept(',')) {
+      throw unexpected("Expected \",\" or \"" + inner.end() + "\", but found \"%s\".");
+    }
+    inner.key = inner.object ? key("Expected string, but found \"%s\".") : "";
+    return null;
+  }
+
+  private JsonNode scalar(String detail) {
     if (at >= text.length()) {
       throw unexpected(detail);
     }
     int start = at;
     char c = text.charAt(at);
-    if (c == '{') {
-      return object(start);
-    }
-    if (c == '[') {
-      return array(start);
-    }
     if (c == '"') {
       String string = string();
       return new JsonNode(JsonNode.Kind.STRING, start, at, string, List.of());
@@ -132,12 +197,11 @@ public final class JsonParser {
     throw unexpected(detail);
   }
 
-  private void enter() {
-    if (++depth > DEPTH_MAX) {
-      throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
+  /// @throws SqlError 54001 if so many arrays and objects may not be within each other
+  static void requireDepth(int depth) {
+    if (depth > DEPTH_MAX) {
+      throw SqlError.tooDeep();
     }
-    at++;
-    spaces();
   }
 
   private boolean accept(char c) {
@@ -149,39 +213,7 @@ public final class JsonParser {
     return false;
   }
 
-  private JsonNode array(int start) {
-    enter();
-    List<JsonNode.Member> elements = new ArrayList<>();
-    if (!accept(']')) {
-      elements.add(new JsonNode.Member("", value("Expected JSON value, but found \"%s\".")));
-      while (!accept(']')) {
-        if (!accept(',')) {
-          throw unexpected("Expected \",\" or \"]\", but found \"%s\".");
-        }
-        elements.add(new JsonNode.Member("", value("Expected JSON value, but found \"%s\".")));
-      }
-    }
-    depth--;
-    return new JsonNode(JsonNode.Kind.ARRAY, start, at, "", List.copyOf(elements));
-  }
-
-  private JsonNode object(int start) {
-    enter();
-    List<JsonNode.Member> members = new ArrayList<>();
-    if (!accept('}')) {
-      members.add(member("Expected string or \"}\", but found \"%s\"."));
-      while (!accept('}')) {
-        if (!accept(',')) {
-          throw unexpected("Expected \",\" or \"}\", but found \"%s\".");
-        }
-        members.add(member("Expected string, but found \"%s\"."));
-      }
-    }
-    depth--;
-    return new JsonNode(JsonNode.Kind.OBJECT, start, at, "", List.copyOf(members));
-  }
-
-  private JsonNode.Member member(String detail) {
+  private String key(String detail) {
     spaces();
     if (at >= text.length() || text.charAt(at) != '"') {
       throw unexpected(detail);
@@ -190,7 +222,7 @@ public final class JsonParser {
     if (!accept(':')) {
       throw unexpected("Expected \":\", but found \"%s\".");
     }
-    return new JsonNode.Member(key, value("Expected JSON value, but found \"%s\"."));
+    return key;
   }
 
   private void number() {

@@ -52,32 +52,36 @@ public final class JsonText {
   }
 
   /// Writes a `jsonb`.
+  ///
+  /// @throws SqlError 54001 if functions have nested it so deeply that it could not be read again
   public static String write(Json json) {
     StringBuilder text = new StringBuilder();
-    append(text, json);
+    append(text, json, 1);
     return text.toString();
   }
 
-  private static void append(StringBuilder text, Json json) {
+  private static void append(StringBuilder text, Json json, int depth) {
     switch (json) {
       case Json.Array(List<Json> elements) -> {
+        JsonParser.requireDepth(depth);
         text.append('[');
         String separator = "";
         for (Json element : elements) {
           text.append(separator);
-          append(text, element);
+          append(text, element, depth + 1);
           separator = ", ";
         }
         text.append(']');
       }
       case Json.Members(SortedMap<String, Json> members) -> {
+        JsonParser.requireDepth(depth);
         text.append('{');
         String separator = "";
         for (Map.Entry<String, Json> member : members.entrySet()) {
           text.append(separator);
           quote(text, member.getKey());
           text.append(": ");
-          append(text, member.getValue());
+          append(text, member.getValue(), depth + 1);
           separator = ", ";
         }
         text.append('}');
