@@ -4,7 +4,6 @@ import io.halcyon.core.file.DurableFiles;
 import io.halcyon.raftstorage.engine.AppliedPosition;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -61,9 +60,7 @@ final class CheckpointFit {
   /// @param current the log's directory
   static void dropOvertaken(Path current, AppliedPosition stored) throws IOException {
     if (LogSegments.endsBefore(current, stored.index())) {
-      for (Path file : LogSegments.files(current)) {
-        Files.delete(file);
-      }
+      LogSegments.deleteAll(current);
       DurableFiles.force(current);
     }
   }

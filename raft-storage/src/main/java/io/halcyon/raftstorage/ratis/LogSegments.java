@@ -307,4 +307,11 @@ final class LogSegments {
     }
     return false;
   }
+
+  /// Deletes the files of a log that nobody has open; the directory is not forced.
+  static void deleteAll(Path current) throws IOException {
+    for (Path file : files(current)) {
+      Files.delete(file);
+    }
+  }
 }

@@ -121,9 +121,7 @@ public final class StoppedLog {
       throws IOException {
     long term = skipTerms();
     if (overtaken) {
-      for (Path file : LogSegments.files(current)) {
-        Files.delete(file);
-      }
+      LogSegments.deleteAll(current);
     }
     var voter =
         RaftPeerProto.newBuilder()

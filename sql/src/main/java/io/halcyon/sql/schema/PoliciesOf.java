@@ -116,13 +116,7 @@ record PoliciesOf(Schema schema) {
     for (Held held : about(renamed.id())) {
       changed.put(held, held.policy().changing(old -> respelled(held, old, others, name, newName)));
     }
-    for (Descriptor each : others) {
-      if (each instanceof TableDescriptor table) {
-        schema.put(table);
-      } else {
-        schema.transaction().edit().put(each);
-      }
-    }
+    others.forEach(schema::put);
     changed.forEach((held, policy) -> {
       if (!policy.equals(held.policy())) {
         new PolicyMaker(schema)

@@ -17,6 +17,7 @@ import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CompositeDescriptor;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Difference;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -282,9 +283,10 @@ public final class Schema {
     return found != null && found.kind() == RelationDescriptor.Kind.VIRTUAL;
   }
 
-  /// Makes a changed table the next version of itself, which the statement goes by from now on.
-  void put(TableDescriptor table) {
-    transaction.edit().put(table.next());
+  /// Puts a changed object, a table as the next version of itself; the statement goes by it from
+  /// now on.
+  void put(Descriptor object) {
+    transaction.edit().put(object instanceof TableDescriptor table ? table.next() : object);
     transaction.catalogChanged();
   }
 

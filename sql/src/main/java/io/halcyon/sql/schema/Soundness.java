@@ -69,7 +69,7 @@ record Soundness(Schema schema) {
   /// rest on a primary key.
   private static boolean concernsAll(@Nullable Descriptor old, @Nullable Descriptor now) {
     return switch (old) {
-      case OwnType _ -> !old.equals(now);
+      case OwnType was -> !was.equals(now);
       case FunctionDescriptor was ->
           now instanceof FunctionDescriptor is && !was.parameters().equals(is.parameters());
       case SchemaDescriptor was -> now != null && !was.name().equals(now.name());

@@ -82,11 +82,10 @@ record TriggerMaker(Schema schema) {
 
   private void replace(
       Relation relation, @Nullable TriggerDescriptor old, @Nullable TriggerDescriptor now) {
-    if (relation instanceof ViewDescriptor view) {
-      schema.transaction().edit().put(view.replacing(old, now));
-    } else {
-      schema.put(((TableDescriptor) relation).replacing(old, now));
-    }
+    schema.put(
+        relation instanceof ViewDescriptor view
+            ? view.replacing(old, now)
+            : ((TableDescriptor) relation).replacing(old, now));
   }
 
   private static int column(TableDescriptor table, String name) {

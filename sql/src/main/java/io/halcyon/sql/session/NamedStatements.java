@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TypeName;
@@ -89,27 +90,47 @@ public final class NamedStatements {
     return prepared(query, List.of()).columns().getFirst().type();
   }
 
-  private Prepared prepared(Named statement) {
-    return prepared(statement.statement(), statement.declared());
+  private Prepared prepared(Named statement, Statement executing) {
+    Statement meant =
+        executing instanceof MaintenanceStatement.Explain(var at, var options, _)
+            ? new MaintenanceStatement.Explain(at, options, statement.statement())
+            : statement.statement();
+    return prepared(meant, statement.declared());
   }
 
   private Prepared prepared(Statement statement, List<SqlType> declared) {
     return session.engine().prepare(statement, declared, session.context());
   }
 
-  /// Returns the columns of what a statement returns; none if there is no such statement.
-  List<OutputColumn> columns(String name) {
-    Named statement = named.get(name);
-    return statement == null ? List.of() : prepared(statement).columns();
+  /// Returns the columns of a statement that {@link #executes}; none if its name is unknown.
+  List<OutputColumn> columns(Statement executing) {
+    Named statement = named.get(execute(executing).name());
+    return statement == null ? List.of() : prepared(statement, executing).columns();
   }
 
-  /// Returns what an `EXECUTE` is to run.
-  Runs.Filled filled(SessionStatement.Execute execute) {
+  /// Returns whether a statement is an `EXECUTE`, or explains one.
+  static boolean executes(Statement statement) {
+    return explained(statement) instanceof SessionStatement.Execute;
+  }
+
+  private static Statement explained(Statement statement) {
+    return statement instanceof MaintenanceStatement.Explain explain
+        ? explain.statement()
+        : statement;
+  }
+
+  private static SessionStatement.Execute execute(Statement statement) {
+    return (SessionStatement.Execute) explained(statement);
+  }
+
+  /// Returns what is to be run for a statement that {@link #executes}.
+  Runs.Filled filled(Statement executing) {
+    SessionStatement.Execute execute = execute(executing);
     Named statement = named.get(execute.name());
     if (statement == null) {
       throw unknown(execute.name());
     }
-    Prepared prepared = prepared(statement);
+    Prepared prepared = prepared(statement, executing);
     if (prepared.parameters().size() != execute.arguments().size()) {
       throw new SqlError(
               SqlState.SYNTAX_ERROR,

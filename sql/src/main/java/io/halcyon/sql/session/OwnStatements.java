@@ -28,6 +28,7 @@ public final class OwnStatements {
   public static boolean isOne(Statement statement) {
     return statement instanceof TransactionStatement
         || statement instanceof SessionStatement
+        || NamedStatements.executes(statement)
         || statement instanceof DataStatement.Copy
         || statement instanceof RoutineStatement.Do
         || statement instanceof RoutineStatement.CallProcedure;

@@ -65,8 +65,9 @@ final class SessionStatements {
               : List.of(text(session.settings().canonical(show.name())));
       case SessionStatement.Fetch fetch when !fetch.move() ->
           Objects.requireNonNullElse(session.cursors().columns(fetch.cursor()), List.of());
-      case SessionStatement.Execute execute when session.state() != SqlSession.State.FAILED ->
-          session.named().columns(execute.name());
+      case Statement _
+          when NamedStatements.executes(statement) && session.state() != SqlSession.State.FAILED ->
+          session.named().columns(statement);
       default -> List.of();
     };
   }

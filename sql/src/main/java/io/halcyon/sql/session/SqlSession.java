@@ -243,9 +243,9 @@ public final class SqlSession implements AutoCloseable {
   private void dispatch(Statement statement, Client client, boolean alone, boolean last) {
     switch (statement) {
       case TransactionStatement control -> new TransactionStatements(this, client).run(control);
-      case SessionStatement.Execute execute -> {
+      case Statement _ when NamedStatements.executes(statement) -> {
         requireSound();
-        runs.execute(() -> named.filled(execute), client, alone && state == State.IDLE, last);
+        runs.execute(() -> named.filled(statement), client, alone && state == State.IDLE, last);
       }
       case SessionStatement ofSession -> {
         requireSound();

@@ -93,6 +93,13 @@ class AccessPathsTest {
   }
 
   @Test
+  void aPreparedStatementIsExplainedWithItsArguments() {
+    SQL.run("prepare named (int) as select * from indexed where a = $1");
+    assertThat(String.join("\n", SQL.run("explain analyze execute named (3 + 4)")))
+        .contains("Index Scan using indexed_a_idx", "(a = 7)", "rows=9 ");
+  }
+
+  @Test
   void aPlanAloneRunsNoSubquery() {
     assertThat(
             SQL.run("explain select * from indexed where id = (select id / 0 from plain)")
