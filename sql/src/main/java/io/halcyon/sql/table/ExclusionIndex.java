@@ -1,5 +1,8 @@
 package io.halcyon.sql.table;
 
+import java.util.function.Function;
+import java.util.HashMap;
+import java.util.Map;
 import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
@@ -52,6 +55,9 @@ final class ExclusionIndex {
   /// Whether the entries of a group are apart from each other, too.
   private final boolean apart;
 
+  /// How many entries the sweeps under way keep.
+  private long remembered;
+
   /// The keys of two entries that may not both be there, in their order.
   record Rivals(byte[] first, byte[] second) {}
 
@@ -79,7 +85,8 @@ final class ExclusionIndex {
 
   /// Returns rivals among all entries; null if there are none.
   @Nullable Rivals amongAll() {
-    return within(List.of(layout.all()));
+    Sweep sweep = new Sweep();
+    return within(List.of(layout.all()), _ -> sweep);
   }
 
   /// Returns rivals where the transaction has written some entries; null if there are none.
@@ -90,6 +97,7 @@ final class ExclusionIndex {
     for (int from = 0; from < sorted.size(); from += Batch.ROWS) {
       List<Entry> own =
           entries(sorted.subList(from, Math.min(sorted.size(), from + Batch.ROWS)).stream());
+      remembered = 0;
       Rivals found = own.isEmpty() ? null : at(last, own);
       if (found != null) {
         return found;
@@ -102,24 +110,29 @@ final class ExclusionIndex {
   /// @param last the one before them, which has been looked at
   private @Nullable Rivals at(@Nullable Entry last, List<Entry> own) {
     if (!apart) {
+      // The pages of several ranges are in order only for each of them.
+      Map<Bytes, Sweep> sweeps = new HashMap<>();
       return within(
-          groups(Lists.filter(own, each -> last == null || !last.group().equals(each.group()))));
+          groups(Lists.filter(own, each -> last == null || !last.group().equals(each.group()))),
+          group -> sweeps.computeIfAbsent(group, _ -> new Sweep()));
     }
     List<byte @Nullable []> found = transaction.get(Lists.map(own, Entry::key));
     // One that is gone again may have stood between two rivals when the second was checked.
     IntFunction<Cut> reach = i -> found.get(i) == null ? Cut.ABOVE_ALL : own.get(i).span().upper();
-    return new Sweep().through(entries(neighbours(last, own, reach).stream()));
+    Sweep sweep = new Sweep();
+    return first(neighbours(last, own, reach), _ -> sweep);
   }
 
   /// Returns whether an entry that is not written would have a rival.
   boolean wouldExclude(byte[] key) {
     List<Entry> own = entries(Stream.of(key));
-    Predicate<List<byte[]>> hasRival =
-        keys -> Lists.any(entries(keys.stream()), other -> areRivals(own.getFirst(), other));
-    return !own.isEmpty()
-        && (apart
-            ? hasRival.test(neighbours(null, own, _ -> own.getFirst().span().upper()))
-            : read(groups(own), Manner.ALL, hasRival));
+    if (own.isEmpty()) {
+      return false;
+    }
+    Entry wanted = own.getFirst();
+    Function<List<byte[]>, @Nullable Entry> rival =
+        keys -> entries(keys.stream()).stream().filter(other -> areRivals(wanted, other)).findAny().orElse(null);
+    return (apart ? rival.apply(neighbours(null, own, _ -> wanted.span().upper())) : read(groups(own), Manner.ALL, rival)) != null;
   }
 
   /// Returns a key for each group of some entries, which no entry that counts has: to be locked.
@@ -142,10 +155,18 @@ final class ExclusionIndex {
         .toBytes();
   }
 
-  private @Nullable Rivals within(List<KeyRange> ranges) {
-    Sweep sweep = new Sweep();
-    var _ = read(ranges, Manner.ALL, keys -> sweep.through(entries(keys.stream())) != null);
-    return sweep.found;
+  private @Nullable Rivals within(List<KeyRange> ranges, Function<Bytes, Sweep> ofGroup) {
+    return read(ranges, Manner.ALL, keys -> first(keys, ofGroup));
+  }
+
+  private @Nullable Rivals first(List<byte[]> keys, Function<Bytes, Sweep> ofGroup) {
+    for (Entry entry : entries(keys.stream())) {
+      Rivals found = ofGroup.apply(entry.group()).meet(entry);
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
   }
 
   private List<KeyRange> groups(List<Entry> entries) {
@@ -178,7 +199,10 @@ final class ExclusionIndex {
       within.add(new KeyRange(entry.key(), to, shard));
     }
     List<byte[]> found = new ArrayList<>();
-    Predicate<List<byte[]>> keep = keys -> !found.addAll(keys);
+    Function<List<byte[]>, @Nullable Void> keep = keys -> {
+      found.addAll(keys);
+      return null;
+    };
     var _ = read(below.reversed(), new Manner(true, entries.size(), 1), keep);
     var _ = read(within, new Manner(false, 2L * entries.size(), 2), keep);
     return found;
@@ -219,17 +243,18 @@ final class ExclusionIndex {
     return decoder;
   }
 
-  /// Hands out the keys of ranges page by page, until `enough` says so; returns whether it has.
-  private boolean read(List<KeyRange> ranges, Manner manner, Predicate<List<byte[]>> enough) {
+  /// Has the keys of ranges searched page by page; returns the first that is found, or null.
+  private <T> @Nullable T read(List<KeyRange> ranges, Manner manner, Function<List<byte[]>, @Nullable T> search) {
     boolean validated = transaction.validateReads(true);
     try {
       EntrySource source = new EntrySource(transaction, ranges, manner, null);
       for (EntrySource.Page page = source.next(); page != null; page = source.next()) {
-        if (enough.test(page.keys())) {
-          return true;
+        T found = search.apply(page.keys());
+        if (found != null) {
+          return found;
         }
       }
-      return false;
+      return null;
     } finally {
       var _ = transaction.validateReads(validated);
     }
@@ -288,23 +313,21 @@ final class ExclusionIndex {
   /// Compares entries, which come in their order, with those before them that they may still meet.
   private final class Sweep {
     private final List<Entry> open = new ArrayList<>();
-    private @Nullable Rivals found;
 
-    @Nullable Rivals through(List<Entry> entries) {
-      for (Entry next : entries) {
-        room.requireGoing();
-        open.removeIf(each ->
-            !each.group().equals(next.group()) || (byStart && each.span().isBefore(next.span())));
-        for (Entry each : open) {
-          if (areRivals(each, next)) {
-            found = new Rivals(each.key(), next.key());
-            return found;
-          }
+    @Nullable Rivals meet(Entry next) {
+      room.requireGoing();
+      remembered -= open.size();
+      open.removeIf(each -> !each.group().equals(next.group()) || (byStart && each.span().isBefore(next.span())));
+      remembered += open.size();
+      for (Entry each : open) {
+        if (areRivals(each, next)) {
+          return new Rivals(each.key(), next.key());
         }
-        if (open.isEmpty() || !open.getLast().others().equals(next.others())) {
-          open.add(next);
-          ValueLimit.require((long) open.size() * (ENTRY_BYTES + 2 * next.key().length));
-        }
+      }
+      if (open.isEmpty() || !open.getLast().others().equals(next.others())) {
+        open.add(next);
+        remembered++;
+ room.holding(remembered * (ENTRY_BYTES + 2L * next.key().length));
       }
       return null;
     }
