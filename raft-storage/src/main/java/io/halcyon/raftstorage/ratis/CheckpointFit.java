@@ -4,12 +4,15 @@ import io.halcyon.core.file.DurableFiles;
 import io.halcyon.raftstorage.engine.AppliedPosition;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What becomes of a follower's log when a checkpoint comes: Ongaro and Ousterhout, "In Search of
 /// an Understandable Consensus Algorithm" (2014), figure 13, steps 6 and 7.
@@ -18,6 +21,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// it forgets how much is on the disk, and keeps entries that were never committed as if they had
 /// been.
 final class CheckpointFit {
+  private static final Logger logger = LoggerFactory.getLogger(CheckpointFit.class);
+
   private CheckpointFit() {}
 
   /// Sees to it that the log ends before a checkpoint does, unless it has all of that. To be called
@@ -55,12 +60,23 @@ final class CheckpointFit {
   }
 
   /// Deletes a log that nobody has open if the store has gone beyond it, as a crash during an
-  /// install leaves it. Ratis would keep its last file, and refuse every entry for the gap.
+  /// install leaves it. Ratis would keep its last file, and refuse every entry for the gap. Also
+  /// deletes files that were purged and have come back after a loss of power, without those that
+  /// followed them.
   ///
   /// @param current the log's directory
   static void dropOvertaken(Path current, AppliedPosition stored) throws IOException {
     if (LogSegments.endsBefore(current, stored.index())) {
       LogSegments.deleteAll(current);
+      DurableFiles.force(current);
+    }
+    for (Path purged : LogSegments.beforeNeedlessGap(current, stored)) {
+      logger
+          .atInfo()
+          .addKeyValue("file", purged)
+          .addKeyValue("stored", stored.index())
+          .log("deleting a log file before a gap that the store has passed");
+      Files.delete(purged);
       DurableFiles.force(current);
     }
   }

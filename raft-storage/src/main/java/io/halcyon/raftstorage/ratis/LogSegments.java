@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.raftstorage.engine.AppliedPosition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -74,8 +75,7 @@ final class LogSegments {
   ///
   /// @param storedIndex the last entry that the store has
   static Optional<String> gap(Path current, long storedIndex) throws IOException {
-    List<Path> files =
-        files(current).stream().sorted(Comparator.comparingLong(LogSegments::firstIndex)).toList();
+    List<Path> files = inOrder(current);
     Optional<String> atStart =
         files.stream().findFirst().flatMap(first -> gapAfterStore(firstIndex(first), storedIndex));
     if (atStart.isPresent()) {
@@ -313,5 +313,42 @@ final class LogSegments {
     for (Path file : files(current)) {
       Files.delete(file);
     }
+  }
+
+  /// Returns the files before the last gap of a log that nobody has open, if what follows that
+  /// continues the store; else none.
+  static List<Path> beforeNeedlessGap(Path current, AppliedPosition stored) throws IOException {
+    List<Path> files = inOrder(current);
+    for (int i = files.size() - 1; i > 0; i--) {
+      if (nextIndex(files.get(i - 1)) < firstIndex(files.get(i))) {
+        return continues(files.subList(i, files.size()), stored) ? files.subList(0, i) : List.of();
+      }
+    }
+    return List.of();
+  }
+
+  private static long nextIndex(Path file) throws IOException {
+    Matcher name = CLOSED.matcher(file.getFileName().toString());
+    return name.matches()
+        ? Long.parseLong(name.group(2)) + 1
+        : firstIndex(file) + entries(file).size();
+  }
+
+  /// Returns whether files begin just behind the store's last entry, or have that very entry.
+  private static boolean continues(List<Path> files, AppliedPosition stored) throws IOException {
+    for (Path file : files.reversed()) {
+      if (firstIndex(file) <= stored.index()) {
+        return entries(file).stream()
+            .anyMatch(
+                entry -> entry.getIndex() == stored.index() && entry.getTerm() == stored.term());
+      }
+    }
+    return firstIndex(files.getFirst()) == stored.index() + 1;
+  }
+
+  private static List<Path> inOrder(Path current) throws IOException {
+    return files(current).stream()
+        .sorted(Comparator.comparingLong(LogSegments::firstIndex))
+        .toList();
   }
 }

@@ -214,6 +214,25 @@ class LongFetchIT {
     }
   }
 
+  /// Nothing orders the deletions of a purge on the disk.
+  @Test
+  void aPurgedFileThatComesBackWithThePowerIsNoDamage() throws IOException {
+    for (int i = 0; i < 6; i++) {
+      write("large" + i, "x".repeat(9_000));
+    }
+    awaitAll(third);
+    Path current = division(third).getRaftStorage().getStorageDir().getCurrentDir().toPath();
+    cluster.stop(third);
+    LogRetention.Segment second = LogSegments.closed(current).get(1);
+    Files.delete(current.resolve("log_" + second.firstIndex() + "-" + second.lastIndex()));
+
+    cluster.start(third, MEMBERS);
+    write("after", "v");
+
+    awaitAll(third);
+    assertThat(cluster.listener(third).failures).isEmpty();
+  }
+
   /// The leader cannot name the entry before its first.
   @Test
   void aReplicaThatEndsJustWhereTheLeadersLogBeginsGoesOn() throws Exception {

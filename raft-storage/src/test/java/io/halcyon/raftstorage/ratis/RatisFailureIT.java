@@ -13,6 +13,7 @@ import io.halcyon.raftstorage.log.LogStatus.Role;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
+import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.log.TestEntries;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -166,8 +167,10 @@ class RatisFailureIT {
   }
 
   @Test
-  void aLogFileThatIsMissingIsDamage() throws IOException {
+  void aLogFileThatIsMissingAndNeededIsDamage() throws IOException {
     Files.delete(closedAfterThreeFiles(bad).get(1));
+    // As if nothing had been flushed.
+    StoreHome.deleteTree(nodes.nodeDirectory(NODE).resolve("store" + bad));
 
     assertThatThrownBy(() -> nodes.open(NODE, bad, ALONE, badListener))
         .isInstanceOfSatisfying(
