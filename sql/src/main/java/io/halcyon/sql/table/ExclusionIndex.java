@@ -1,8 +1,5 @@
 package io.halcyon.sql.table;
 
-import java.util.function.Function;
-import java.util.HashMap;
-import java.util.Map;
 import io.halcyon.core.key.KeyDecoder;
 import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.StoredKey;
@@ -20,13 +17,14 @@ import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Cut;
 import io.halcyon.sql.value.Range;
 import io.halcyon.sql.value.Ranges;
-import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -131,8 +129,15 @@ final class ExclusionIndex {
     }
     Entry wanted = own.getFirst();
     Function<List<byte[]>, @Nullable Entry> rival =
-        keys -> entries(keys.stream()).stream().filter(other -> areRivals(wanted, other)).findAny().orElse(null);
-    return (apart ? rival.apply(neighbours(null, own, _ -> wanted.span().upper())) : read(groups(own), Manner.ALL, rival)) != null;
+        keys ->
+            entries(keys.stream()).stream()
+                .filter(other -> areRivals(wanted, other))
+                .findAny()
+                .orElse(null);
+    return (apart
+            ? rival.apply(neighbours(null, own, _ -> wanted.span().upper()))
+            : read(groups(own), Manner.ALL, rival))
+        != null;
   }
 
   /// Returns a key for each group of some entries, which no entry that counts has: to be locked.
@@ -199,10 +204,11 @@ final class ExclusionIndex {
       within.add(new KeyRange(entry.key(), to, shard));
     }
     List<byte[]> found = new ArrayList<>();
-    Function<List<byte[]>, @Nullable Void> keep = keys -> {
-      found.addAll(keys);
-      return null;
-    };
+    Function<List<byte[]>, @Nullable Void> keep =
+        keys -> {
+          found.addAll(keys);
+          return null;
+        };
     var _ = read(below.reversed(), new Manner(true, entries.size(), 1), keep);
     var _ = read(within, new Manner(false, 2L * entries.size(), 2), keep);
     return found;
@@ -244,7 +250,8 @@ final class ExclusionIndex {
   }
 
   /// Has the keys of ranges searched page by page; returns the first that is found, or null.
-  private <T> @Nullable T read(List<KeyRange> ranges, Manner manner, Function<List<byte[]>, @Nullable T> search) {
+  private <T> @Nullable T read(
+      List<KeyRange> ranges, Manner manner, Function<List<byte[]>, @Nullable T> search) {
     boolean validated = transaction.validateReads(true);
     try {
       EntrySource source = new EntrySource(transaction, ranges, manner, null);
@@ -317,7 +324,8 @@ final class ExclusionIndex {
     @Nullable Rivals meet(Entry next) {
       room.requireGoing();
       remembered -= open.size();
-      open.removeIf(each -> !each.group().equals(next.group()) || (byStart && each.span().isBefore(next.span())));
+      open.removeIf(each ->
+          !each.group().equals(next.group()) || (byStart && each.span().isBefore(next.span())));
       remembered += open.size();
       for (Entry each : open) {
         if (areRivals(each, next)) {
@@ -327,7 +335,7 @@ final class ExclusionIndex {
       if (open.isEmpty() || !open.getLast().others().equals(next.others())) {
         open.add(next);
         remembered++;
- room.holding(remembered * (ENTRY_BYTES + 2L * next.key().length));
+        room.holding(remembered * (ENTRY_BYTES + 2L * next.key().length));
       }
       return null;
     }

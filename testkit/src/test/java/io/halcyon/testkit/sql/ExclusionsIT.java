@@ -155,13 +155,20 @@ class ExclusionsIT {
   @Test
   void rivalsAreFoundHoweverManyLieBetweenThem() {
     String groups = " FROM generate_series(1, 6) g";
-    sql.update("CREATE TABLE tiles (g int, x int4range, y int4range, EXCLUDE USING gist (g WITH =, x WITH &&, y WITH &&))");
-    sql.update("INSERT INTO tiles SELECT g, int4range(i, i + 1), '[0,1)'" + groups + ", generate_series(1, 200) i");
+    sql.update(
+        "CREATE TABLE tiles (g int, x int4range, y int4range, EXCLUDE USING gist (g WITH =, x WITH &&, y WITH &&))");
+    sql.update(
+        "INSERT INTO tiles SELECT g, int4range(i, i + 1), '[0,1)'"
+            + groups
+            + ", generate_series(1, 200) i");
     sql.update("INSERT INTO tiles SELECT g, '[0,900)', '[5,6)'" + groups);
 
     for (int rivalled = 1; rivalled <= 6; rivalled++) {
-      String insert = "INSERT INTO tiles SELECT g, '[800,801)', int4range(5 + (g <> %d)::int, 9)".formatted(rivalled);
-      assertThatThrownBy(() -> sql.update(insert + groups)).hasMessageContaining("violates exclusion");
+      String insert =
+          "INSERT INTO tiles SELECT g, '[800,801)', int4range(5 + (g <> %d)::int, 9)"
+              .formatted(rivalled);
+      assertThatThrownBy(() -> sql.update(insert + groups))
+          .hasMessageContaining("violates exclusion");
     }
   }
 
