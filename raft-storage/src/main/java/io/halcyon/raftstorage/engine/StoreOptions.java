@@ -16,6 +16,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
 /// The one place that holds RocksDB's options: whoever opens a store, also read-only or as a tool,
@@ -115,6 +116,11 @@ final class StoreOptions implements AutoCloseable {
       options
           .setMemtableWholeKeyFiltering(true)
           .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
+    }
+    if (family == ColumnFamily.NEWEST) {
+      // A table with the last pairs and the first keys of SQL would overlap all pairs that are
+      // added in order, and have them written once more.
+      options.setSstPartitionerFactory(own(new SstPartitionerFixedPrefixFactory(1)));
     }
     boolean outcomes = family == ColumnFamily.OUTCOMES || family == ColumnFamily.REMEMBERED;
     if (outcomes) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.TickerType;
 
-/// What a read costs when the cache has nothing of its table.
+/// What reads and writes cost in a store of many tables.
 class LargeStoreTest {
   private static final int TABLES = 5;
   private static final int ROWS = 50_000;
@@ -21,17 +21,7 @@ class LargeStoreTest {
     try (var environment = StorageEnvironment.open(StorageConfig.DEFAULT);
         var store = ShardStore.open(StoreFixture.SHARD, directory, environment)) {
       for (int table = 1; table <= TABLES; table++) {
-        String prefix = "t" + table + "/";
-        var rows =
-            StoreFixture.entry(
-                1,
-                entry -> {
-                  for (int row = 0; row < ROWS; row++) {
-                    StoreFixture.put(entry, prefix + row, 1, "v");
-                  }
-                });
-        store.apply(1, table, rows);
-        store.flush();
+        write(store, table, ROWS);
       }
     }
 
@@ -56,5 +46,38 @@ class LargeStoreTest {
   private static long loaded(StorageEnvironment environment) {
     return environment.ticker(TickerType.BLOCK_CACHE_FILTER_BYTES_INSERT)
         + environment.ticker(TickerType.BLOCK_CACHE_INDEX_BYTES_INSERT);
+  }
+
+  /// As in a restore of pairs into a cluster that has a catalog, whose keys lie behind them all.
+  @Test
+  @Timeout(120)
+  void keysThatComeInOrderAreWrittenOnceThoughAnotherKindLiesBehindThem() {
+    try (var environment = StorageEnvironment.open(StorageConfig.DEFAULT);
+        var store = ShardStore.open(StoreFixture.SHARD, directory, environment)) {
+      store.apply(1, 1, StoreFixture.entry(1, entry -> StoreFixture.put(entry, "z", 1, "v")));
+      for (int table = 10; table < 50; table++) {
+        write(store, table, 1_000);
+        while (store.property("rocksdb.compaction-pending") > 0
+            || store.property("rocksdb.num-running-compactions") > 0) {
+          Thread.onSpinWait();
+        }
+      }
+
+      assertThat(environment.ticker(TickerType.COMPACT_WRITE_BYTES))
+          .isLessThan(environment.ticker(TickerType.FLUSH_WRITE_BYTES) / 4);
+    }
+  }
+
+  private static void write(ShardStore store, int table, int count) {
+    var rows =
+        StoreFixture.entry(
+            1,
+            entry -> {
+              for (int row = 0; row < count; row++) {
+                StoreFixture.put(entry, "t" + table + "/" + row, 1, "v");
+              }
+            });
+    store.apply(1, table, rows);
+    store.flush();
   }
 }
