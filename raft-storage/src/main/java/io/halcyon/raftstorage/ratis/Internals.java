@@ -19,7 +19,7 @@ public final class Internals {
   }
 
   /// Returns what reads a field each time it is asked.
-  static Supplier<Object> watch(Object owner, String field) {
+  public static Supplier<Object> watch(Object owner, String field) {
     try {
       Field found = field(owner, field);
       return () -> {
@@ -42,7 +42,8 @@ public final class Internals {
     }
   }
 
-  static Object call(Object owner, String getter) {
+  /// Returns the result of a method without parameters.
+  public static Object call(Object owner, String getter) {
     try {
       Method method = owner.getClass().getDeclaredMethod(getter);
       method.setAccessible(true);

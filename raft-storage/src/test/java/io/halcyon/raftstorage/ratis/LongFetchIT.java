@@ -2,11 +2,15 @@ package io.halcyon.raftstorage.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.TestCluster;
 import io.halcyon.raftstorage.log.TestEntries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,6 +120,30 @@ class LongFetchIT {
 
     fetches.letGo();
     write("after", "v");
+    awaitAll(third);
+  }
+
+  @Test
+  void writesGoOnWhileOldEntriesAreReadForAFollower() throws ReflectiveOperationException {
+    cluster.stop(third);
+    long first = entries(leader).getNextIndex();
+    for (int i = 0; i < 6; i++) {
+      write("large" + i, "x".repeat(9_000));
+    }
+    awaitAll(heir);
+    Object cache = Internals.get(entries(leader), "cache");
+    Method find = cache.getClass().getDeclaredMethod("getSegment", long.class);
+    find.setAccessible(true);
+    Object file = find.invoke(cache, first);
+
+    // Ratis reads a file under this lock: a disk that takes as long as the test likes.
+    synchronized (file) {
+      Internals.call(file, "evictCache");
+      cluster.start(third, MEMBERS);
+      cluster.await("the read", () -> allStacks().contains("LogSegment.loadCache"));
+      write("meanwhile", "v");
+    }
+
     awaitAll(third);
   }
 
@@ -337,7 +365,9 @@ class LongFetchIT {
 
   private void write(String key, String value) {
     long term = cluster.listener(leader).ledTerm;
-    succeeds(cluster.log(leader).propose(TestEntries.put(term, key, value)));
+    assertThat(cluster.log(leader).propose(TestEntries.put(term, key, value)))
+        .succeedsWithin(PATIENCE)
+        .isInstanceOf(Outcome.Applied.class);
   }
 
   private void awaitAll(NodeId node) {
@@ -348,5 +378,18 @@ class LongFetchIT {
 
   private static void succeeds(CompletableFuture<?> future) {
     assertThat(future).succeedsWithin(PATIENCE);
+  }
+
+  /// Those of virtual threads, too.
+  private static String allStacks() {
+    Path dump = shared.resolve("threads.txt");
+    try {
+      Files.deleteIfExists(dump);
+      ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+          .dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
+      return Files.readString(dump);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.halcyon.raftstorage.transport.PeerFailure;
 import io.halcyon.raftstorage.transport.ReplyHandler;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,14 +13,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +62,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   private final NodeId follower;
   private final FollowerLoop loop;
   private final SnapshotNotice snapshotNotice;
+  private final OldEntries oldEntries;
   private final AppendWindow window;
   private final FollowerPaces paces;
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
@@ -82,6 +87,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     this.loop = rpc.loop(this.follower, Math.clamp(tick, TICK_MILLIS_MIN, TICK_MILLIS_MAX));
     this.window = new AppendWindow(rpc.config());
     this.paces = rpc.paces(leader);
+    this.oldEntries = new OldEntries(server.getRaftLog(), rpc.blocking(), this::schedule);
     this.snapshotNotice = new SnapshotNotice(this, rpc);
   }
 
@@ -239,7 +245,11 @@ final class PipelinedLogAppender extends LogAppenderBase {
       askedBefore = next;
       rpc.askClock(follower);
     }
-    boolean more = part != FollowerPaces.Part.SPARE || !inRound;
+    // One portion a round would never catch up.
+    boolean more =
+        part != FollowerPaces.Part.SPARE
+            || !inRound
+            || oldEntries.includes(getFollower().getNextIndex());
     while (more && !pause.lasts() && window.isOpen() && hasAppendEntries()) {
       more = sendEntries();
     }
@@ -259,7 +269,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
   }
 
   private boolean sendEntries() throws RaftLogIOException {
-    AppendEntriesRequestProto request = newAppendEntriesRequest(callId.getAndIncrement(), false);
+    AppendEntriesRequestProto request = nextAppend();
     if (request == null) {
       return false;
     }
@@ -272,6 +282,23 @@ final class PipelinedLogAppender extends LogAppenderBase {
     appendedInRound = true;
     send(inRound ? request.toBuilder().setLeaderCommit(roundCommit).build() : request);
     return count > 0;
+  }
+
+  /// Returns null if there is nothing to send at the moment.
+  private @Nullable AppendEntriesRequestProto nextAppend() throws RaftLogIOException {
+    long next = getFollower().getNextIndex();
+    TermIndex previous = oldEntries.includes(next) ? getRaftLog().getTermIndex(next - 1) : null;
+    if (previous == null) {
+      // Also at the very beginning of the log, where Ratis knows what has come before.
+      return newAppendEntriesRequest(callId.getAndIncrement(), false);
+    }
+    List<LogEntryProto> entries = oldEntries.take(next);
+    // Only while the term lasts is the log the one that they were read from.
+    return entries.isEmpty() || !isRunning()
+        ? null
+        : getLeaderState()
+            .newAppendEntriesRequestProto(
+                getFollower(), entries, previous, callId.getAndIncrement());
   }
 
   /// A new replica neither votes nor stands for election while it is told that it is initializing.

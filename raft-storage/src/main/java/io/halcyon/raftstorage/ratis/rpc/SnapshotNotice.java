@@ -37,8 +37,11 @@ final class SnapshotNotice {
     beingFetched = true;
   }
 
-  /// Returns whether the follower needs a snapshot rather than entries.
+  /// Returns whether the follower needs a snapshot rather than entries, or has yet to say so.
   boolean sendIfNeeded() {
+    if (outstanding) {
+      return true;
+    }
     TermIndex firstAvailable =
         goesOnAfterSnapshot() ? null : appender.shouldNotifyToInstallSnapshot();
     if (firstAvailable == null && beingFetched) {
@@ -69,9 +72,6 @@ final class SnapshotNotice {
   }
 
   private void send(TermIndex firstAvailable) {
-    if (outstanding) {
-      return;
-    }
     outstanding = true;
     rpc.counters().snapshotNotices.increment();
     appender.getFollower().updateLastRpcSendTime(false);

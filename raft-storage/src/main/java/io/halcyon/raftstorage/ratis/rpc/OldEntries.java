@@ -1,0 +1,97 @@
+package io.halcyon.raftstorage.ratis.rpc;
+
+import io.halcyon.raftstorage.ratis.Internals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
+
+/// Reads entries of closed log files for a follower that is behind. They may have to come from the
+/// disk, for which the event loop must not wait: it carries the entries and clocks of all shards.
+///
+/// Owned by the follower's event loop, for one term of its leader.
+final class OldEntries {
+  /// A portion ends before it has more than this, unless its first entry has.
+  private static final int BYTES_MAX = 1 << 20;
+
+  /// The follower appends a portion in one turn of its own event loop.
+  private static final int COUNT_MAX = 512;
+
+  private final RaftLog log;
+  private final Executor blocking;
+  private final Runnable arrived;
+  private final Supplier<Object> openFile;
+
+  /// Where the open file began at the last look, and which it was by identity.
+  private long openStart = Long.MAX_VALUE;
+
+  private @Nullable Object lookedAt;
+
+  private long readFrom;
+  private @Nullable CompletableFuture<List<LogEntryProto>> reading;
+
+  /// @param arrived called on any thread when {@link #take} is worth calling again
+  OldEntries(RaftLog log, Executor blocking, Runnable arrived) {
+    this.log = log;
+    this.blocking = blocking;
+    this.arrived = arrived;
+    this.openFile = Internals.watch(Internals.get(log, "cache"), "openSegment");
+  }
+
+  /// Returns whether an entry lies before the open file, whose entries Ratis keeps in the heap.
+  @SuppressWarnings("ReferenceEquality") // Ratis has a new object for each file
+  boolean includes(long index) {
+    Object open = openFile.get();
+    if (open != null && open != lookedAt) {
+      lookedAt = open;
+      openStart = (Long) Internals.call(open, "getStartIndex");
+    }
+    return index < openStart;
+  }
+
+  /// Returns a portion of entries that begins at an index; none while it is being read, or if they
+  /// have been purged.
+  ///
+  /// @throws CompletionException if the log could not be read
+  List<LogEntryProto> take(long index) {
+    CompletableFuture<List<LogEntryProto>> last = reading;
+    if (last != null && !last.isDone()) {
+      return List.of();
+    }
+    if (last != null && readFrom == index) {
+      reading = null;
+      return last.join();
+    }
+    readFrom = index;
+    reading = CompletableFuture.supplyAsync(() -> read(index), blocking);
+    var _ = reading.whenComplete((_, _) -> arrived.run());
+    return List.of();
+  }
+
+  private List<LogEntryProto> read(long from) {
+    List<LogEntryProto> portion = new ArrayList<>();
+    long bytes = 0;
+    try {
+      while (portion.size() < COUNT_MAX) {
+        LogEntryProto entry = log.get(from + portion.size());
+        if (entry == null) {
+          break;
+        }
+        bytes += entry.getSerializedSize();
+        if (bytes > BYTES_MAX && !portion.isEmpty()) {
+          break;
+        }
+        portion.add(entry);
+      }
+    } catch (RaftLogIOException e) {
+      throw new CompletionException(e);
+    }
+    return portion;
+  }
+}
