@@ -150,10 +150,7 @@ final class ActiveNode implements AutoCloseable {
 
   private void learn(ClusterState state) {
     members.learn(state);
-    headStart.slow(
-        state.getNodesList().stream()
-            .anyMatch(
-                node -> node.getId() == identity.node().value() && !node.getSlow().isEmpty()));
+    headStart.learn(state, identity.node());
     resources.background().execute(() -> adapt(state));
     state.getNodesList().stream()
         .map(node -> new NodeId(node.getId()))

@@ -10,12 +10,12 @@ import io.halcyon.node.movement.LoadBalancer;
 import io.halcyon.node.movement.TokenMover;
 import io.halcyon.node.placement.Placer;
 import io.halcyon.node.repair.ReplicaSteps;
+import io.halcyon.node.replica.Expirer;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.system.HistoryHolds;
 import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.v1.ClusterState;
-import io.halcyon.raftstorage.engine.Expired;
 import io.halcyon.txn.liveness.Vitality;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,6 @@ final class Duties implements AutoCloseable {
   private static final Duration COLLECT = Duration.ofSeconds(30);
   private static final Duration BALANCE = Duration.ofSeconds(1);
   private static final Duration PLACE = Duration.ofSeconds(1);
-  private static final int EXPIRE_BATCH = 1_000;
   private static final long FORGET_STEP_MILLIS = 60_000;
 
   private final ActiveNode node;
@@ -113,7 +112,10 @@ final class Duties implements AutoCloseable {
           node.exchangeClocks();
           declaring.run();
         });
-    alone(EXPIRE, this::expire);
+    Expirer expirer = new Expirer(resources.clock().physical(), resources.background());
+    alone(
+        EXPIRE,
+        () -> node.replicas().all().stream().filter(Replica::leading).forEach(expirer::run));
     alone(
         Collections.min(List.of(COLLECT, resources.config().replica().gcWindow())), this::collect);
     alone(COLLECT, this::leadsSystem, this::expireHolds);
@@ -206,25 +208,6 @@ final class Duties implements AutoCloseable {
     long lately = resources.config().liveness().lease().toMillis() * 2 / 3;
     long since = HlcTimestamp.packMillis(resources.clock().physical().millis() - lately);
     return node.floor().heardSince(member, since) ? Vitality.HEARD : Vitality.SILENT;
-  }
-
-  private void expire() {
-    for (Replica replica : node.replicas().all()) {
-      if (replica.leading()) {
-        List<Expired> expired =
-            replica
-                .store()
-                .expired(resources.clock().physical().millis(), EXPIRE_BATCH, replica::owns);
-        if (!expired.isEmpty()) {
-          var _ =
-              replica
-                  .own()
-                  .expire(
-                      expired.stream().map(Expired::key).toList(),
-                      expired.stream().map(Expired::timestamp).toList());
-        }
-      }
-    }
   }
 
   private void collect() {

@@ -2,11 +2,13 @@ package io.halcyon.node.floor;
 
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.proto.v1.ClusterState;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// Keeps a slow node, or one that has just been started, from slowing every answer of the cluster
-/// (ADR-0039).
+/// Keeps a slow node, one that has just been started, or one that is being filled, from slowing
+/// every answer of the cluster (ADR-0039).
 ///
 /// An answer waits until each member's clock is known to have passed its timestamp (C2): a round
 /// trip to the slowest. A node that assigns no timestamps can spare the others that wait: it moves
@@ -21,6 +23,7 @@ public final class HeadStart {
   private final HlcClock clock;
   private final BooleanSupplier leads;
   private volatile boolean slow;
+  private volatile boolean gaining;
   private volatile boolean cold;
   private volatile long startedNanos;
 
@@ -30,8 +33,18 @@ public final class HeadStart {
     this.leads = leads;
   }
 
+  /// Takes note of what the cluster's state says of this node. One that is given a replica is busy
+  /// with code and files that are new to it, as after a start.
+  public void learn(ClusterState state, NodeId self) {
+    slow(
+        state.getNodesList().stream()
+            .anyMatch(node -> node.getId() == self.value() && !node.getSlow().isEmpty()));
+    gaining =
+        state.getShardsList().stream().anyMatch(shard -> shard.getMove().getTo() == self.value());
+  }
+
   /// Says whether the cluster takes this node to be slow.
-  public void slow(boolean marked) {
+  void slow(boolean marked) {
     slow = marked;
   }
 
@@ -44,7 +57,7 @@ public final class HeadStart {
 
   /// Returns whether the clock is ahead on purpose.
   public boolean taken() {
-    return (slow || cold) && !leads.getAsBoolean();
+    return (slow || gaining || cold) && !leads.getAsBoolean();
   }
 
   /// Moves the clock ahead, if it is to be: by half of what clocks may differ, so that nobody

@@ -30,6 +30,9 @@ final class CopyProgress {
   /// After so many sessions that have copied nothing, another replica of the source is tried.
   private static final int FRUITLESS_MAX = 10;
 
+  /// The same after so many hand-overs that came to nothing: each has kept clients waiting.
+  private static final int RELEASES_MAX = 3;
+
   private final String source;
   private final int followedSince;
   private ByteString cursor = ByteString.EMPTY;
@@ -39,6 +42,7 @@ final class CopyProgress {
   private int touched;
   private int rounds;
   private int fruitless;
+  private int releases;
   private long walkBegunNanos;
   private long walkBytes;
 
@@ -63,7 +67,12 @@ final class CopyProgress {
 
   /// Takes note of a new session; returns whether it should go on from here.
   boolean resumes() {
-    return fruitless++ < FRUITLESS_MAX;
+    return fruitless++ < FRUITLESS_MAX && releases < RELEASES_MAX;
+  }
+
+  /// Takes note that the source has given the tokens up.
+  void released() {
+    releases++;
   }
 
   /// Returns how long there is nothing to do, in nanoseconds.

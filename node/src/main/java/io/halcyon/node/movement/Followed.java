@@ -21,6 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Thread-safe; calls block on the store.
 final class Followed {
   private static final int PAGE_BYTES = 512 << 10;
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
 
   private final Session begun;
   private final Replica replica;
@@ -46,8 +47,17 @@ final class Followed {
   }
 
   static Followed begin(Session session, Replica replica, TokenSet tokens) {
+    requireKeepingUp(replica);
     ShardStore store = replica.store();
     return new Followed(session, replica, store, store.follow(tokens));
+  }
+
+  /// Nobody serves the tokens from their release until the followed replica has applied that.
+  private static void requireKeepingUp(Replica replica) {
+    if (replica.problem() != null || replica.behind()) {
+      throw new HalcyonException(
+          new Failure.Overloaded("the replica is far behind its leader", LOOK_AGAIN));
+    }
   }
 
   long move() {
@@ -111,8 +121,11 @@ final class Followed {
   private MoveTokensResponse page(MoveTokensRequest request) {
     if (replica.ownedEpoch() < request.getEpoch()) {
       throw new HalcyonException(
-          new Failure.Overloaded(
-              "the replica has yet to give the tokens up", Duration.ofMillis(5)));
+          new Failure.Overloaded("the replica has yet to give the tokens up", LOOK_AGAIN));
+    }
+    if (request.getTouched() && request.getEpoch() == 0) {
+      // By this answer the mover decides on the release.
+      requireKeepingUp(replica);
     }
     RecordPage page =
         request.getTouched()

@@ -50,10 +50,16 @@ final class MoveCalls {
   /// Asks a replica of a shard, whichever is there; returns its address.
   ///
   /// @param preferred address of the node to ask first; then come the least preferred leaders
+  /// @param avoided address of the one to ask last in any case
   String anybody(
-      ClusterState state, int shard, String preferred, MoveTokensRequest.Builder request) {
+      ClusterState state,
+      int shard,
+      String preferred,
+      String avoided,
+      MoveTokensRequest.Builder request) {
     List<NodeRecord> hosts = new ArrayList<>(hosts(state, shard).reversed());
     hosts.sort(Comparator.comparing(host -> !host.getRpcAddress().equals(preferred)));
+    hosts.sort(Comparator.comparing(host -> host.getRpcAddress().equals(avoided)));
     HalcyonException last = null;
     for (NodeRecord host : hosts) {
       try {

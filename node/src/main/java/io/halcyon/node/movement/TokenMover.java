@@ -51,6 +51,9 @@ public final class TokenMover {
   /// What the target has of the movement under way, as long as nobody else has driven it since.
   private @Nullable CopyProgress progress;
 
+  /// The address of the replica whose copy had to start over last in this movement.
+  private String failedSource = "";
+
   /// The last session that was begun here.
   private Session own = Session.NONE;
 
@@ -159,6 +162,7 @@ public final class TokenMover {
                     state,
                     state.getTokenMove().getFrom(),
                     copier,
+                    failedSource,
                     request(MoveTokensRequest.Step.FOLLOW, session));
             progress = new CopyProgress(source, session.attempt());
           }
@@ -168,6 +172,7 @@ public final class TokenMover {
         case Step.Release release -> {
           log(release, "tokens given up");
           terms = own(Rings.record(TokenMoves.handedOver(state, release.epoch())));
+          progress().released();
           yield true;
         }
         case Step.Drain drain -> {
@@ -251,6 +256,7 @@ public final class TokenMover {
                           new Failure.Unavailable("somebody else has taken the movement over"))));
       if (!before.session().equals(own)) {
         progress = null;
+        failedSource = "";
       }
       own = after.session();
       return true;
@@ -311,6 +317,7 @@ public final class TokenMover {
             .addKeyValue("move", session.move())
             .addKeyValue("bytes", before.bytes())
             .log(resumed ? "the copy goes on" : "the copy starts over");
+        failedSource = resumed ? failedSource : before.source();
       }
       progress = resumed ? before : null;
       return resumed;

@@ -150,16 +150,16 @@ public final class Placer {
     ReplicaMove move = shard.getMove();
     NodeId to = new NodeId(move.getTo());
     if (givenUp) {
-      if (steps.done(id, to, Step.REMOVE, false)) {
+      if (steps.done(id, to, Step.REMOVE, true)) {
         records.change(state -> MoveRecords.cancelled(state, shard.getId(), move));
         log.atWarn().addKeyValue("shard", id).addKeyValue("to", to).log("a replica's move ended");
       }
       return;
     }
     if (steps.opened(id, to)
-        && steps.done(id, to, Step.ADD_LEARNER, false)
+        && steps.done(id, to, Step.ADD_LEARNER, true)
         && !steps.behind(id, to)
-        && steps.done(id, to, Step.PROMOTE, false)) {
+        && steps.done(id, to, Step.PROMOTE, true)) {
       records.change(state -> MoveRecords.gained(state, shard.getId(), move));
       log.atInfo().addKeyValue("shard", id).addKeyValue("node", to).log("replica gained");
     }

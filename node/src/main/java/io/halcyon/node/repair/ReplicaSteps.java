@@ -11,6 +11,7 @@ import io.halcyon.proto.internal.v1.ReplaceReplicaRequest.Step;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
 import io.halcyon.proto.v1.ShardRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -39,19 +40,20 @@ public final class ReplicaSteps {
   /// Asks for a step concerning the replica on `node`: every host in turn, since only the leader
   /// can do it. A damaged node is not asked about itself.
   ///
-  /// @param self whether `node` is asked, too
+  /// @param self whether `node` is asked, too: a new replica may lead before it is listed
   /// @return whether the step is done
   public boolean done(ShardId shard, NodeId node, Step step, boolean self) {
     Failure last = new Failure.Unavailable("no other node is known to have a replica");
-    for (NodeRecord host : hosts(shard)) {
-      if (self || host.getId() != node.value()) {
-        Failure failure = failure(host, shard, node, step);
-        if (failure == null) {
-          return true;
-        }
-        // What the leader says matters more than who does not lead.
-        last = failure instanceof Failure.NotLeader ? last : failure;
+    List<NodeRecord> asked = new ArrayList<>(hosts(shard));
+    asked.removeIf(host -> host.getId() == node.value());
+    view.node(node).filter(_ -> self).ifPresent(asked::add);
+    for (NodeRecord host : asked) {
+      Failure failure = failure(host, shard, node, step);
+      if (failure == null) {
+        return true;
       }
+      // What the leader says matters more than who does not lead.
+      last = failure instanceof Failure.NotLeader ? last : failure;
     }
     waits(shard, node, step, last);
     return false;

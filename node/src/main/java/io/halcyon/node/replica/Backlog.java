@@ -49,6 +49,12 @@ final class Backlog {
         : null;
   }
 
+  /// Counts a write that queues whatever the bounds say.
+  void admitAnyway(int size) {
+    ops.incrementAndGet();
+    bytes.addAndGet(size);
+  }
+
   private Failure refuse(int size, String what) {
     taken(size);
     return new Failure.Overloaded("shard " + shard + " has " + what, RETRY_AFTER);

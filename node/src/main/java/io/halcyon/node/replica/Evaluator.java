@@ -132,7 +132,7 @@ final class Evaluator {
     return written(timestamp);
   }
 
-  private static Result written(long timestamp) {
+  static Result written(long timestamp) {
     return new Result(
         CallResult.newBuilder()
             .setBatch(BatchResponse.newBuilder().setTimestamp(timestamp).setShards(1))

@@ -83,9 +83,7 @@ final class Fragments {
       throw failed(
           new Failure.OutOfRange("timestamp " + readAt + " is too far in the future to be read"));
     }
-    if (replica.servingTerm() == 0) {
-      throw failed(replica.notLeader());
-    }
+    requireCovered(readAt);
     List<ByteString> blocking = Exports.blocking(replica, start, end, readAt);
     if (!blocking.isEmpty()) {
       reply.ok(bytes(ShardFragmentResponse.newBuilder().addAllBlocking(blocking)));
@@ -117,6 +115,20 @@ final class Fragments {
                     new Failure.Unavailable("the node lost its liveness lease during the read"));
               }
             });
+  }
+
+  /// Rule C1. The leader that has served the transaction's read, and each after it, has a bound
+  /// that covers it; one that was deposed before may lack rows.
+  private void requireCovered(long readAt) {
+    long term = replica.servingTerm();
+    if (term == 0) {
+      throw failed(replica.notLeader());
+    }
+    if (!replica.bound().covers(term, readAt)) {
+      var _ = replica.own().renewBound();
+      throw failed(
+          new Failure.Unavailable("the replica has yet to find out whether it still leads"));
+    }
   }
 
   /// @param shown the greatest timestamp that the answer depends on

@@ -56,13 +56,10 @@ final class HostedAnswers {
     switch (response) {
       case Response.Ended(var _, TxnOutcome.Committed committed, var answer)
           when answer != null -> {
-        try {
-          write.write().evaluated(committed.at(), SingleWrite.result(answer));
-        } catch (HalcyonException e) {
-          write.write().fail(e.failure());
-          return;
-        }
-        replica.answerWhenPassed(committed.at(), write.session(), List.of(write.write()));
+        PendingWrite pending = write.write();
+        pending.evaluated(
+            committed.at(), SingleWrite.result(pending.command(), answer, committed.at()));
+        replica.answerWhenPassed(committed.at(), write.session(), List.of(pending));
       }
       case Response.Ended _ -> retry.accept(write);
       case Response.Waiting waiting ->

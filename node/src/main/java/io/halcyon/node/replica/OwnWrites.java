@@ -71,7 +71,8 @@ public final class OwnWrites {
 
   /// Deletes versions whose time to live has passed; call it on the leader.
   public CompletableFuture<Boolean> expire(List<byte[]> storedKeys, List<Long> timestamps) {
-    return housekeeping(new Command.Expire(storedKeys, timestamps));
+    int bytes = storedKeys.stream().mapToInt(key -> COMMAND_BYTES + key.length).sum();
+    return housekeeping(new Command.Expire(storedKeys, timestamps), bytes);
   }
 
   /// Sees to it that an applied bound covers timestamps up to now; several callers share one entry.

@@ -55,7 +55,7 @@ final class ParticipantHost {
   private final Deque<Effect.Propose> ready = new ArrayDeque<>();
   // What nobody waits for: it goes along with other proposals, or when it has waited for long.
   private final Deque<Effect.Propose> patient = new ArrayDeque<>();
-  private final Deque<PendingWrite> housekeeping = new ArrayDeque<>();
+  private final Housekeeping housekeeping;
   private final Deque<Input> next = new ArrayDeque<>();
   private final IntentIndex intents = new IntentIndex();
   private long lastCall;
@@ -83,6 +83,7 @@ final class ParticipantHost {
     this.config = config;
     this.leader = leader;
     this.ownership = replica.ownership();
+    this.housekeeping = new Housekeeping(replica.tenancy(), config.entryBytesMax());
     this.participants = participantConfig(config);
     // Writes that were acknowledged took their timestamps from this clock, too.
     long mark = serving.clock().now();
@@ -312,14 +313,10 @@ final class ParticipantHost {
 
   /// Moves what is ready into an entry, as far as it fits.
   void fill(EntryWriter writer, InFlightEntry entry) {
-    PendingWrite write;
-    while ((write = housekeeping.poll()) != null) {
-      write.evaluated(0, Evaluator.keyless((Command.Keyless) write.command(), writer));
-      entry.add(write);
-    }
+    housekeeping.fill(writer, entry, !(ready.isEmpty() && patient.isEmpty()));
     long latest = 0;
     while (!(ready.isEmpty() && patient.isEmpty())
-        && (entry.proposals.isEmpty() || writer.bytes() < config.entryBytesMax())) {
+        && (writer.count() == 0 || writer.bytes() < config.entryBytesMax())) {
       boolean awaited = !ready.isEmpty();
       Effect.Propose propose = awaited ? ready.remove() : patient.remove();
       entry.awaited += awaited ? 1 : 0;
@@ -382,8 +379,7 @@ final class ParticipantHost {
     List<HostedCall> left = List.copyOf(calls.values());
     calls.clear();
     left.forEach(call -> HostedAnswers.fail(call, uncertain(call, failure)));
-    housekeeping.forEach(write -> write.fail(failure));
-    housekeeping.clear();
+    housekeeping.failAll(failure);
     ready.clear();
     patient.clear();
     holds(0);

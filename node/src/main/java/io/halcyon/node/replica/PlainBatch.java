@@ -106,7 +106,7 @@ final class PlainBatch {
       return false; // another request's, with an id that differs only in when it was made
     }
     leader.writesById.remove(id, write);
-    write.evaluated(known.at(), SingleWrite.result(known.answer()));
+    write.evaluated(known.at(), SingleWrite.result(write.command(), known.answer(), known.at()));
     replica.answerWhenPassed(known.at(), entry.session, List.of(write));
     return true;
   }

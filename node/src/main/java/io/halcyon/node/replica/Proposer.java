@@ -60,6 +60,12 @@ final class Proposer {
 
   /// Queues a write; it is evaluated after the next {@link #kick}.
   void submit(PendingWrite write) {
+    if (write.command() instanceof Command.Confirm) {
+      // A term cannot begin without it, nor a read go on; there are only ever a few.
+      backlog.admitAnyway(write.bytes());
+      queue.add(write);
+      return;
+    }
     // What the node writes for itself keeps reads and movements going, and is never too late.
     Failure refused =
         backlog.admit(
@@ -138,7 +144,7 @@ final class Proposer {
   /// A store that is being closed or swapped is no fault: the term is over then.
   private void unusable(Failure failure) {
     if (failure instanceof Failure.Unavailable) {
-      refuseAll(failure);
+      refuseAll(replica.leader(), failure);
     } else {
       replica.storeFailed(failure);
     }
@@ -148,7 +154,7 @@ final class Proposer {
     LeaderState leader = replica.leader();
     endHostUnlessOf(leader);
     if (leader == null) {
-      refuseAll(replica.notLeader());
+      refuseAll(null, replica.notLeader());
       return false;
     }
     if (rulings.comeFirst(leader, writer, this::propose)) {
@@ -343,7 +349,8 @@ final class Proposer {
     return wait > 0;
   }
 
-  private void refuseAll(Failure failure) {
+  /// @param seen who led when the failure arose
+  private void refuseAll(@Nullable LeaderState seen, Failure failure) {
     endHost(failure);
     landed.clear();
     rulings.refuseAll(failure);
@@ -353,6 +360,11 @@ final class Proposer {
     }
     PendingWrite write;
     while ((write = next()) != null) {
+      if (replica.leader() != seen) {
+        // It may be the first entry of a term that has just begun, and whose kick follows.
+        deferred.addFirst(write);
+        return;
+      }
       write.fail(failure);
     }
   }

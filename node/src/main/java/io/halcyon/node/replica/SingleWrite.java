@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.rpc.ProgramResults;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.record.Key;
@@ -46,17 +47,42 @@ record SingleWrite(Command command, ShardStore store) implements Request.Operati
         sink.load);
   }
 
-  /// Takes the answer of such an operation apart.
+  /// Takes the answer apart that is remembered of a command. It is a refusal if the request id
+  /// belongs to a transaction, whose answer is something else.
   ///
-  /// @throws HalcyonException with `Invalid` if the request id belongs to a transaction, whose
-  ///   answer is something else
-  static Evaluator.Result result(Value answer) {
+  /// @param at when it was committed
+  static Evaluator.Result result(Command command, Value answer, long at) {
     try {
-      return RememberedOutcome.result(answer.bytes());
-    } catch (InvariantViolation e) {
-      throw new HalcyonException(
-          new Failure.Invalid("the request id was used by a transaction before"), e);
+      Evaluator.Result result = RememberedOutcome.result(answer.bytes());
+      if (!canEndIn(command, result.failure())) {
+        return usedBefore();
+      }
+      if (command instanceof Command.Conditional conditional) {
+        return ProgramResults.in(result.body())
+            .map(ran -> ProgramResults.conditional(ran, conditional.compares().isEmpty(), at))
+            .map(told -> new Evaluator.Result(told.toByteArray(), null))
+            .orElse(result);
+      }
+      boolean ranAtRouter =
+          command instanceof Command.Batch && ProgramResults.in(result.body()).isPresent();
+      return ranAtRouter ? Evaluator.written(at) : result;
+    } catch (InvariantViolation | HalcyonException _) {
+      return usedBefore();
     }
+  }
+
+  /// A transaction's answer is its client's bytes. They must not pass for a failure that routers
+  /// act on, such as a conflict or a change of leader.
+  private static boolean canEndIn(Command command, @Nullable Failure failure) {
+    return failure == null
+        || failure instanceof Failure.Invalid
+        || failure instanceof Failure.WrongValue
+        || (failure instanceof Failure.DeadlineExceeded && command instanceof Command.Load);
+  }
+
+  private static Evaluator.Result usedBefore() {
+    return new Evaluator.Result(
+        new byte[0], new Failure.Invalid("the request id was used by a transaction before"));
   }
 
   /// The last write of each key counts.

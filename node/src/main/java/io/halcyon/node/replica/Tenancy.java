@@ -99,16 +99,18 @@ public final class Tenancy {
             .own()
             .rule((_, entry) -> {
               owned[0] = replica.ownership().ownsAny(tokens);
-              if (owned[0]) {
-                return null;
-              }
-              if (!tenure().mayAdmit(session, false)) {
-                return overtaken();
-              }
-              write(tenure().admitted(session), entry);
-              return null;
+              return owned[0] ? null : admitting(session, entry);
             }));
     return owned[0];
+  }
+
+  /// Decides to admit a session for tokens of which the shard owns none.
+  @Nullable Failure admitting(Session session, EntryWriter entry) {
+    if (!tenure().mayAdmit(session, false)) {
+      return overtaken();
+    }
+    write(tenure().admitted(session), entry);
+    return null;
   }
 
   private static void write(Tenure tenure, EntryWriter entry) {

@@ -27,12 +27,18 @@ import java.util.zip.CRC32C;
 /// On a thread of its own: gRPC tells that a stream is ready by the same executor that runs the
 /// call's method, so a method that waits for it would wait for itself.
 final class CheckpointSender {
-  private static final int CHUNK_BYTES = 1024 * 1024;
+  /// Gets wait while the event loop writes one.
+  private static final int CHUNK_BYTES = 256 << 10;
+
   private static final int STALL_SECONDS = 60;
 
   private final ServerCallStreamObserver<CheckpointChunk> stream;
   private final Semaphore ready = new Semaphore(0);
   private final Map<String, HeldTable> held = new HashMap<>();
+
+  /// One for all chunks, since the stream has copied a message when it has taken it: a new one each
+  /// would stop the node for a collection every few seconds.
+  private final byte[] buffer = new byte[CHUNK_BYTES];
 
   /// What the next chunk says beside its data.
   private CheckpointChunk.Builder next = CheckpointChunk.newBuilder();
@@ -107,14 +113,13 @@ final class CheckpointSender {
     try (var in = new DataInputStream(Files.newInputStream(directory.resolve(file)))) {
       long left = Files.size(directory.resolve(file));
       do {
-        // The message keeps its bytes, so each has its own.
-        byte[] buffer = new byte[(int) Math.min(left, CHUNK_BYTES)];
-        in.readFully(buffer);
-        left -= buffer.length;
-        crc.update(buffer);
+        int length = (int) Math.min(left, CHUNK_BYTES);
+        in.readFully(buffer, 0, length);
+        left -= length;
+        crc.update(buffer, 0, length);
         CheckpointChunk.Builder chunk = next;
         next = CheckpointChunk.newBuilder();
-        chunk.setFile(file.toString()).setData(UnsafeByteOperations.unsafeWrap(buffer));
+        chunk.setFile(file.toString()).setData(UnsafeByteOperations.unsafeWrap(buffer, 0, length));
         if (left == 0) {
           chunk.setCrc32C((int) crc.getValue());
         }

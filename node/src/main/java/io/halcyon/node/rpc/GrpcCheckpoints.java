@@ -38,6 +38,9 @@ public final class GrpcCheckpoints implements CheckpointSource {
   /// A shard that waits for its turn may have lost a replica meanwhile, and be in a hurry.
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
+  /// The logs of the same disk would wait behind a whole file.
+  private static final int UNFORCED_BYTES_MAX = 1 << 20;
+
   private final GrpcPeers peers;
   private final ClusterView view;
   private final Bandwidth bandwidth;
@@ -161,6 +164,7 @@ public final class GrpcCheckpoints implements CheckpointSource {
     Files.createDirectories(file.getParent());
     CRC32C crc = new CRC32C();
     CheckpointChunk chunk = first;
+    long forced = 0;
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       while (true) {
@@ -169,8 +173,10 @@ public final class GrpcCheckpoints implements CheckpointSource {
         for (ByteBuffer rest = data.asReadOnlyByteBuffer(); rest.hasRemaining(); ) {
           channel.write(rest);
         }
-        // Piece by piece: the logs of the same disk would wait behind a whole file.
-        channel.force(false);
+        if (chunk.hasCrc32C() || channel.position() - forced >= UNFORCED_BYTES_MAX) {
+          channel.force(false);
+          forced = channel.position();
+        }
         arrived.accept(data.size());
         if (chunk.hasCrc32C()) {
           break;

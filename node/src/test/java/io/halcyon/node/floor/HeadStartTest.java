@@ -9,6 +9,7 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.txn.floor.Floor;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -81,6 +82,18 @@ class HeadStartTest {
     leads.set(true);
     assertThat(headStart.renew()).isFalse();
     leads.set(false);
+    assertThat(headStart.renew()).isFalse();
+  }
+
+  @Test
+  void aNodeTakesOneWhileAReplicaMovesToIt() {
+    ClusterState.Builder state = ClusterState.newBuilder();
+    var move = state.addShardsBuilder().getMoveBuilder().setTo(SLOW.node().value());
+    headStart.learn(state.build(), SLOW.node());
+    assertThat(headStart.renew()).isTrue();
+
+    move.setTo(3);
+    headStart.learn(state.build(), SLOW.node());
     assertThat(headStart.renew()).isFalse();
   }
 }

@@ -78,4 +78,15 @@ class CopyProgressTest {
       assertThat(sessions++).isLessThan(20);
     }
   }
+
+  @Test
+  void aCopyWhoseHandOversFailAgainAndAgainStartsOver() {
+    for (int i = 0; i < 3; i++) {
+      assertThat(progress.resumes()).isTrue();
+      copied(0, false, 0);
+      progress.released();
+    }
+
+    assertThat(progress.resumes()).isFalse();
+  }
 }

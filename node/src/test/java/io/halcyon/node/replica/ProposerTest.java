@@ -23,6 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProposerTest {
+  private static final ReplicaConfig SMALL =
+      new ReplicaConfig(
+          2, Duration.ZERO, 10, 10_000, 5, 10_000, Duration.ofMinutes(10), Duration.ofMinutes(10));
+
   @TempDir Path directory;
 
   private static long lastIndex(TestShard shard) {
@@ -158,17 +162,7 @@ class ProposerTest {
 
   @Test
   void writesAboveTheQueuesBoundsAreShed() throws IOException {
-    ReplicaConfig small =
-        new ReplicaConfig(
-            2,
-            Duration.ZERO,
-            10,
-            10_000,
-            5,
-            10_000,
-            Duration.ofMinutes(10),
-            Duration.ofMinutes(10));
-    try (TestShard shard = TestShard.led(directory, 1, small)) {
+    try (TestShard shard = TestShard.led(directory, 1, SMALL)) {
       for (int round = 0; round < 3; round++) {
         List<Answer> answers = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -186,6 +180,62 @@ class ProposerTest {
       assertThat(more.failure()).isInstanceOf(Failure.Overloaded.class);
       shard.settle();
       assertThat(large.timestamp()).isPositive();
+    }
+  }
+
+  @Test
+  void aReplicaThatIsElectedWhileItRefusesWritesKeepsItsTerm() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      Reply electing =
+          new Reply() {
+            @Override
+            public void ok(byte[] body) {
+              throw new AssertionError("a follower has written");
+            }
+
+            @Override
+            public void fail(Failure failure) {
+              assertThat(shard.log().elect(shard.node(2).id())).isTrue();
+              shard.log().settle();
+            }
+          };
+      shard.replica(2).write(put("a", "1"), electing);
+      Answer next = shard.submit(2, put("b", "2"));
+
+      shard.settle();
+
+      assertThat(shard.replica(2).leading()).isTrue();
+      assertThat(next.succeeded()).isTrue();
+    }
+  }
+
+  @Test
+  void aReplicaThatIsElectedWithAFullQueueKeepsItsTerm() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3, SMALL)) {
+      fillQueue(shard, 2);
+
+      assertThat(shard.log().elect(shard.node(2).id())).isTrue();
+      shard.log().settle();
+      shard.settle();
+
+      assertThat(shard.replica(2).leading()).isTrue();
+    }
+  }
+
+  @Test
+  void aReadGetsItsBoundThoughWritesAreShed() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3, SMALL)) {
+      shard.write(1, put("a", "1"));
+      shard.pass(5_000);
+      fillQueue(shard, 1);
+
+      assertThat(shard.read(1, get("a")).value()).isEqualTo("1");
+    }
+  }
+
+  private static void fillQueue(TestShard shard, int node) {
+    for (int i = 0; i < SMALL.queuedOpsMax(); i++) {
+      shard.submit(node, put("k" + i, "v"));
     }
   }
 

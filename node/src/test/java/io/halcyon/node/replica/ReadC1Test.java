@@ -9,10 +9,14 @@ import static io.halcyon.node.testing.Requests.scan;
 import static io.halcyon.node.testing.Requests.swap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.node.testing.Answer;
+import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
+import io.halcyon.proto.internal.v1.Call;
+import io.halcyon.proto.internal.v1.ShardFragmentRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -221,6 +225,27 @@ class ReadC1Test {
       answer.ok(shown.body());
       assertThat(answer.value()).isEqualTo("1");
       assertThat(shown.timestamp()).isLessThanOrEqualTo(readAt);
+    }
+  }
+
+  @Test
+  void aDeposedLeaderEvaluatesNoFragmentThatItsSuccessorMayContradict() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      shard.partition(1);
+      shard.lead(2);
+      long readAt = shard.write(2, put("a", "new")).timestamp();
+      // What it would compute does not matter: it must not get as far as looking.
+      var fragment =
+          ShardFragmentRequest.newBuilder()
+              .setStart(ByteString.copyFrom(Requests.key("a")))
+              .setEnd(ByteString.copyFrom(Requests.key("b")))
+              .setReadTimestamp(readAt);
+
+      Answer answer =
+          shard.read(1, Requests.readCall(Call.newBuilder().setShardFragment(fragment).build()));
+
+      assertThat(answer.failure()).isInstanceOf(Failure.Unavailable.class);
+      assertThat(answer.failure().message()).contains("still leads");
     }
   }
 }

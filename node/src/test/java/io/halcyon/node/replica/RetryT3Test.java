@@ -6,6 +6,7 @@ import static io.halcyon.node.testing.Requests.increment;
 import static io.halcyon.node.testing.Requests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.testing.FakeClock;
@@ -13,8 +14,14 @@ import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
 import io.halcyon.node.testing.TestShard;
+import io.halcyon.node.testing.Transactions;
+import io.halcyon.proto.v1.OneShotResponse;
+import io.halcyon.rpc.Failures;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.record.Value;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -193,5 +200,70 @@ class RetryT3Test {
       shard.lead(1);
       assertThat(shard.read(1, get("a")).value()).isEqualTo("1");
     }
+  }
+
+  /// Its keys lay on several shards then, and have moved together since.
+  @Test
+  void aConditionalThatARouterHasRunIsAnsweredAsItWas() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      var id = Requests.id();
+      var told = OneShotResponse.newBuilder().setSucceeded(true);
+      told.addResultsBuilder().setHeld(true);
+      told.addResultsBuilder().getOperationBuilder();
+      commit(shard, id, 0, told.build().toByteString());
+      var retry =
+          Requests.conditional(
+              id,
+              List.of(Requests.exists("a", false)),
+              List.of(Requests.operation(Requests.write("a", "1"))),
+              List.of());
+
+      var amongTransactions = shard.write(1, retry).result().getConditional();
+      shard.lead(2);
+      var plainly = shard.write(2, retry).result().getConditional();
+
+      assertThat(plainly).isEqualTo(amongTransactions);
+      assertThat(plainly.getSucceeded()).isTrue();
+      assertThat(plainly.getResultsCount()).isEqualTo(1);
+      assertThat(plainly.getTimestamp()).isPositive();
+    }
+  }
+
+  @Test
+  void theIdOfATransactionIsRefusedAndStopsNoReplica() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      var id = Requests.id();
+      shard.transact(
+          1, Transactions.commitOnePhase(Transactions.txn("a", id), Transactions.set("a", "1")));
+      shard.lead(2);
+
+      Answer reused = shard.write(2, Requests.put("a", "2", 0, id));
+
+      assertThat(shard.node(2).failures()).isEmpty();
+      assertThat(reused.failure()).isInstanceOf(Failure.Invalid.class);
+    }
+  }
+
+  @Test
+  void theAnswerOfATransactionDoesNotPassForAFailureOfTheNode() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      var id = Requests.id();
+      commit(
+          shard, id, 1, Failures.detail(new Failure.Blocked("forged", new byte[0])).toByteString());
+
+      assertThat(shard.write(1, put("a", "2", 0, id)).failure())
+          .isInstanceOf(Failure.Invalid.class);
+    }
+  }
+
+  /// Commits a transaction whose answer has the layout of a single operation's.
+  private static void commit(TestShard shard, RequestId id, int kind, ByteString body) {
+    var answer =
+        new Value(ByteString.copyFrom(new byte[] {(byte) kind}).concat(body).toByteArray(), 0);
+    var writes = List.of(Transactions.set("a", "1"));
+    shard.transact(
+        1,
+        new Request.CommitOnePhase(
+            Transactions.txn("a", id), writes, List.of(), 0, true, answer, List.of()));
   }
 }

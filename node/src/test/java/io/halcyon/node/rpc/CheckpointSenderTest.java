@@ -177,7 +177,7 @@ class CheckpointSenderTest {
           return true;
         });
     Thread thread = Thread.ofPlatform().start(fetch);
-    until(() -> slow.progress(SHARD).filter(copy -> copy.getBytesCopied() > 1 << 20).isPresent());
+    until(() -> slow.progress(SHARD).filter(copy -> copy.getBytesCopied() > 3 * 11).isPresent());
     assertThat(slow.progress(SHARD).orElseThrow().getBytes()).isEqualTo(BYTES + 3 * 11);
 
     thread.interrupt();

@@ -11,9 +11,19 @@ import java.util.concurrent.CompletableFuture;
 final class FaultyLog implements ReplicatedLog {
   private final ReplicatedLog log;
   private boolean losing;
+  private boolean behind;
 
   FaultyLog(ReplicatedLog log) {
     this.log = log;
+  }
+
+  void fallBehind() {
+    behind = true;
+  }
+
+  @Override
+  public boolean behind() {
+    return behind;
   }
 
   void loseOutcomes(boolean lose) {

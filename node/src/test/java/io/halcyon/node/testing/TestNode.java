@@ -150,6 +150,11 @@ public final class TestNode implements AutoCloseable {
     Objects.requireNonNull(faults).loseOutcomes(lose);
   }
 
+  /// From now on its log says that much is left to apply.
+  public void fallBehind() {
+    Objects.requireNonNull(faults).fallBehind();
+  }
+
   public NodeId id() {
     return id;
   }

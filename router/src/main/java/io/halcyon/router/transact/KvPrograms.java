@@ -9,17 +9,15 @@ import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.BatchResponse;
 import io.halcyon.proto.v1.Compare;
 import io.halcyon.proto.v1.ConditionalRequest;
-import io.halcyon.proto.v1.ConditionalResponse;
-import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
 import io.halcyon.proto.v1.Operation;
-import io.halcyon.proto.v1.OperationResult;
 import io.halcyon.proto.v1.TxnCondition;
 import io.halcyon.proto.v1.Write;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.kv.AcrossShards;
 import io.halcyon.router.kv.UserKeys;
+import io.halcyon.rpc.ProgramResults;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -60,7 +58,7 @@ public final class KvPrograms implements AcrossShards {
         new Plan(steps, UserKeys.user(anchor(conditional)), true, conditional.getRequestId()),
         deadlineNanos,
         completion,
-        response -> result(response, always));
+        response -> ProgramResults.conditional(response, always, response.getTimestamp()));
   }
 
   /// The first key that is written or, if none is, the first named: the same each time.
@@ -106,27 +104,6 @@ public final class KvPrograms implements AcrossShards {
         .build();
   }
 
-  private static CallResult result(OneShotResponse response, boolean always) {
-    ConditionalResponse.Builder conditional =
-        ConditionalResponse.newBuilder()
-            .setSucceeded(always || response.getResults(0).getHeld())
-            .setTimestamp(response.getTimestamp());
-    response.getResultsList().stream()
-        .skip(always ? 0 : 1)
-        .forEach(result -> conditional.addResults(stored(result.getOperation())));
-    return CallResult.newBuilder().setConditional(conditional).build();
-  }
-
-  private static OperationResult stored(OperationResult result) {
-    if (!result.hasFound()) {
-      return result;
-    }
-    KeyValue found = result.getFound();
-    return result.toBuilder()
-        .setFound(found.toBuilder().setKey(UserKeys.stored(found.getKey())))
-        .build();
-  }
-
   private record Plan(
       List<OneShotStep> steps,
       ByteString anchor,
@@ -154,7 +131,14 @@ public final class KvPrograms implements AcrossShards {
         new OneShots.Reply() {
           @Override
           public void answered(OneShotResponse response) {
-            completion.ok(encoder.encode(response).toByteArray());
+            CallResult result;
+            try {
+              result = encoder.encode(response);
+            } catch (HalcyonException e) {
+              failed(e.failure());
+              return;
+            }
+            completion.ok(result.toByteArray());
           }
 
           @Override

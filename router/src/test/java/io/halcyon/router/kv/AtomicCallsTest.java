@@ -14,6 +14,10 @@ import io.halcyon.proto.v1.Compare;
 import io.halcyon.proto.v1.ConditionalRequest;
 import io.halcyon.proto.v1.ConditionalResponse;
 import io.halcyon.proto.v1.Operation;
+import io.halcyon.proto.v1.OperationResult;
+import io.halcyon.proto.v1.TxnBegin;
+import io.halcyon.proto.v1.TxnCommit;
+import io.halcyon.proto.v1.TxnRequest;
 import io.halcyon.proto.v1.Write;
 import io.halcyon.router.fake.Harness;
 import io.halcyon.router.fake.Outcome;
@@ -185,5 +189,34 @@ class AtomicCallsTest {
     batch(BatchRequest.newBuilder().addWrites(put("{t}a", "1")).addWrites(put("{t}b", "2")));
 
     assertThat(harness.cluster.get(Harness.key("{t}b"))).contains("2");
+  }
+
+  @Test
+  void aConditionalThatOneShardHasDoneIsAnsweredWhenItsKeysHaveParted() throws Exception {
+    var id = TxnHarness.message(harness.request());
+    var first =
+        ConditionalResponse.newBuilder()
+            .setSucceeded(true)
+            .setTimestamp(7)
+            .addResults(OperationResult.getDefaultInstance())
+            .build();
+    ByteString asAShardKeepsIt =
+        ByteString.copyFrom(new byte[1])
+            .concat(CallResult.newBuilder().setConditional(first).build().toByteString());
+    VirtualSession session = router.session();
+    session.say(VirtualSession.begin(TxnBegin.newBuilder().setRequestId(id)));
+    session.say(VirtualSession.put(keys.get(0), "me"));
+    session.say(
+        TxnRequest.newBuilder()
+            .setCommit(TxnCommit.newBuilder().setRemember(true).setAnswer(asAShardKeepsIt)));
+    var retry = ConditionalRequest.newBuilder().setRequestId(id);
+    retry
+        .addComparesBuilder()
+        .setKey(key(keys.get(1)))
+        .setTarget(Compare.Target.EXISTS)
+        .setOperator(Compare.Operator.EQUAL);
+    retry.addThenBuilder().setWrite(put(keys.get(0), "me"));
+
+    assertThat(conditional(retry)).isEqualTo(first);
   }
 }

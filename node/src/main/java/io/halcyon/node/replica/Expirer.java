@@ -1,0 +1,82 @@
+package io.halcyon.node.replica;
+
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.raftstorage.engine.Expired;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes the versions whose time to live has passed, at the leaders of a node: batch after batch,
+/// one at a time for each shard, so that it keeps up with those who write them.
+///
+/// Thread-safe.
+public final class Expirer {
+  private static final Logger log = LoggerFactory.getLogger(Expirer.class);
+  private static final int BATCH_KEYS = 1_000;
+
+  /// As many of the longest keys would not fit into an entry.
+  private static final int BATCH_BYTES = 256 << 10;
+
+  private final PhysicalClock clock;
+  private final Executor background;
+  private final Set<ShardId> underWay = ConcurrentHashMap.newKeySet();
+
+  /// @param background where the store is read for further batches
+  public Expirer(PhysicalClock clock, Executor background) {
+    this.clock = clock;
+    this.background = background;
+  }
+
+  /// Begins to delete what has expired by now, unless the last run for the shard goes on. Blocks on
+  /// the store. What fails is left to the next run.
+  public void run(Replica replica) {
+    if (underWay.add(replica.shard())) {
+      next(replica, clock.millis());
+    }
+  }
+
+  private void next(Replica replica, long untilMillis) {
+    boolean goesOn = false;
+    try {
+      List<Expired> batch = batch(replica, untilMillis);
+      if (!batch.isEmpty()) {
+        var _ =
+            replica
+                .own()
+                .expire(Lists.map(batch, Expired::key), Lists.map(batch, Expired::timestamp))
+                .thenAcceptAsync(deleted -> landed(replica, untilMillis, deleted), background);
+        goesOn = true;
+      }
+    } catch (HalcyonException e) {
+      // The store is being closed or swapped; damage it reports itself.
+      log.atDebug().addKeyValue("shard", replica.shard()).setCause(e).log("nothing expired");
+    } finally {
+      if (!goesOn) {
+        underWay.remove(replica.shard());
+      }
+    }
+  }
+
+  private void landed(Replica replica, long untilMillis, boolean deleted) {
+    if (deleted) {
+      next(replica, untilMillis);
+    } else {
+      underWay.remove(replica.shard());
+    }
+  }
+
+  private static List<Expired> batch(Replica replica, long untilMillis) {
+    List<Expired> due = replica.store().expired(untilMillis, BATCH_KEYS, replica::owns);
+    int count = 0;
+    for (int bytes = 0; count < due.size() && bytes < BATCH_BYTES; count++) {
+      bytes += due.get(count).key().length;
+    }
+    return due.subList(0, count);
+  }
+}

@@ -1,0 +1,76 @@
+package io.halcyon.node.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.FakeClock;
+import io.halcyon.node.membership.ClusterView;
+import io.halcyon.node.membership.Peers;
+import io.halcyon.node.repair.ReplicaSteps;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GetClusterResponse;
+import io.halcyon.proto.v1.NodeRecord;
+import java.lang.reflect.Proxy;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+class PlacerTest {
+  private static final int GAINING = 4;
+
+  private final ClusterView view = new ClusterView();
+
+  /// It votes before the cluster's state lists it, and may be elected in between.
+  @Test
+  void aMoveGoesOnIfTheNewReplicaLeadsBeforeItIsListed() {
+    ClusterState.Builder state = ClusterState.newBuilder().setVersion(1);
+    var shard = state.addShardsBuilder();
+    shard.getMoveBuilder().setFrom(1).setTo(GAINING);
+    for (int node = 1; node <= GAINING; node++) {
+      state
+          .addNodesBuilder()
+          .setId(node)
+          .setRpcAddress("n" + node)
+          .setLiveness(NodeRecord.Liveness.ACTIVE);
+      if (node != GAINING) {
+        shard.addReplicasBuilder().setNode(node);
+      }
+    }
+    view.offer(state.build());
+    var steps = new ReplicaSteps(view, ledBy("n" + GAINING));
+
+    new Placer(new Records(), steps, PlacementConfig.DEFAULT, new FakeClock(), Runnable::run)
+        .round();
+
+    assertThat(Layout.replicas(view.current().getShards(0))).contains((long) GAINING);
+  }
+
+  private static Peers ledBy(String address) {
+    return (Peers)
+        Proxy.newProxyInstance(
+            Peers.class.getClassLoader(),
+            new Class<?>[] {Peers.class},
+            (_, _, arguments) -> {
+              if (!address.equals(Objects.requireNonNull(arguments)[0])) {
+                throw new HalcyonException(new Failure.NotLeader(ShardId.SYSTEM, null));
+              }
+              return GetClusterResponse.getDefaultInstance();
+            });
+  }
+
+  private final class Records implements Placer.Records {
+    @Override
+    public ClusterState current() {
+      return view.current();
+    }
+
+    @Override
+    public ClusterState change(UnaryOperator<ClusterState> change) {
+      view.offer(
+          change.apply(current()).toBuilder().setVersion(current().getVersion() + 1).build());
+      return current();
+    }
+  }
+}
