@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A wrong guess would be dangerous: the status would be asked where nobody knows of the commit,
 /// and the request would be tried again as undecided. So only what the router has answered counts
-/// (a statement that it refused chooses nothing), and after a restart the router says what is
-/// fixed. What was sent and not answered is the last resort, for callers that commit before they
-/// have the answers. Thread-safe.
+/// (a statement that it refused chooses nothing, unless the refusal says so), and after a restart
+/// the router says what is fixed. What was sent and not answered is the last resort, for callers
+/// that commit before they have the answers. Thread-safe.
 final class AnchorChoice {
   private byte @Nullable [] fixed;
   private byte @Nullable [] firstWritten;

@@ -315,7 +315,10 @@ public final class AsyncTransaction {
         });
   }
 
-  private static HalcyonException failed(TxnFailed failed) {
+  private HalcyonException failed(TxnFailed failed) {
+    if (!failed.getAnchor().isEmpty()) {
+      anchor.locked(failed.getAnchor().toByteArray());
+    }
     return new HalcyonException(Failures.of(failed.getFailure()));
   }
 

@@ -2,6 +2,7 @@ package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
+import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.FailureDetail;
 import io.halcyon.proto.v1.KeyValue;
 import io.halcyon.proto.v1.RequestId;
@@ -18,6 +19,7 @@ import io.halcyon.proto.v1.TxnScan;
 import io.halcyon.proto.v1.TxnStatusRequest;
 import io.halcyon.proto.v1.TxnStatusResponse;
 import io.halcyon.proto.v1.TxnUndecided;
+import io.halcyon.rpc.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -135,7 +137,7 @@ final class FakeTransactions extends TransactionsGrpc.TransactionsImplBase {
     private final Map<String, Map<String, @Nullable String>> savepoints = new HashMap<>();
     private RequestId request = RequestId.getDefaultInstance();
 
-    /// What a restart tells to be the anchor.
+    /// What a restart or a refusal tells to be the anchor.
     ByteString anchor = ByteString.EMPTY;
 
     Conversation(StreamObserver<TxnResponse> answers) {
@@ -150,7 +152,12 @@ final class FakeTransactions extends TransactionsGrpc.TransactionsImplBase {
       answer(
           to,
           TxnResponse.newBuilder()
-              .setFailed(TxnFailed.newBuilder().setFailure(failure).setGoesOn(goesOn)));
+              .setFailed(
+                  TxnFailed.newBuilder().setFailure(failure).setGoesOn(goesOn).setAnchor(anchor)));
+    }
+
+    void die() {
+      answers.onError(Failures.exception(new Failure.Unavailable("died")));
     }
 
     void serve(TxnRequest said) {

@@ -201,7 +201,7 @@ class TransactionsIT {
         KindCase.COMMIT,
         (conversation, said) -> {
           conversation.commit(said);
-          conversation.answers.onError(Failures.exception(new Failure.Unavailable("died")));
+          conversation.die();
         });
     AtomicInteger runs = new AtomicInteger();
     int result =
@@ -315,19 +315,31 @@ class TransactionsIT {
           conversation.anchor = ByteString.copyFromUtf8("kept");
           mustRestart(conversation, said);
         });
-    first.next(
-        KindCase.COMMIT,
-        (conversation, _) ->
-            conversation.answers.onError(Failures.exception(new Failure.Unavailable("died"))));
+    first.next(KindCase.COMMIT, (conversation, _) -> conversation.die());
     try (Transaction txn = client.begin(TransactionOptions.DEFAULT)) {
       txn.put("a", "1");
       txn.tryCommit();
       txn.restart();
       txn.put("b", "1");
-      assertThat(txn.tryCommit())
-          .isInstanceOfSatisfying(
-              CommitOutcome.Ambiguous.class,
-              open -> assertThat(open.anchor().orElseThrow()).isEqualTo(bytes("kept")));
+      assertThat(anchorOfAmbiguous(txn.tryCommit())).isEqualTo(bytes("kept"));
+    }
+  }
+
+  @Test
+  void t3ARefusedLockMayHaveChosenTheAnchor() {
+    var refusal = Failures.detail(new Failure.Invalid("lock fewer keys at once"));
+    first.next(
+        KindCase.LOCK,
+        (conversation, said) -> {
+          conversation.anchor = ByteString.copyFromUtf8("a");
+          conversation.fail(said, refusal, true);
+        });
+    first.next(KindCase.COMMIT, (conversation, _) -> conversation.die());
+    try (Transaction txn = client.begin(TransactionOptions.DEFAULT)) {
+      assertThat(failureOf(() -> txn.lock("a"))).isInstanceOf(Failure.Invalid.class);
+      txn.put("b", "1");
+
+      assertThat(anchorOfAmbiguous(txn.tryCommit())).isEqualTo(bytes("a"));
     }
   }
 
@@ -344,10 +356,7 @@ class TransactionsIT {
     try (Transaction txn = client.begin(TransactionOptions.DEFAULT)) {
       assertThat(txn.async().put(bytes("a"), bytes("1"))).failsWithin(Duration.ofSeconds(10));
       txn.put("b", "1");
-      assertThat(txn.tryCommit())
-          .isInstanceOfSatisfying(
-              CommitOutcome.Ambiguous.class,
-              open -> assertThat(open.anchor().orElseThrow()).isEqualTo(bytes("b")));
+      assertThat(anchorOfAmbiguous(txn.tryCommit())).isEqualTo(bytes("b"));
     }
   }
 
@@ -480,5 +489,9 @@ class TransactionsIT {
                             .setCause(ConflictDetail.Cause.WRITE_CHANGED)
                             .setOther("t7")
                             .setKey(ByteString.copyFromUtf8("k")))));
+  }
+
+  private static byte[] anchorOfAmbiguous(CommitOutcome outcome) {
+    return ((CommitOutcome.Ambiguous) outcome).anchor().orElseThrow();
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.router.transact;
 
+import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.TxnBegin;
@@ -72,11 +73,13 @@ final class SessionTransaction {
         TxnBegun.newBuilder()
             .setTransaction(Answers.name(coordinator))
             .setRequestId(Answers.request(coordinator.id().request()));
+    return TxnResponse.newBuilder().setBegun(begun.setAnchor(anchor()));
+  }
+
+  /// Returns the user's key at which it will be decided; empty while that is open.
+  ByteString anchor() {
     TxnRef txn = coordinator.ref();
-    if (txn != null) {
-      begun.setAnchor(Answers.user(txn.anchor()));
-    }
-    return TxnResponse.newBuilder().setBegun(begun);
+    return txn == null ? ByteString.EMPTY : Answers.user(txn.anchor());
   }
 
   /// Rolls it back, whatever is under way; but a commit only if it has to wait for a lock.

@@ -243,6 +243,9 @@ public final class TransactionSession {
     }
     current = null;
     noteFailure(answered.request, response);
+    if (transaction != null && response.getFailed().getGoesOn()) {
+      response.getFailedBuilder().setAnchor(transaction.anchor());
+    }
     release(answered);
     if (over) {
       // A commit that was under way when the client left may have to restart: nobody will.

@@ -167,6 +167,10 @@ public final class Transactions {
           new Failure.RetryWindowPassed(
               "the request was created longer ago than outcomes are remembered"));
     }
+    if (request.createdMillis() > clock.millis() + config.retryWindow().toMillis()) {
+      throw new HalcyonException(
+          new Failure.Invalid("the request is dated in the future: check the client's clock"));
+    }
     RingRouting routing = new RingRouting(view());
     Coordinator coordinator = new Coordinator(settings, routing, start, millis());
     TransactionDriver driver = new TransactionDriver(this, strand, routing, coordinator, origin);

@@ -445,4 +445,13 @@ class SessionLimitsTest {
     assertThat(session.answers()).hasSize(6);
     assertThat(session.room()).isEqualTo(6);
   }
+
+  @Test
+  void aRequestDatedFarAheadIsRefused() {
+    TxnBegin.Builder begin = TxnBegin.newBuilder();
+    begin.getRequestIdBuilder().setSession(1).setCreatedMillis(Long.MAX_VALUE);
+
+    assertThat(failure(router.session().say(VirtualSession.begin(begin))))
+        .isInstanceOf(Failure.Invalid.class);
+  }
 }

@@ -197,6 +197,7 @@ class SessionTest {
 
     assertThat(failure(refused)).isInstanceOf(Failure.LockNotAvailable.class);
     assertThat(refused.getFailed().getGoesOn()).isTrue();
+    assertThat(refused.getFailed().getAnchor()).isEqualTo(TxnHarness.text(b));
     TxnConflict conflict = ((Failure.LockNotAvailable) failure(refused)).conflict();
     assertThat(ByteString.copyFrom(conflict.key())).isEqualTo(TxnHarness.text(b));
     assertThat(skipped.getRows().getSkippedList()).containsExactly(TxnHarness.text(b));
