@@ -30,6 +30,7 @@ public final class Feed implements AutoCloseable {
   private final LastingStream<FollowResponse> stream;
   private final Session session;
   private volatile String position;
+  private volatile long openedAt;
 
   /// What has come of an event that is too large for one message.
   private ByteString begun = ByteString.EMPTY;
@@ -69,6 +70,13 @@ public final class Feed implements AutoCloseable {
     return position;
   }
 
+  /// Returns a timestamp at or above everything that was committed when the feed was opened: with a
+  /// batch that is resolved up to there it has caught up. Empty before the first batch, and from
+  /// routers that are too old to tell.
+  public Optional<HlcTimestamp> openedAt() {
+    return openedAt == 0 ? Optional.empty() : Optional.of(Answers.timestamp(openedAt));
+  }
+
   /// Waits for the next batch.
   ///
   /// @return empty when the feed has been closed, or has ended
@@ -92,6 +100,9 @@ public final class Feed implements AutoCloseable {
       close();
     }
     List<FeedEvent> events = response.getEventsList().stream().map(Feed::event).toList();
+    if (openedAt == 0) {
+      openedAt = response.getOpenedTimestamp();
+    }
     long resolved = response.getResolvedTimestamp();
     return Optional.of(
         new FeedBatch(

@@ -10,6 +10,8 @@ import io.halcyon.client.Feed;
 import io.halcyon.client.FeedBatch;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -127,7 +130,7 @@ public final class FeedCommand implements Callable<Integer> {
     }
     try (HalcyonClient client = HalcyonClient.builder().routers(connection.routers()).build()) {
       FeedSpec feed = feed();
-      HlcTimestamp end = end(client, feed);
+      Function<Feed, HlcTimestamp> end = end();
       String to = sink;
       if (to == null) {
         print(client, feed, end);
@@ -164,23 +167,21 @@ public final class FeedCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns when the feed is to end. What is now is known to the cluster: where a feed would begin
-  /// that is asked for now.
-  private HlcTimestamp end(HalcyonClient client, FeedSpec feed) {
+  /// Returns when a feed is to end; asked once it has had a batch, since only the cluster knows
+  /// what is now.
+  private Function<Feed, HlcTimestamp> end() {
     String wanted = until;
-    if (wanted == null) {
-      return new HlcTimestamp(HlcTimestamp.MAX_PACKED);
+    if ("now".equals(wanted)) {
+      String why = "the router is too old for --until now: upgrade it, or give a timestamp";
+      return feed ->
+          feed.openedAt().orElseThrow(() -> new HalcyonException(new Failure.Unsupported(why)));
     }
-    if (!wanted.equals("now")) {
-      return timestamp(wanted);
-    }
-    try (Feed other = client.feed(FeedSpec.of(feed.tables(), feed.keyPrefixes()))) {
-      Optional<FeedBatch> first = other.next();
-      return first.flatMap(FeedBatch::resolved).orElseThrow();
-    }
+    HlcTimestamp end =
+        wanted == null ? new HlcTimestamp(HlcTimestamp.MAX_PACKED) : timestamp(wanted);
+    return _ -> end;
   }
 
-  private void print(HalcyonClient client, FeedSpec spec, HlcTimestamp end) {
+  private void print(HalcyonClient client, FeedSpec spec, Function<Feed, HlcTimestamp> end) {
     Printer printer = new Printer(terminal, connection.format());
     boolean json = connection.format() == OutputFormat.JSON;
     try (Feed feed = client.feed(spec)) {
@@ -198,7 +199,7 @@ public final class FeedCommand implements Callable<Integer> {
           terminal.out().println(Printer.json(FeedLines.json(batch.resolved().get(), batch)));
         }
         printer.end();
-        if (isOver(batch, end)) {
+        if (isOver(batch, end.apply(feed))) {
           return;
         }
         next = feed.next();
@@ -213,12 +214,13 @@ public final class FeedCommand implements Callable<Integer> {
     return batch.ended() || batch.resolved().filter(at -> at.compareTo(end) >= 0).isPresent();
   }
 
-  private void keep(HalcyonClient client, FeedSpec spec, HlcTimestamp end, String to)
+  private void keep(
+      HalcyonClient client, FeedSpec spec, Function<Feed, HlcTimestamp> end, String to)
       throws IOException {
     try (FeedSink kept = open(to, follows(spec));
         Feed feed = client.feed(kept.position().isEmpty() ? spec : spec.from(kept.position()))) {
       new FeedPortions(kept, toKafka() ? progress : fileTime)
-          .run(feed, batch -> isOver(batch, end));
+          .run(feed, batch -> isOver(batch, end.apply(feed)));
     }
   }
 

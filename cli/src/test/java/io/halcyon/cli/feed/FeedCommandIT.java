@@ -98,4 +98,21 @@ class FeedCommandIT {
             "{\"op\":\"insert\",\"table\":\"visits\",\"key\":{\"id\":2},\"after\":{\"id\":2,\"page\":\"b\"}",
             "{\"op\":\"delete\",\"table\":\"visits\",\"key\":{\"id\":1}");
   }
+
+  @Test
+  void aJobGoesOnAfterItsTableWasRenamed() throws IOException {
+    var sql = cluster.client().sql();
+    sql.update("CREATE TABLE before_renaming (id int PRIMARY KEY)");
+    String[] command = {"before_renaming", "--until=now", "--to=" + directory};
+    feed(command);
+    sql.update("ALTER TABLE before_renaming RENAME TO after_renaming");
+    sql.update("INSERT INTO after_renaming VALUES (7)");
+
+    feed(command);
+
+    try (Stream<Path> files = Files.list(directory)) {
+      assertThat(files.filter(file -> file.toString().endsWith(".jsonl")))
+          .anySatisfy(file -> assertThat(file).content().contains("\"after\":{\"id\":7}"));
+    }
+  }
 }

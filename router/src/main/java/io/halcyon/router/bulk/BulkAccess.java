@@ -2,6 +2,8 @@ package io.halcyon.router.bulk;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Tokens;
@@ -14,6 +16,7 @@ import io.halcyon.proto.internal.v1.ShardLoadRequest;
 import io.halcyon.proto.internal.v1.ShardScanRequest;
 import io.halcyon.proto.internal.v1.ShardScanResponse;
 import io.halcyon.proto.internal.v1.ShardSizeRequest;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RequestId;
 import io.halcyon.router.activity.TrafficMeter;
 import io.halcyon.router.dispatch.Dispatcher;
@@ -142,8 +145,8 @@ public final class BulkAccess {
 
   /// Removes all keys of a range on all shards.
   ///
-  /// @throws io.halcyon.core.failure.HalcyonException with `OutOfRange` as long as one of them may
-  ///   be read at `readUntil`
+  /// @throws HalcyonException with `OutOfRange` as long as one of them may be read at `readUntil`,
+  ///   or while tokens move: it is to be done again later
   public void drop(byte[] start, byte[] end, long readUntil) {
     Call call =
         Call.newBuilder()
@@ -153,7 +156,13 @@ public final class BulkAccess {
                     .setEnd(ByteString.copyFrom(end))
                     .setReadUntil(readUntil))
             .build();
+    ClusterState before = calls.map().state();
     var _ = askAll(OpKind.WRITE_CALL, call);
+    if (before.hasTokenMove()
+        || before.getLastTokenMove() != calls.map().state().getLastTokenMove()) {
+      throw new HalcyonException(
+          new Failure.OutOfRange("copies of the keys may be on their way to another shard"));
+    }
   }
 
   ShardMap mapAfter(int round) {

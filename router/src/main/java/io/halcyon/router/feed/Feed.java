@@ -59,6 +59,7 @@ final class Feed {
   private final FeedOutlet outlet;
   private final FeedRights rights;
   private final Changes changes;
+  private final long openedAt;
   // Holds the page or the messages that have yet to be told.
   private final Share share;
   private final List<FeedEvent> told = new ArrayList<>();
@@ -79,6 +80,7 @@ final class Feed {
     this.share = owner.watches().room().share();
     this.rights = rights;
     this.changes = new Changes(request.getBefore(), owner.storage());
+    this.openedAt = owner.engine().now();
     this.position = beginning();
     this.tables = new FedTables(schemaAt(position.schemaAt(VERSION)), position);
     rights.require(position, tables.schema());
@@ -90,9 +92,8 @@ final class Feed {
       known.requireSame(request);
       return known;
     }
-    long now = owner.engine().now();
-    long start = request.hasAfterTimestamp() ? request.getAfterTimestamp() : now;
-    if (start <= 0 || start > now) {
+    long start = request.hasAfterTimestamp() ? request.getAfterTimestamp() : openedAt;
+    if (start <= 0 || start > openedAt) {
       throw new HalcyonException(new Failure.Invalid("a feed begins now or in the past"));
     }
     FedSchema schema = schemaAt(start);
@@ -146,7 +147,7 @@ final class Feed {
   void run() {
     try (share) {
       // From here on the client can go on elsewhere.
-      flush();
+      send(FollowResponse.newBuilder().setOpenedTimestamp(openedAt));
       while (!position.isOver()) {
         Failure failure = ending;
         if (failure != null) {

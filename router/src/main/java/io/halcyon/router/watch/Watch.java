@@ -25,7 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// Owned by its event loop: every method but {@link #start}, {@link #wake} and {@link #cancel} runs
 /// there.
 public final class Watch {
-  private static final int WINDOW = 4;
+  private static final int WINDOW_MAX = 4;
+
+  /// What a shard with a backlog sends in one message, about.
+  private static final int SHARD_MESSAGE_BYTES = 1 << 20;
+
   private static final Duration STALLED = Duration.ofSeconds(10);
   private static final Duration RING_WAIT = Duration.ofMinutes(1);
   // A tenth less than a millisecond for each: a tick that comes a little early still reports.
@@ -212,7 +216,9 @@ public final class Watch {
               }
             });
     lane.stream = stream;
-    stream.request(WINDOW);
+    // What is asked for ahead fits the half of the buffer that is kept free, if one each does.
+    long fitting = config.bufferBytesMax() / 2 / SHARD_MESSAGE_BYTES / lanes.size();
+    stream.request(Math.clamp(fitting, 1, WINDOW_MAX));
   }
 
   private boolean stale(Lane lane, int attempt) {
@@ -330,6 +336,11 @@ public final class Watch {
     while (!ended && sink.ready()) {
       long now = dispatcher.nowNanos();
       boolean progress = !opened || now - sentNanos >= progressMillis * PROGRESS_SLACK_NANOS;
+      long tooLarge = merge.tooLarge(config.bufferBytesMax());
+      if (tooLarge != 0) {
+        finish(beyondBuffer(tooLarge));
+        return;
+      }
       WatchResponse message = merge.next(progress);
       if (message == null) {
         takenNanos = now;
@@ -357,10 +368,6 @@ public final class Watch {
   private void pull() {
     boolean filling = merge.bufferedBytes() > config.bufferBytesMax() / 2;
     boolean stuckOnClient = filling && !sink.ready();
-    if (merge.bufferedBytes() > config.bufferBytesMax()) {
-      finish(overloaded("the watch holds back more than it may buffer"));
-      return;
-    }
     for (Lane lane : lanes) {
       ShardStream stream = lane.stream;
       boolean allowed = !filling || (!stuckOnClient && merge.isLaggard(lane.index));
@@ -398,6 +405,13 @@ public final class Watch {
       }
     }
     LoopTimer.after(loop, progressMillis * 1_000_000L, this::tick);
+  }
+
+  /// Not to be tried again: it would end at the same place.
+  private static Failure beyondBuffer(long timestamp) {
+    return new Failure.Unsupported(
+        "one transaction has changed more than router.watch.buffer-bytes-max: follow these keys with a change feed, or scan them and watch after timestamp "
+            + timestamp);
   }
 
   private Failure overloaded(String why) {

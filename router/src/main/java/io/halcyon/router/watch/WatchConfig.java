@@ -7,8 +7,8 @@ import java.time.Duration;
 ///
 /// @param watchesMax watches open at a time, at most
 /// @param feedsMax change feeds open at a time, at most
-/// @param bufferBytesMax events of one watch that wait for a slow shard or a slow client, at most;
-///   from half of it on, shards that are ahead are not asked for more
+/// @param bufferBytesMax events of one watch that wait for a slow shard or a slow client, besides
+///   one message of each shard; from half of it on, shards that are ahead are not asked for more
 /// @param messageBytesMax events in one message to the client, about; the events of one timestamp
 ///   are never parted
 /// @param slowClientTimeout how long a client may take nothing while events wait
@@ -16,7 +16,8 @@ import java.time.Duration;
 public record WatchConfig(
     @Describe("Watches open at a time, at most.") int watchesMax,
     @Describe("Change feeds open at a time, at most.") int feedsMax,
-    @Describe("Bytes of events of one watch that wait for a slow shard or client, at most.")
+    @Describe(
+            "Bytes of events of one watch that wait for a slow shard or client, besides one message of each shard. A larger transaction ends a watch, but no feed.")
         int bufferBytesMax,
     @Describe(
             "Bytes of events in one message to the client, about; the events of one timestamp are never parted.")

@@ -198,6 +198,28 @@ final class WatchMerge {
     return first;
   }
 
+  /// Returns the timestamp that is to leave next if its events, which must leave together, have
+  /// more than so many bytes; else 0.
+  long tooLarge(long bytesMax) {
+    Lane first = inParts || fromNow || bufferedBytes <= bytesMax ? null : first();
+    if (first == null) {
+      return 0;
+    }
+    long timestamp = first.events.getFirst().getTimestamp();
+    long bytes = 0;
+    for (Lane lane : lanes) {
+      if (lane.events.isEmpty() && lane.resolved < timestamp - 1) {
+        return 0; // an earlier one may yet come
+      }
+      bytes +=
+          lane.events.stream()
+              .takeWhile(event -> event.getTimestamp() == timestamp)
+              .mapToLong(WatchMerge::size)
+              .sum();
+    }
+    return bytes > bytesMax ? timestamp : 0;
+  }
+
   /// Returns the least resolved timestamp of all lanes.
   long resolved() {
     long least = Long.MAX_VALUE;

@@ -309,7 +309,8 @@ public final class FakeCluster {
               CallResult.newBuilder()
                   .setShardFragment(ShardFragmentResponse.getDefaultInstance())
                   .build());
-      case MULTI_GET, SCAN, SHARD_DROP, SHARD_SIZE, KIND_NOT_SET ->
+      case SHARD_DROP -> bytes(CallResult.getDefaultInstance());
+      case MULTI_GET, SCAN, SHARD_SIZE, KIND_NOT_SET ->
           throw new HalcyonException(new Failure.Invalid("not for nodes: " + call.getKindCase()));
     };
   }

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Timeout;
 
 class WatchTest {
   private static final int WAIT_SECONDS = 30;
+  private static final WatchConfig SMALL =
+      new WatchConfig(10, 10, 64 << 10, 1 << 10, Duration.ofSeconds(WAIT_SECONDS));
 
   private final Harness harness = new Harness(3, 4);
   private final FakeShardStreams streams = new FakeShardStreams(harness.cluster, harness.loop);
@@ -273,6 +275,36 @@ class WatchTest {
     assertThat(end.message()).contains("resume after timestamp");
     assertThat(watches.count()).isZero();
     assertThat(streams.openCount()).isZero();
+  }
+
+  /// Nothing can leave before each shard has said something.
+  @Test
+  void catchesUpThoughTheShardsFirstMessagesAreMoreThanItsBuffer() throws Exception {
+    long start = harness.cluster.now();
+    for (int i = 0; i < 100; i++) {
+      harness.put("key" + i, "x".repeat(2_000)).body();
+    }
+    Sink sink = new Sink();
+    open(watches(SMALL), everything(start), sink);
+
+    Follower follower = new Follower();
+    while (follower.events.size() < 100) {
+      follower.take(sink.take());
+    }
+    assertThat(sink.end).isNull();
+  }
+
+  @Test
+  void aTransactionThatItCannotBufferEndsItWithWhatToDo() {
+    long start = harness.cluster.now();
+    harness.put("large", "x".repeat(100_000)).body();
+    Sink sink = new Sink();
+    open(watches(SMALL), everything(start), sink);
+
+    assertThat(sink.awaitEnd()).isInstanceOf(Failure.Unsupported.class);
+    assertThat(sink.awaitEnd().message())
+        .contains(
+            "feed", "after timestamp " + harness.cluster.changes(start).getFirst().getTimestamp());
   }
 
   @Test
