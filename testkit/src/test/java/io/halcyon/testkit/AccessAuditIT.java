@@ -34,6 +34,7 @@ class AccessAuditIT {
   private static void use(EmbeddedCluster cluster) throws IOException {
     SqlClient sql = cluster.client().sql();
     sql.update("CREATE TABLE orders (id int PRIMARY KEY, note text)");
+    sql.update("CREATE TABLE copied AS TABLE orders");
     sql.update("CREATE USER alice PASSWORD 'a'");
     sql.update("GRANT INSERT ON orders TO alice");
     sql.update("GRANT WRITE ON KEYS 'carts/' TO alice");
@@ -81,6 +82,8 @@ class AccessAuditIT {
           .anyMatch(line -> line.startsWith(alice + "WRITE object=keys 'carts/' allowed=true"))
           .anyMatch(line -> line.startsWith(alice + "READ object=keys 'salaries/' allowed=false"))
           .noneMatch(line -> line.contains("confidential") || line.contains("4711"));
+      assertThat(lines.list.stream().map(AccessAuditIT::text))
+          .anyMatch(line -> line.contains("did=CREATE TABLE AS") && line.contains("copied"));
     } finally {
       audit.detachAppender(lines);
     }

@@ -244,6 +244,30 @@ class BackupIT {
   }
 
   @Test
+  void aTableComesWithWhatItsExpressionsAndDomainsName() throws Exception {
+    try (EmbeddedCluster own = Halcyon.cluster(1).shards(1).start()) {
+      sql(
+          own,
+          """
+          CREATE TYPE state AS ENUM ('a'); CREATE SEQUENCE ids; CREATE TYPE s AS (not_the_column int);
+          CREATE DOMAIN id AS bigint DEFAULT nextval('ids');
+          CREATE TABLE t (k id PRIMARY KEY, n serial, s text CHECK (s::state IS NOT NULL))
+          """);
+      Path backup = directory.resolve("needs");
+      assertThat(halcyon("backup", "create", router(own), "--to=" + backup).code()).isZero();
+      sql(own, "DROP TABLE t; DROP DOMAIN id; DROP SEQUENCE ids; DROP TYPE state, s");
+
+      assertThat(restore(own, backup, "--table=t").err()).isEmpty();
+      assertThat(sql(own, "INSERT INTO t (s) VALUES ('a') RETURNING k")).isEqualTo("1");
+
+      // As docs/backup.md has it.
+      sql(own, "CREATE SCHEMA broken; ALTER TABLE t SET SCHEMA broken");
+      assertThat(restore(own, backup, "--table=t").err()).isEmpty();
+      assertThat(sql(own, "INSERT INTO t (s) VALUES ('a') RETURNING k, n")).isEqualTo("2,1");
+    }
+  }
+
+  @Test
   void databasesAreRestoredWholeAndTheirTablesOneByOne() throws Exception {
     try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start();
         EmbeddedCluster target = Halcyon.cluster(1).shards(1).start()) {

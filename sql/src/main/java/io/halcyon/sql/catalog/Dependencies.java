@@ -145,7 +145,8 @@ public final class Dependencies {
     };
   }
 
-  private static List<String> texts(Descriptor object) {
+  /// Returns the expressions of an object, and its query if it has one.
+  public static List<String> texts(Descriptor object) {
     List<@Nullable String> texts = new ArrayList<>();
     if (object instanceof Relation relation) {
       texts.add(relation.query());

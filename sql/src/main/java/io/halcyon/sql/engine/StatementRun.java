@@ -122,6 +122,10 @@ record StatementRun(
       case PreparedStatement.OfSchema(var change) ->
           Outcome.of(session.changeSchema(change, now, context));
       case PreparedStatement.OfJob(var order) -> {
+        if (now.mode().readAt() != null) {
+          // It would be judged by the rights of then.
+          throw SqlError.unsupported(order.command() + " JOB as of an earlier time");
+        }
         engine
             .jobs()
             .control(order, Authority.of(now.confirmedSnapshot(), context), context.user());

@@ -1,6 +1,5 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
@@ -15,7 +14,6 @@ import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.Authority;
@@ -32,8 +30,6 @@ import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SessionServices.SequencePosition;
 import io.halcyon.sql.session.Sessions;
 import io.halcyon.sql.statistics.TableStatistics;
-import io.halcyon.sql.system.SystemTexts;
-import io.halcyon.sql.table.IndexEntries;
 import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
@@ -62,6 +58,7 @@ final class StoredServices extends CatalogServices {
   private @Nullable Authority authority;
   // Of the last statement of a session; null for a job.
   private @Nullable EngineTransaction transaction;
+  private boolean readsPast;
   private Runnable onSnapshot = () -> {};
 
   /// @param database id of the session's
@@ -89,7 +86,7 @@ final class StoredServices extends CatalogServices {
     return SealedCalls.of(Objects.requireNonNull(seen()).snapshot(), table, this::memory);
   }
 
-  private MemoryBudget memory() {
+  MemoryBudget memory() {
     return engine.memory().statement(cancelled);
   }
 
@@ -139,7 +136,7 @@ final class StoredServices extends CatalogServices {
 
   @Override
   public @Nullable TableStatistics statistics(long table) {
-    return engine.statistics().of(table);
+    return readsPast ? null : engine.statistics().of(table);
   }
 
   @Override
@@ -163,26 +160,14 @@ final class StoredServices extends CatalogServices {
 
   @Override
   public void checkIndex(long oid) {
-    EngineTransaction look = engine.lookWithoutLease(database);
-    try {
-      CatalogSnapshot committed = look.snapshot();
-      TableDescriptor table = SystemTexts.tableOfIndex(oid, committed);
-      if (table == null) {
-        throw new SqlError(
-            SqlState.WRONG_OBJECT_TYPE,
-            "\"%s\" is not a committed index".formatted(relationName(oid)));
-      }
-      Objects.requireNonNull(authority).requireOwner(table.id());
-      int index = Lists.filter(table.indexes(), each -> each.id() == oid).getFirst().number();
-      SessionContext sealed = SealedCalls.of(committed, table, this::memory);
-      new IndexEntries(
-              look.layout(table.id()),
-              index,
-              committed.schemaName(table.schema()),
-              Executor.contextWithoutTables(sealed))
-          .check(look.storage(), this::requireNotCancelled);
-    } finally {
-      look.end();
+    requirePresent("to check an index");
+    new IndexCheck(engine, database, this).run(oid, Objects.requireNonNull(authority));
+  }
+
+  /// Rights of the past must not open what is only there as it is now.
+  private void requirePresent(String what) {
+    if (readsPast) {
+      throw SqlError.unsupported(what + " as of an earlier time");
     }
   }
 
@@ -199,11 +184,13 @@ final class StoredServices extends CatalogServices {
 
   @Override
   public List<JobReport> jobs(String user) {
+    requirePresent("access to jobs");
     return engine.jobs().reports(Objects.requireNonNull(authority), user);
   }
 
   @Override
   public Sessions sessions() {
+    requirePresent("access to sessions");
     return above.sessions();
   }
 
@@ -250,6 +237,7 @@ final class StoredServices extends CatalogServices {
       return session;
     }
     transaction = within;
+    readsPast = within.mode().readAt() != null;
     onSnapshot = looked;
     within(
         session.services(),

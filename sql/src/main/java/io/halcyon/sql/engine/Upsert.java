@@ -194,7 +194,8 @@ final class Upsert {
       keys.add(new ArrayList<>(arbiters.size()));
     }
     for (IndexDescriptor arbiter : arbiters) {
-      List<byte @Nullable []> ofIndex = transaction.changes().keys(table, arbiter.number(), rows);
+      List<byte @Nullable []> ofIndex =
+          transaction.changes().uniqueKeys(table, arbiter.number(), rows);
       for (int row = 0; row < rows.size(); row++) {
         byte[] key = ofIndex.get(row);
         if (key != null) {

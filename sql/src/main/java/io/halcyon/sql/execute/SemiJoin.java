@@ -45,10 +45,18 @@ record SemiJoin(
           when !in.all()
               && Operators.isEquality(in.function().id())
               && Conjuncts.movable(in.left())
-              && in.array() instanceof Subquery subquery ->
+              && in.array() instanceof Subquery subquery
+              && hasRowForEachElement(in, subquery) ->
           of(condition, JoinKind.SEMI, subquery.query(), member(in, subquery.query()), width);
       default -> null;
     };
+  }
+
+  /// A subquery may instead give the whole array as its one value, or rows that are arrays.
+  private static boolean hasRowForEachElement(
+      BoundExpression.QuantifiedArray in, Subquery subquery) {
+    return subquery.kind() == SubqueryKind.ARRAY
+        && subquery.query().columns().getFirst().type().isArray() == in.left().type().isArray();
   }
 
   /// @param query the subquery

@@ -284,7 +284,8 @@ record TableScans(Executor executor) {
     }
     BoundExpression value = aggregate.arguments().getFirst();
     if (value instanceof BoundExpression.Relabel(_, _, _, var operand)
-        && operand.type().equals(Types.VARCHAR)) {
+        && operand.type().equals(Types.VARCHAR)
+        && value.type().equals(Types.TEXT)) {
       value = operand;
     }
     if (!(value instanceof BoundExpression.Column column) || column.levelsUp() > 0) {

@@ -1,8 +1,10 @@
 package io.halcyon.sql.restore;
 
+import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
@@ -10,6 +12,7 @@ import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
+import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.PinnedFunctions;
 import io.halcyon.sql.catalog.Policy;
 import io.halcyon.sql.catalog.Relation;
@@ -20,6 +23,10 @@ import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.parser.Parser;
+import io.halcyon.sql.parser.ParserConfig;
+import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.type.TypeDetails.Label;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +37,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Some tables of a backup, with what they cannot be without: their sequences, and schemas and
 /// types that the cluster lacks. What else they refer to is found in the cluster by its name.
@@ -60,8 +68,7 @@ final class Choice {
 
   private TableDescriptor find(String name) {
     List<String> parts = QuotedName.parts(name);
-    SchemaDescriptor schema =
-        saved.schema(parts.size() == 1 ? "public" : parts.get(parts.size() - 2));
+    SchemaDescriptor schema = schemaOf(saved, parts);
     Relation found =
         parts.size() > 3 || schema == null ? null : saved.relation(schema.id(), parts.getLast());
     if (found instanceof TableDescriptor table && table.materialized() == null) {
@@ -81,17 +88,12 @@ final class Choice {
     table.indexes().stream()
         .flatMap(index -> index.parts().stream())
         .forEach(part -> type(part.type()));
-    for (ColumnDescriptor column : table.columns()) {
-      String text = column.defaultText();
-      Matcher used = Renumbering.SEQUENCE.matcher(text == null ? "" : text);
-      while (used.find()) {
-        sequence(Integer.parseInt(used.group()));
-      }
-    }
+    table.columns().forEach(column -> sequences(column.defaultText()));
+    String name = named(table.schema(), table.name());
+    takeNamedBy(table, name);
     for (FunctionDescriptor function : saved.routines().all()) {
-      if (Dependencies.calls(table, function, saved)
-          || table.triggers().stream().anyMatch(each -> each.function() == function.id())) {
-        function(table, function);
+      if (table.triggers().stream().anyMatch(each -> each.function() == function.id())) {
+        function(name, function);
       }
     }
     if (!new PinnedFunctions(saved)
@@ -109,8 +111,65 @@ final class Choice {
     }
   }
 
+  private void sequences(@Nullable String defaultText) {
+    Matcher used = Renumbering.SEQUENCE.matcher(defaultText == null ? "" : defaultText);
+    while (used.find()) {
+      sequence(Integer.parseInt(used.group()));
+    }
+  }
+
+  /// Sees to the types and functions in the expressions of a table or domain, which are kept as
+  /// text: any type of the same name will do.
+  private void takeNamedBy(Descriptor user, String name) {
+    for (List<String> parts : typeNames(user)) {
+      OwnType type = ownType(saved, parts);
+      if (type != null && ownType(target, parts) == null) {
+        switch (type) {
+          case EnumDescriptor listed -> type(listed);
+          case DomainDescriptor domain -> domain(domain.id());
+          case CompositeDescriptor _ ->
+              throw new SqlError(
+                  SqlState.UNDEFINED_OBJECT,
+                  "%s names the type %s, which the cluster does not have: make it first"
+                      .formatted(name, named(type.schema(), type.name())));
+        }
+      }
+    }
+    for (FunctionDescriptor function : saved.routines().all()) {
+      if (Dependencies.calls(user, function, saved)) {
+        function(name, function);
+      }
+    }
+  }
+
+  private static List<List<String>> typeNames(Descriptor user) {
+    List<List<String>> names = new ArrayList<>();
+    Spelling noting =
+        new Spelling() {
+          @Override
+          public QualifiedName type(QualifiedName name) {
+            names.add(name.parts());
+            return name;
+          }
+        };
+    for (String text : Dependencies.texts(user)) {
+      var _ = Printer.print(new Parser(ParserConfig.DEFAULT).expression(text), noting);
+    }
+    return names;
+  }
+
+  /// All but those of `public` are named with their schema.
+  private static @Nullable OwnType ownType(CatalogSnapshot catalog, List<String> parts) {
+    SchemaDescriptor schema = schemaOf(catalog, parts);
+    return schema == null ? null : catalog.ownType(schema.id(), parts.getLast());
+  }
+
+  private static @Nullable SchemaDescriptor schemaOf(CatalogSnapshot catalog, List<String> parts) {
+    return catalog.schema(parts.size() == 1 ? "public" : parts.get(parts.size() - 2));
+  }
+
   /// What its body needs nobody can tell, so the cluster must have one.
-  private void function(TableDescriptor table, FunctionDescriptor function) {
+  private void function(String caller, FunctionDescriptor function) {
     SchemaDescriptor schema = target.schema(saved.schemaName(function.schema()));
     List<Integer> types =
         function.argumentTypes().stream().map(type -> known.getOrDefault(type, type)).toList();
@@ -121,8 +180,7 @@ final class Choice {
       throw new SqlError(
           SqlState.UNDEFINED_FUNCTION,
           "%s calls the function %s, which the cluster does not have: make it first"
-              .formatted(
-                  named(table.schema(), table.name()), named(function.schema(), function.name())));
+              .formatted(caller, named(function.schema(), function.name())));
     }
     known.put(function.id(), there.id());
   }
@@ -195,6 +253,9 @@ final class Choice {
         || !(target.ownType(schema, domain.name()) instanceof DomainDescriptor there)) {
       requireFree(domain.schema(), domain.name());
       taken.put(id, domain);
+      type(domain.type());
+      sequences(domain.defaultText());
+      takeNamedBy(domain, named(domain.schema(), domain.name()));
       return;
     }
     boolean same =

@@ -164,12 +164,14 @@ final class IndexMaker {
   /// Returns the text of an expression, which must give the same whenever an entry is looked for.
   private String kept(Expression written, BoundExpression bound, String what, Position at) {
     if (!Immutable.is(bound)) {
-      throw new SqlError(
-          SqlState.INVALID_OBJECT_DEFINITION,
-          "functions in index %s must be marked IMMUTABLE".formatted(what),
-          at);
+      throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, notImmutable(what), at);
     }
     return Texts.of(written, bound, schema.view());
+  }
+
+  /// @param what `expression` or `predicate`
+  static String notImmutable(String what) {
+    return "functions in index %s must be marked IMMUTABLE".formatted(what);
   }
 
   static void requireKeyTypes(TableDescriptor table, IndexDescriptor index) {

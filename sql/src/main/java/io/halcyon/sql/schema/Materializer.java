@@ -20,9 +20,11 @@ import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.role.Audit;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.role.ChangeGuard;
 import io.halcyon.sql.role.ReadingGuard;
+import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.type.Types;
@@ -78,6 +80,7 @@ public final class Materializer {
     transaction.edit().put(table);
     ChangeGuard.settle(Authority.of(before, session), create, before, transaction.edit());
     transaction.catalogChanged();
+    Audit.changed(Acting.of(session).described(), tag, before, transaction.snapshot());
     if (!create.withData()) {
       return Outcome.of(tag);
     }
@@ -185,10 +188,12 @@ public final class Materializer {
     StorageNumbers.drop(transaction.storage(), old);
     ChangeGuard.settle(Authority.of(before, session), refresh, before, transaction.edit());
     transaction.catalogChanged();
+    String tag = "REFRESH MATERIALIZED VIEW";
+    Audit.changed(Acting.of(session).described(), tag, before, transaction.snapshot());
     if (refresh.withData()) {
       fill(table, source, context);
     }
-    return Outcome.of("REFRESH MATERIALIZED VIEW");
+    return Outcome.of(tag);
   }
 
   /// What a materialized view is like, its query decides.

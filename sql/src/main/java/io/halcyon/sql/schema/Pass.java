@@ -2,8 +2,10 @@ package io.halcyon.sql.schema;
 
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Constraint;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// When an action of `ALTER TABLE` is taken, wherever it stands among the others: the passes of
 /// PostgreSQL's `ATPrepCmd`.
@@ -16,8 +18,32 @@ enum Pass {
   ADD_OTHER,
   REST;
 
-  static List<AlterAction> inOrder(List<AlterAction> actions) {
-    return actions.stream().sorted(Comparator.comparing(Pass::of)).toList();
+  /// The actions of one statement that are yet to be taken.
+  static final class Agenda {
+    private final List<AlterAction> written;
+    private final List<AlterAction> ofNewColumns = new ArrayList<>();
+
+    Agenda(List<AlterAction> actions) {
+      written = new ArrayList<>(actions);
+      written.sort(Comparator.comparing(Pass::of));
+    }
+
+    /// Adds the constraints of a new column, which may need columns and keys that come later.
+    void constrain(AlterAction.AddColumn column, List<Constraint> constraints) {
+      constraints.forEach(
+          each -> ofNewColumns.add(new AlterAction.AddConstraint(column.at(), each)));
+      ofNewColumns.sort(Comparator.comparing(Pass::of));
+    }
+
+    /// Takes the next one out; null at the end. Within a pass those of new columns come first.
+    @Nullable AlterAction next() {
+      if (ofNewColumns.isEmpty()) {
+        return written.isEmpty() ? null : written.removeFirst();
+      }
+      boolean earlier =
+          !written.isEmpty() && of(written.getFirst()).compareTo(of(ofNewColumns.getFirst())) < 0;
+      return (earlier ? written : ofNewColumns).removeFirst();
+    }
   }
 
   private static Pass of(AlterAction action) {

@@ -109,7 +109,11 @@ public final class ReadTables {
   private void domain(QualifiedName name) {
     if (view.ownType(name.parts()) instanceof DomainDescriptor domain) {
       user.requireOwner(domain.id());
-      view.snapshot().having(domain).forEach(table -> ids.add(table.id()));
+      for (var table : view.snapshot().having(domain)) {
+        // Before its rows are checked: an error may quote them.
+        user.requireOwner(table.id());
+        ids.add(table.id());
+      }
     }
   }
 }

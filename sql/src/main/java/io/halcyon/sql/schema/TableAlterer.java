@@ -54,7 +54,8 @@ final class TableAlterer {
       return tag;
     }
     Set<String> retyped = new HashSet<>();
-    for (AlterAction action : Pass.inOrder(alter.actions())) {
+    Pass.Agenda agenda = new Pass.Agenda(alter.actions());
+    for (AlterAction action = agenda.next(); action != null; action = agenda.next()) {
       if (action instanceof AlterAction.SetOwner set) {
         new OwnerChanger(schema).give(alter.name(), set.owner());
         continue;
@@ -71,7 +72,8 @@ final class TableAlterer {
       Materializer.requireAlterable(table, action);
       var _ = schema.rowsOf(table);
       switch (action) {
-        case AlterAction.AddColumn add -> addColumn(table, add);
+        case AlterAction.AddColumn add ->
+            agenda.constrain(add, new ColumnAdder(schema, table).add(add));
         case AlterAction.DropColumn drop -> dropColumn(table, drop);
         case AlterAction.SetDefault set -> setDefault(table, set);
         case AlterAction.SetType set -> setType(table, set, retyped);
@@ -166,12 +168,6 @@ final class TableAlterer {
     new TypeChanger(schema, table, set).change();
   }
 
-  private void addColumn(TableDescriptor table, AlterAction.AddColumn add) {
-    for (Constraint constraint : new ColumnAdder(schema, table).add(add)) {
-      addConstraint(schema.table(nameOf(table)), constraint);
-    }
-  }
-
   private QualifiedName nameOf(TableDescriptor table) {
     return new QualifiedName(
         new io.halcyon.sql.ast.Position(0),
@@ -215,7 +211,9 @@ final class TableAlterer {
       if (index.columns().contains(column.id())
           || index.include().contains(column.id())
           || uses(table, index, column)) {
-        new Dropper(schema).remove(changed, index);
+        String part = "column %s of table %s".formatted(column.name(), table.name());
+        new Dropper(schema).removeKeysTo(changed, index, part, drop.cascade());
+        new Dropper(schema).remove(schema.snapshot().table(table.id()), index);
         changed = schema.table(nameOf(table));
       }
     }

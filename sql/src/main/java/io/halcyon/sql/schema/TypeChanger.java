@@ -214,15 +214,24 @@ final class TypeChanger {
     List<IndexDescriptor> indexes = new ArrayList<>();
     for (IndexDescriptor index : changed.indexes()) {
       IndexDescriptor typed =
-          index.withPartTypes(text -> expressions.bind(Texts.parse(text)).type().oid());
+          index.withPartTypes(
+              text -> immutable(expressions.bind(Texts.parse(text)), "expression").type().oid());
       String predicate = index.predicate();
       if (predicate != null) {
-        var _ = expressions.condition(Texts.parse(predicate));
+        var _ = immutable(expressions.condition(Texts.parse(predicate)), "predicate");
       }
       IndexMaker.requireKeyTypes(changed, typed);
       indexes.add(typed);
     }
     return changed.withIndexes(indexes, changed.nextIndex());
+  }
+
+  /// With another type the same text may mean a function that depends on the session.
+  private static BoundExpression immutable(BoundExpression bound, String what) {
+    if (!Immutable.is(bound)) {
+      throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, IndexMaker.notImmutable(what));
+    }
+    return bound;
   }
 
   /// Returns the column's default: what it is made of, if that can be converted to the new type

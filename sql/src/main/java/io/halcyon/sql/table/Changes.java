@@ -50,7 +50,7 @@ public final class Changes {
   private final Deferrals deferrals;
   private final DisplacedEntries displaced;
   private final ForeignKeys foreignKeys = new ForeignKeys(this);
-  private final Exclusions exclusions = new Exclusions(this);
+  private final Exclusions exclusions;
   private final Triggers triggers = new Triggers(this);
   // The statements that wait for a function to return, the innermost first.
   private final Deque<StatementChanges> interrupted = new ArrayDeque<>();
@@ -73,6 +73,7 @@ public final class Changes {
       Deferrals deferrals) {
     this.transaction = transaction;
     this.writes = new HeldWrites(transaction, tables);
+    this.exclusions = new Exclusions(this, writes);
     this.catalog = catalog;
     this.layouts = layouts;
     this.tables = tables;
@@ -398,6 +399,11 @@ public final class Changes {
   /// Returns the keys of an index for rows; null where a row has no entry.
   public List<byte @Nullable []> keys(TableDescriptor table, int index, Batch rows) {
     return writer(table).keys(index, rows);
+  }
+
+  /// The same of a unique index, null also where NULLs keep a row from conflicting with any.
+  public List<byte @Nullable []> uniqueKeys(TableDescriptor table, int index, Batch rows) {
+    return writer(table).uniqueKeys(index, rows);
   }
 
   /// Returns the values of entries as they are by now; null for what is absent.

@@ -122,7 +122,9 @@ final class ExclusionIndex {
   }
 
   /// Returns whether an entry that is not written would have a rival.
-  boolean wouldExclude(byte[] key) {
+  ///
+  /// @param writes what the statement holds back of them counts, though no range shows it
+  boolean wouldExclude(byte[] key, HeldWrites writes) {
     List<Entry> own = entries(Stream.of(key));
     if (own.isEmpty()) {
       return false;
@@ -134,9 +136,17 @@ final class ExclusionIndex {
                 .filter(other -> areRivals(wanted, other))
                 .findAny()
                 .orElse(null);
-    return (apart
+    byte[] group = wanted.group().array();
+    if (rival.apply(writes.heldIn(group, false)) != null) {
+      return true;
+    }
+    // A rival may lie behind any number of neighbours that are about to go.
+    return (apart && writes.heldIn(group, true).isEmpty()
             ? rival.apply(neighbours(null, own, _ -> wanted.span().upper()))
-            : read(groups(own), Manner.ALL, rival))
+            : read(
+                groups(own),
+                Manner.ALL,
+                keys -> rival.apply(Lists.filter(keys, each -> !writes.has(each)))))
         != null;
   }
 
@@ -183,7 +193,7 @@ final class ExclusionIndex {
   }
 
   /// Returns the entry before each of some, that itself if it is there, and the next if it begins
-  /// within its reach. Nothing is read beyond these, so that others may write there.
+  /// within its reach. At most one more is read on either side, so that others may write beyond.
   private List<byte[]> neighbours(
       @Nullable Entry last, List<Entry> entries, IntFunction<Cut> reach) {
     List<KeyRange> below = new ArrayList<>();

@@ -29,11 +29,13 @@ public final class Exclusions {
   private static final int KEY_BYTES = 24;
 
   private final Changes changes;
+  private final HeldWrites writes;
 
   /// The keys of the entries that a statement has made, in the order of their rows.
   record Unchecked(TableDescriptor table, IndexDescriptor index, List<byte[]> keys) {}
 
-  Exclusions(Changes changes) {
+  Exclusions(Changes changes, HeldWrites writes) {
+    this.writes = writes;
     this.changes = changes;
   }
 
@@ -89,7 +91,7 @@ public final class Exclusions {
   /// Returns whether a row, which is not written, may not be there beside those that are.
   public boolean exclude(TableDescriptor table, IndexDescriptor index, Batch row) {
     byte[] key = changes.keys(table, index.number(), row).getFirst();
-    return key != null && entries(table, index).wouldExclude(key);
+    return key != null && entries(table, index).wouldExclude(key, writes);
   }
 
   private ExclusionIndex entries(TableDescriptor table, IndexDescriptor index) {

@@ -1,28 +1,22 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.access.AccessPath;
-import io.halcyon.sql.access.BatchSource;
-import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.ast.Constraint.ActionKind;
-import io.halcyon.sql.bind.BoundExpression;
-import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
-import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,10 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// by the session's thread.
 final class ForeignKeys {
 
-  /// For so many parents those who refer to them are looked for at once.
-  private static final int TOGETHER_MAX = 1_000;
-
   private final Changes changes;
+  private final Children children;
   private final Violations violations;
   private List<Check> ofStatement = new ArrayList<>();
   private final List<Check> ofTransaction = new ArrayList<>();
@@ -62,6 +54,7 @@ final class ForeignKeys {
 
   ForeignKeys(Changes changes) {
     this.changes = changes;
+    this.children = new Children(changes);
     this.violations = new Violations(changes);
   }
 
@@ -184,7 +177,7 @@ final class ForeignKeys {
       @Nullable Batch after) {
     List<Integer> ordinals = ordinals(parent, key.referenced());
     ActionKind action = after == null ? key.onDelete() : key.onUpdate();
-    List<Check> went = new ArrayList<>();
+    Map<Integer, Check> byRow = new LinkedHashMap<>();
     for (int row = 0; row < before.size(); row++) {
       if (after != null && !changed(parent, before, after, row, ordinals)) {
         continue;
@@ -199,42 +192,84 @@ final class ForeignKeys {
       if (!complete) {
         continue;
       }
-      Check check = new Check(child, key, values, true);
-      if (after != null && action == ActionKind.CASCADE) {
-        int at = row;
-        act(
-            List.of(check),
-            action,
-            ordinals.stream().map(o -> after.columns().get(o).get(at)).toArray());
-      } else {
-        went.add(check);
-      }
+      byRow.put(row, new Check(child, key, values, true));
     }
+    if (after != null && action == ActionKind.CASCADE) {
+      carryAlong(parent, key, before, after, byRow);
+      return;
+    }
+    List<Check> went = List.copyOf(byRow.values());
+    // Only ON DELETE names columns.
+    List<Integer> set =
+        after == null && !key.setColumns().isEmpty() ? key.setColumns() : key.columns();
     switch (action) {
       case NO_ACTION -> went.forEach(this::note);
       case RESTRICT -> requireNoChildren(went);
-      case CASCADE, SET_NULL -> together(went).forEach(checks -> act(checks, action, null));
-      case SET_DEFAULT -> {
-        together(went).forEach(checks -> act(checks, action, null));
-        // The default may be the very parent that went.
-        ofStatement.addAll(went);
+      case CASCADE, SET_NULL, SET_DEFAULT ->
+          Children.together(went)
+              .forEach(checks -> act(checks, children.of(checks), action, set, null));
+    }
+    if (action == ActionKind.SET_DEFAULT) {
+      // The default may be the very parent that went.
+      ofStatement.addAll(went);
+    }
+  }
+
+  /// `ON UPDATE CASCADE`. Keys may shift or swap in one batch, so the children of a key that
+  /// another parent has taken are looked for before any of that one's join them.
+  ///
+  /// @param byRow the old keys that have changed
+  private void carryAlong(
+      TableDescriptor parent,
+      ForeignKeyDescriptor key,
+      Batch before,
+      Batch after,
+      Map<Integer, Check> byRow) {
+    Map<Integer, List<Batch>> early = new HashMap<>();
+    if (byRow.size() > 1) {
+      Set<Bytes> taken = new HashSet<>();
+      changes
+          .keys(parent, key.index(), after)
+          .forEach(now -> taken.add(new Bytes(Objects.requireNonNull(now))));
+      List<byte @Nullable []> old = changes.keys(parent, key.index(), before);
+      long bytes = 0;
+      for (Map.Entry<Integer, Check> each : byRow.entrySet()) {
+        if (taken.contains(new Bytes(Objects.requireNonNull(old.get(each.getKey()))))) {
+          List<Batch> found = children.of(List.of(each.getValue()));
+          bytes += found.stream().mapToLong(Footprint::of).sum();
+          changes.context().room().holding(bytes);
+          early.put(each.getKey(), found);
+        }
       }
     }
+    List<Integer> ordinals = ordinals(parent, key.referenced());
+    byRow.forEach((row, check) ->
+        act(
+            List.of(check),
+            Objects.requireNonNullElseGet(early.remove(row), () -> children.of(List.of(check))),
+            ActionKind.CASCADE,
+            key.columns(),
+            ordinals.stream().map(o -> after.columns().get(o).get(row)).toArray()));
   }
 
   /// Does what the constraint says to the rows that refer to parents that went.
   ///
-  /// @param checks as of {@link #together}
+  /// @param checks as of {@link Children#together}
+  /// @param chosen ids of the columns that are set
   /// @param replacement the parent's new values, if it has any and they are to be taken over
   private void act(
-      List<Check> checks, ActionKind action, @Nullable Object @Nullable [] replacement) {
+      List<Check> checks,
+      List<Batch> found,
+      ActionKind action,
+      List<Integer> chosen,
+      @Nullable Object @Nullable [] replacement) {
     Check check = checks.getFirst();
     TableDescriptor child = check.child();
     if (!child.triggers().isEmpty()) {
       // One of them may keep a row as it is.
       ofStatement.addAll(checks);
     }
-    for (Batch rows : children(checks)) {
+    for (Batch rows : found) {
       if (action == ActionKind.CASCADE && replacement == null) {
         changes.triggered().statement(child, Event.DELETE, Set.of());
         var _ = changes.triggered().delete(child, rows);
@@ -243,15 +278,13 @@ final class ForeignKeys {
       Map<Integer, @Nullable Object> set = new LinkedHashMap<>();
       List<Integer> columns = check.key().columns();
       for (int i = 0; i < columns.size(); i++) {
-        boolean chosen =
-            check.key().setColumns().isEmpty() || check.key().setColumns().contains(columns.get(i));
         int ordinal = child.ordinal(columns.get(i));
         if (action == ActionKind.CASCADE && replacement != null) {
           set.put(
               ordinal,
               ReferringTypes.stored(
                   child.columns().get(ordinal), replacement[i], changes.context()));
-        } else if (chosen) {
+        } else if (chosen.contains(columns.get(i))) {
           set.put(
               ordinal, action == ActionKind.SET_NULL ? null : changes.defaultOf(child, ordinal));
         }
@@ -359,42 +392,6 @@ final class ForeignKeys {
     return without;
   }
 
-  /// Returns checks in groups of which one search finds the rows that refer to any of the parents:
-  /// those of one constraint, if their values differ in but one column.
-  private static List<List<Check>> together(List<Check> checks) {
-    Map<Integer, List<Check>> byKey = new LinkedHashMap<>();
-    checks.forEach(
-        check -> byKey.computeIfAbsent(check.key().id(), _ -> new ArrayList<>()).add(check));
-    List<List<Check>> groups = new ArrayList<>();
-    for (List<Check> ofKey : byKey.values()) {
-      int size = areAlike(ofKey) ? TOGETHER_MAX : 1;
-      for (int from = 0; from < ofKey.size(); from += size) {
-        groups.add(ofKey.subList(from, Math.min(ofKey.size(), from + size)));
-      }
-    }
-    return groups;
-  }
-
-  /// Returns whether the values of some checks differ in at most one column.
-  private static boolean areAlike(List<Check> checks) {
-    Check first = checks.getFirst();
-    int differing = 0;
-    for (int i = 0; i < first.values().length; i++) {
-      int ordinal = first.child().ordinal(first.key().columns().get(i));
-      if (values(checks, i).size() > 1) {
-        boolean listed = Types.arrayOf(first.child().columns().get(ordinal).sqlType()) != null;
-        differing += listed ? 1 : 2;
-      }
-    }
-    return differing <= 1;
-  }
-
-  private static Set<Object> values(List<Check> checks, int column) {
-    Set<Object> values = new LinkedHashSet<>();
-    checks.forEach(check -> values.add(check.values()[column]));
-    return values;
-  }
-
   /// Returns a check of the table and the constraint as they are by now; null if one is no more.
   private @Nullable Check current(Check check) {
     if (!(changes.catalog().find(check.child().id()) instanceof TableDescriptor child)) {
@@ -437,60 +434,12 @@ final class ForeignKeys {
   }
 
   private void requireNoChildren(List<Check> absent) {
-    for (List<Check> checks : together(absent)) {
-      if (haveChildren(checks)) {
+    for (List<Check> checks : Children.together(absent)) {
+      if (children.any(checks)) {
         Check first =
-            checks.stream().filter(each -> haveChildren(List.of(each))).findFirst().orElseThrow();
+            checks.stream().filter(each -> children.any(List.of(each))).findFirst().orElseThrow();
         throw first.parentSide() ? violations.referenced(first) : violations.missing(first);
       }
     }
-  }
-
-  /// Returns the rows that refer to parents, with their stored values.
-  ///
-  /// @param checks as of {@link #together}
-  private List<Batch> children(List<Check> checks) {
-    RelationDescriptor relation = changes.stored(checks.getFirst().child());
-    return read(TableAccess.whole(relation, referring(checks, relation), Long.MAX_VALUE));
-  }
-
-  /// Returns whether any rows refer to parents.
-  ///
-  /// @param checks as of {@link #together}
-  private boolean haveChildren(List<Check> checks) {
-    RelationDescriptor relation = changes.stored(checks.getFirst().child());
-    List<BoundExpression> referring = referring(checks, relation);
-    return !read(new TableAccess(relation, List.of(), referring, 1, null)).isEmpty();
-  }
-
-  /// Reads children. That no others come before the commit is validated whatever the isolation: one
-  /// may be younger than the snapshot, and who inserts one does not always lock its parent.
-  private List<Batch> read(TableAccess access) {
-    AccessPath path = changes.tables().paths(access).getFirst().inAnyOrder();
-    boolean validated = changes.transaction().validateReads(true);
-    try {
-      BatchSource rows = changes.tables().open(access, path, changes.context());
-      return Gathered.from(rows, access.rowsMax(), changes.context().room());
-    } finally {
-      var _ = changes.transaction().validateReads(validated);
-    }
-  }
-
-  /// Returns the conditions that rows meet which refer to parents.
-  private static List<BoundExpression> referring(List<Check> checks, RelationDescriptor relation) {
-    TableDescriptor child = checks.getFirst().child();
-    List<BoundExpression> conditions = new ArrayList<>();
-    List<Integer> columns = checks.getFirst().key().columns();
-    for (int i = 0; i < columns.size(); i++) {
-      int ordinal = child.ordinal(columns.get(i));
-      SqlType type = child.columns().get(ordinal).sqlType();
-      Object[] values =
-          values(checks, i).stream()
-              .map(value -> ReferringTypes.of(type, value))
-              .filter(Objects::nonNull)
-              .toArray();
-      conditions.add(ColumnConditions.among(relation, ordinal, values));
-    }
-    return conditions;
   }
 }

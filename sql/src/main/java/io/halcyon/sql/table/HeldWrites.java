@@ -1,11 +1,14 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.memory.ValueRoom;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +89,19 @@ final class HeldWrites implements EntryWrites {
   /// Forgets what was held back.
   void forget() {
     held = null;
+  }
+
+  /// Returns the keys with a prefix for which a value is held back, or else a removal.
+  List<byte[]> heldIn(byte[] prefix, boolean removed) {
+    return held == null
+        ? List.of()
+        : held
+            .subMap(prefix, Objects.requireNonNull(StoredKey.prefixEnd(prefix)))
+            .entrySet()
+            .stream()
+            .filter(write -> (write.getValue().value() == null) == removed)
+            .map(Map.Entry::getKey)
+            .toList();
   }
 
   /// Returns whether something was written to a key and held back.

@@ -271,6 +271,21 @@ final class TableWriter {
     return keys(entries(index), rows).keys();
   }
 
+  /// A key with a NULL ends in the primary key: it is taken if that is, which is no conflict here.
+  List<byte @Nullable []> uniqueKeys(int index, Batch rows) {
+    Entries entries = entries(index);
+    IndexDescriptor described = entries.layout().index();
+    List<byte @Nullable []> keys = keys(entries, rows).keys();
+    if (!described.primary() && !described.nullsNotDistinct()) {
+      for (int row = 0; row < rows.size(); row++) {
+        if (keys.get(row) != null && Arrays.asList(values(entries, rows, row)).contains(null)) {
+          keys.set(row, null);
+        }
+      }
+    }
+    return keys;
+  }
+
   private Entries entries(int index) {
     for (Entries entries : indexes) {
       if (entries.layout().index().number() == index) {

@@ -7,9 +7,12 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.Firing;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
@@ -284,9 +287,10 @@ public final class Triggers {
     Firing firing = firing(trigger, event, table, old, now);
     if (changes.deferrals().deferred(trigger)) {
       long bytes = bytes(firing.old()) + bytes(firing.now());
+      String writer = changes.context().session().user();
       changes
           .deferrals()
-          .runOrKeep(new Deferrals.Due(trigger, table.id(), bytes, () -> callLate(firing)));
+          .runOrKeep(new Deferrals.Due(trigger, table.id(), bytes, () -> callLate(firing, writer)));
     } else {
       var _ = call(firing);
     }
@@ -297,7 +301,14 @@ public final class Triggers {
   }
 
   /// Names may be others by now, and the trigger gone.
-  private void callLate(Firing was) {
+  private void callLate(Firing was, String writer) {
+    Acting acting = Acting.of(changes.context().session());
+    if (acting.reason() == Acting.Reason.DEFINER && !acting.user().equals(writer)) {
+      throw new SqlError(
+              SqlState.INSUFFICIENT_PRIVILEGE,
+              "cannot fire another role's deferred trigger within a security-definer function")
+          .withHint("Say SET CONSTRAINTS ALL IMMEDIATE before the call.");
+    }
     TableDescriptor table = changes.catalog().table(was.table().id());
     for (TriggerDescriptor trigger :
         Lists.filter(table.triggers(), each -> each.id() == was.trigger().id())) {

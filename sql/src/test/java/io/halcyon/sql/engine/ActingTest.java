@@ -151,4 +151,21 @@ class ActingTest {
     owner.run("drop role admin");
     assertThat(other.ask("table secret").error()).isNotNull();
   }
+
+  @Test
+  void aTriggerThatWaitsDoesNotGetADefinersRights() {
+    owner.run(
+        "create procedure settle() language plpgsql security definer set search_path = public"
+            + " as 'begin set constraints all immediate; end'");
+    eve.run(
+        """
+        create table own (n int);
+        create function late() returns trigger language plpgsql as 'begin perform steal(2999); return null; end';
+        create constraint trigger x after insert on own deferrable initially deferred for each row execute function late()
+        """);
+
+    refused(eve, "begin; insert into own values (1); call settle()");
+
+    assertThat(eve.notices).noneMatch(notice -> notice.contains("stolen"));
+  }
 }

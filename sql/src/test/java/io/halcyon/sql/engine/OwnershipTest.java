@@ -96,4 +96,13 @@ class OwnershipTest {
     refused(first, "select * from over_hers", "42P01");
     refused(first, "drop owned by halcyon", "2BP01");
   }
+
+  @Test
+  void aDomainsOwnerLearnsNothingOfOthersRows() {
+    bob.run("create domain word as text");
+    alice.run("create table words (w word)");
+    alice.run("insert into words values ('hunter2')");
+
+    refused(bob, "alter domain word add check (value::int > 0)", "42501");
+  }
 }

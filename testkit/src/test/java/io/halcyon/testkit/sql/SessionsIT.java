@@ -389,4 +389,20 @@ class SessionsIT {
       fails(one, "select n from past as of system time '2100-01-01'", "22023");
     }
   }
+
+  @Test
+  void rightsOfThePastOpenNothingOfThePresent() throws Exception {
+    try (Connection one = connect()) {
+      run(one, "create role former superuser", "create table later (v text)");
+      String before = momentThatShows(one, "select count(*) from later", "0");
+      run(one, "alter role former nosuperuser", "insert into later values ('new'), ('new')");
+      run(one, "analyze later", "set role former");
+      String past = " as of system time '" + before + "'";
+
+      assertThat(ask(one, "select count(*) from pg_stats" + past)).isEqualTo("0");
+      fails(one, "select query from pg_stat_activity" + past, "0A000");
+      run(one, "begin" + past);
+      fails(one, "cancel job 1", "0A000");
+    }
+  }
 }
