@@ -71,6 +71,9 @@ measure_halcyon() {
     curl -fs "http://$(field "$status" http)/metrics" >"$work/after.prom"
     "$here/phases.py" "$step" "$work/before.prom" "$work/after.prom" | tee -a "$phases"
   done
+  # What no transfer can beat: one write to one shard, and no read.
+  "$halcyon" bench kv --router "$(field "$status" routers)" --steps "put:${CLIENTS:-32}" \
+    --server-pids "$(field "$status" pids)" --warm-up "${WARM_UP:-45}" --duration "${DURATION:-20}"
   "$halcyon" cluster stop --data "$data" >&2
 }
 

@@ -32,7 +32,11 @@ load() { # label flags...; each second's line goes to LABEL.log, the result to L
     --out "$work/$1.json" --label "$@" 2>"$work/$1.log"
 }
 
-steady() { load "$1" --no-load --workload ycsb-b --rate "${RATE:-500}" --clients 5000 --duration "$2"; }
+# At this rate the generator needs no second compiler, and the pauses of a large heap would count as the cluster's.
+steady() {
+  HALCYON_JAVA_OPTS='-XX:TieredStopAtLevel=1 -Xmn8m' \
+    load "$1" --no-load --workload ycsb-b --rate "${RATE:-500}" --clients 5000 --duration "$2"
+}
 
 under_load() { # label seconds command...
   : >"$work/$1.log"
@@ -93,13 +97,26 @@ roll() { under_load roll $((5 * duration)) restart_each; }
 
 moved() { cat "$work"/cluster/n*.log | sed -n 's/.*tokens moved.* bytes="\([0-9]*\)".*/\1/p' | awk '{ sum += $1 } END { print int(sum / 1e6) }'; }
 
+# MB that the servers have had written to the disk (Linux).
+written() {
+  cluster status -o json | sed -n 's|.*"pid": *\([0-9]*\).*|/proc/\1/io|p' |
+    xargs awk '$1 == "write_bytes:" { sum += $2 } END { print int(sum / 1e6) }'
+}
+
+disk() {
+  echo "the disk alone: $(dd if=/dev/zero of="$work/zeros" bs=1M count=1024 oflag=dsync 2>&1 | tail -n 1)"
+  rm "$work/zeros"
+}
+
 move() {
-  local before
+  local before wrote
+  disk
   for change in add "remove s1"; do
     before=$(moved)
+    wrote=$(written)
     # shellcheck disable=SC2086 # a verb and its argument
     time "$halcyon" admin shard $change
-    echo "$(($(moved) - before)) MB moved"
+    echo "$(($(moved) - before)) MB moved, $(($(written) - wrote)) MB written"
   done
 }
 
@@ -129,6 +146,7 @@ backup() {
   "$halcyon" backup create --to "$work/backup"
   fresh
   "$halcyon" restore --from "$work/backup"
+  echo "$(written) MB written"
 }
 
 TIMEFORMAT='took %R s'

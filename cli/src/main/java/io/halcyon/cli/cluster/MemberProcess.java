@@ -40,7 +40,10 @@ final class MemberProcess {
     "-Xshare:auto",
     "-Xlog:cds=off",
     "-Xlog:cds+dynamic=off",
-    "-Xms32m",
+    // The young generation grows only with a full collection. A router would keep one of 10 MiB,
+    // and spend a twentieth of its time collecting it.
+    "-Xms64m",
+    "-XX:NewSize=40m",
     "-XX:MaxDirectMemorySize=128m",
     // Else loading classes costs several full collections.
     "-XX:MetaspaceSize=256m",

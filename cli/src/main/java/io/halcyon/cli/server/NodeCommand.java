@@ -64,6 +64,7 @@ public final class NodeCommand implements Callable<Integer> {
     Logs.forServer(logs.json());
     ServerProcess.logUncaught();
     ServerProcess.forgetNamesSoon();
+    ServerProcess.traceNoBuffers();
     ServerProcess.logSettings(config, "node");
     Node node = Node.start(config.value().node());
     Optional<Router> router =

@@ -46,6 +46,7 @@ public final class RouterCommand implements Callable<Integer> {
     Logs.forServer(logs.json());
     ServerProcess.logUncaught();
     ServerProcess.forgetNamesSoon();
+    ServerProcess.traceNoBuffers();
     ServerProcess.logSettings(config, "router");
     Router router = Router.start(config.value().router()).warmedUp();
     return ServerProcess.serve(new CompletableFuture<>(), router::close);

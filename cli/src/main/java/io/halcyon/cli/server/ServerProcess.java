@@ -25,6 +25,12 @@ final class ServerProcess {
     Security.setProperty("networkaddress.cache.ttl", "5");
   }
 
+  /// Has Netty take no stack traces of buffers, unless the operator says otherwise. Tests do: that
+  /// is where leaks are to be found. Read when the first buffer is made.
+  static void traceNoBuffers() {
+    System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
+  }
+
   /// Has what ends a thread logged as every other error, where those who watch the log find it.
   static void logUncaught() {
     Thread.setDefaultUncaughtExceptionHandler((thread, e) ->
