@@ -8,5 +8,7 @@
   <logger name="io.grpc" level="OFF"/>
   <logger name="io.netty" level="ERROR"/>
   <logger name="org.testcontainers" level="ERROR"/>
+  <!-- It would log signed headers, a session token among them. -->
+  <logger name="software.amazon.awssdk" level="WARN"/>
   <root level="${HALCYON_LOG_LEVEL:-WARN}"><appender-ref ref="err"/></root>
 </configuration>

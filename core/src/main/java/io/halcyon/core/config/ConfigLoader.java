@@ -196,7 +196,7 @@ public final class ConfigLoader<T extends Record> {
       return Secret.MASK;
     }
     return switch (value) {
-      case RawValue.Text text -> text.text();
+      case RawValue.Text text -> text.text().contains(Secret.PEM) ? Secret.MASK : text.text();
       case RawValue.Items items -> items.items().toString();
       case RawValue.Entries entries -> entries.entries().toString();
     };

@@ -14,4 +14,7 @@ import java.lang.annotation.Target;
 public @interface Secret {
   /// What is shown instead of a secret.
   String MASK = "******";
+
+  /// What the contents of a key's file begin with, which are easily given in place of its name.
+  String PEM = "-----BEGIN";
 }

@@ -148,6 +148,9 @@ record ValueType(String name, Function<RawValue, Object> read, Function<Object, 
     if (text.isEmpty()) {
       throw new IllegalArgumentException("path is empty");
     }
+    if (text.contains(Secret.PEM)) {
+      throw new IllegalArgumentException("give the name of a file, not its contents");
+    }
     try {
       return Path.of(text);
     } catch (InvalidPathException malformed) {

@@ -326,4 +326,13 @@ class ConfigLoaderTest {
                 () -> ConfigLoader.of("", new Unsupported(new Object()))))
         .hasMessageContaining("no configuration type");
   }
+
+  @Test
+  void aKeyInPlaceOfItsFileIsRefusedAndNotShown() {
+    String flag = "--node.tls.certificate=-----BEGIN PRIVATE KEY-----sesame";
+
+    assertThat(problemsOf(loader().flags(List.of(flag))).toString())
+        .contains("not its contents")
+        .doesNotContain("sesame");
+  }
 }

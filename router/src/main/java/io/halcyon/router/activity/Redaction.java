@@ -2,15 +2,27 @@ package io.halcyon.router.activity;
 
 import io.halcyon.sql.lexer.Lexer;
 import io.halcyon.sql.lexer.TokenList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Takes out of a statement's text what may be somebody's data or password: constants become `?`,
 /// comments go, and so does everything from the first thing that is no token.
 final class Redaction {
   private static final int CHARS_MAX = 2_000;
 
+  /// Nothing is shown after this: a password that is wrongly quoted is no constant.
+  private static final Pattern PASSWORD =
+      Pattern.compile("(?is)\\b(create|alter) (role|user|group)\\b.*?\\bpassword\\b");
+
   private Redaction() {}
 
   static String of(String sql) {
+    String text = withoutConstants(sql);
+    Matcher password = PASSWORD.matcher(text);
+    return password.find() ? text.substring(0, password.end()) + " ?" : text;
+  }
+
+  private static String withoutConstants(String sql) {
     TokenList tokens = Lexer.scan(sql.substring(0, Math.min(sql.length(), CHARS_MAX)));
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < tokens.count(); i++) {

@@ -70,4 +70,13 @@ class StatementLogTest {
           .doesNotContain("secret");
     }
   }
+
+  @Test
+  void aPasswordIsNotShownThoughItIsWronglyQuoted() {
+    for (String password : List.of("\"secret\"", "secret", "'a'secret''")) {
+      assertThat(Redaction.of("alter user a password " + password))
+          .isEqualTo("alter user a password ?");
+    }
+    assertThat(Redaction.of("SELECT role, password FROM t")).endsWith("FROM t");
+  }
 }

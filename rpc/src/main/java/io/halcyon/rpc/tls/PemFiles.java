@@ -1,5 +1,6 @@
 package io.halcyon.rpc.tls;
 
+import io.halcyon.core.config.Secret;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Names the PEM files of one party.
@@ -37,6 +39,11 @@ public record PemFiles(Path authorities, @Nullable Path certificate, @Nullable P
       HexFormat.of().parseHex("020100300d06092a864886f70d0101010500");
 
   public PemFiles {
+    if (Stream.of(authorities, certificate, key)
+        .anyMatch(file -> String.valueOf(file).contains(Secret.PEM))) {
+      throw new IllegalArgumentException(
+          "name the files of certificates and keys, not their contents");
+    }
     if ((certificate == null) != (key == null)) {
       throw new IllegalArgumentException(
           "a certificate and its key must be given together: " + certificate + ", " + key);

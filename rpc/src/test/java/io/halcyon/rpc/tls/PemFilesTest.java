@@ -50,4 +50,12 @@ class PemFilesTest {
         .hasMessageContaining("a.key holds no unencrypted private key")
         .hasMessageNotContaining(Base64.getEncoder().encodeToString(SECRET));
   }
+
+  @Test
+  void aKeyInPlaceOfItsFileIsNotShown() throws IOException {
+    Path contents = Path.of(Files.readString(pem("PRIVATE KEY", SECRET)));
+
+    assertThatThrownBy(() -> new PemFiles(directory, null, contents))
+        .hasMessageNotContaining(Base64.getEncoder().encodeToString(SECRET));
+  }
 }
