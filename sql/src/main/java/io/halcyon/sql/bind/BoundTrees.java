@@ -2,11 +2,13 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.function.Function;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Walks over bound expressions.
@@ -397,5 +399,18 @@ public final class BoundTrees {
   /// Returns whether a node of some kind occurs, outside of the queries within.
   public static boolean has(BoundExpression expression, Class<? extends BoundExpression> kind) {
     return kind.isInstance(expression) || anyChild(expression, child -> has(child, kind));
+  }
+
+  /// Returns the scalar functions that an expression itself calls, without those of its children.
+  public static List<Function> functions(BoundExpression expression) {
+    return switch (expression) {
+      case BoundExpression.Call call -> List.of(call.function());
+      case BoundExpression.DistinctFrom distinct -> List.of(distinct.equality());
+      case BoundExpression.QuantifiedArray each -> List.of(each.function());
+      case BoundExpression.NullIf nullIf -> List.of(nullIf.equality());
+      case BoundExpression.RowComparison rows ->
+          Stream.concat(rows.equalities().stream(), rows.comparisons().stream()).toList();
+      default -> List.of();
+    };
   }
 }

@@ -67,17 +67,17 @@ public final class ExpressionCodec {
   ///
   /// @param width how many columns rows have
   public static boolean writes(BoundExpression expression, int width) {
+    return writes(expression, width, 0);
+  }
+
+  private static boolean writes(BoundExpression expression, int width, int depth) {
     boolean own =
         switch (expression) {
           case BoundExpression.Column column -> column.levelsUp() == 0 && column.index() < width;
-          case BoundExpression.Call call ->
-              call.function().volatility() == Function.Volatility.IMMUTABLE
-                  && !call.function().returnsSet()
-                  && !call.variadicArray()
-                  && Kernels.has(call.function())
-                  && Functions.find(call.function().id()) != null;
-          case BoundExpression.Constant _,
-              BoundExpression.And _,
+          case BoundExpression.Call call -> !call.variadicArray();
+          case BoundExpression.Constant constant ->
+              constant.value() == null || ValueCodec.writes(constant.type());
+          case BoundExpression.And _,
               BoundExpression.Or _,
               BoundExpression.Not _,
               BoundExpression.IsNull _,
@@ -96,7 +96,17 @@ public final class ExpressionCodec {
     // Shards know no types that were made by users.
     return own
         && expression.type().details() == null
-        && BoundTrees.allChildren(expression, child -> writes(child, width));
+        && depth <= DEPTH_MAX
+        && BoundTrees.functions(expression).stream().allMatch(ExpressionCodec::isSameEverywhere)
+        && BoundTrees.allChildren(expression, child -> writes(child, width, depth + 1));
+  }
+
+  /// A shard knows nothing of the session, such as its time zone.
+  private static boolean isSameEverywhere(Function function) {
+    return function.volatility() == Function.Volatility.IMMUTABLE
+        && !function.returnsSet()
+        && Kernels.has(function)
+        && Functions.find(function.id()) != null;
   }
 
   /// Writes an expression that {@link #writes} has accepted.

@@ -12,13 +12,14 @@ final class Immutable {
   static boolean is(BoundExpression expression) {
     return switch (expression) {
       case BoundExpression.ContextValue _, BoundExpression.Subquery _ -> false;
-      case BoundExpression.Call call
-          when call.function().volatility() != Function.Volatility.IMMUTABLE ->
-          false;
+
       case BoundExpression.TextConversion conversion
           when goesBySettings(conversion.type()) || goesBySettings(conversion.operand().type()) ->
           false;
-      default -> BoundTrees.allChildren(expression, Immutable::is);
+      default ->
+          BoundTrees.functions(expression).stream()
+                  .allMatch(function -> function.volatility() == Function.Volatility.IMMUTABLE)
+              && BoundTrees.allChildren(expression, Immutable::is);
     };
   }
 

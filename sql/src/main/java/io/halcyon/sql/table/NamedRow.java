@@ -16,6 +16,8 @@ import io.halcyon.sql.function.Function;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -99,6 +101,7 @@ final class NamedRow {
     IndexMatch match =
         StoredTables.match(layout.indexes().getFirst(), Comparison.among(conditions));
     if (!match.unique()
+        || Lists.any(layout.rows().parts(), part -> sharesKeys(part.type()))
         || conditions.size() != match.equal().size()
         || Lists.any(
             match.equal(),
@@ -109,6 +112,11 @@ final class NamedRow {
     }
     List<KeyRange> points = KeyRanges.of(match, context).ranges();
     return points.size() == 1 ? points.getFirst().start() : null;
+  }
+
+  /// Returns whether values that are not equal may have one key, so that only the row can tell.
+  private static boolean sharesKeys(SqlType type) {
+    return type.isArray() || type.equals(Types.BPCHAR);
   }
 
   /// Returns whether a value needs no row, and nobody can tell whether it was computed.

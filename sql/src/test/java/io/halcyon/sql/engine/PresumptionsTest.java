@@ -231,4 +231,18 @@ class PresumptionsTest {
       assertThat(RowPatch.apply(patched, patch)).isEqualTo(patched);
     }
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {"char(4); a; a\\n", "int[]; {1,2}; [0:1]={1,2}"})
+  void anotherValueWithTheSameKeyNamesNoRow(String type, String stored, String other) {
+    sql.run("create table alike (k %s primary key, v int)".formatted(type));
+    sql.run("insert into alike values ('%s', 1)".formatted(stored));
+
+    sql.run("update alike set v = 2 where k = E'%s'".formatted(other));
+    sql.run("delete from alike where k = E'%s'".formatted(other));
+
+    assertThat(sql.run("select v from alike")).containsExactly("1");
+  }
 }

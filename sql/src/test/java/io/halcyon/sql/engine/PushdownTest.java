@@ -204,4 +204,37 @@ class PushdownTest {
     assertThat(sql.run(query)).containsExactly("2000");
     assertThat(sql.storage.evaluatedPages).isNotEmpty().allMatch(bytes -> bytes < 100_000);
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "seen = any(array[date '2024-01-01'])",
+        "seen is not distinct from day",
+        "nullif(seen, day) is null"
+      })
+  void whatGoesByTheSessionsTimeZoneIsNeitherForShardsNorForIndexes(String condition) {
+    SessionRunner sql = new SessionRunner();
+    sql.run("set time zone 'Asia/Tokyo'");
+    sql.run("create table z (id int primary key, seen timestamptz, day date)");
+    sql.run("insert into z select i, '2024-01-01', '2024-01-01' from generate_series(1, 3000) i");
+
+    assertThat(sql.run("select count(*) from z where " + condition)).containsExactly("3000");
+    assertThat(sql.ask("create index on z (id) where " + condition).error())
+        .extracting(error -> error.sqlState())
+        .isEqualTo("42P17");
+  }
+
+  @Test
+  void aConstantThatCannotBeSentIsLeftToTheRouter() {
+    SQL.run("create table docs as select jsonb_build_object('a', id) as doc from readings");
+
+    isTheSame("select count(*) from docs where doc @? '$.a ? (@ > 2990)'");
+  }
+
+  @Test
+  void anExpressionThatIsTooDeepForShardsIsLeftToTheRouter() {
+    for (int depth = 195; depth < 205; depth++) {
+      isTheSame("select count(*) from readings where id" + " + id".repeat(depth) + " > 0");
+    }
+  }
 }
