@@ -295,10 +295,10 @@ public final class Nemesis {
             .orElseThrow(() -> new IllegalStateException("the nodes have no disks of their own"));
     long end = SystemClock.INSTANCE.monotonicNanos() + full.length().toNanos();
     try {
-      while (SystemClock.INSTANCE.monotonicNanos() < end) {
+      do {
         disks.fill(full.server());
         elapse(REFILL);
-      }
+      } while (SystemClock.INSTANCE.monotonicNanos() < end);
     } finally {
       disks.free(full.server());
     }
