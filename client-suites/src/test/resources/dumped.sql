@@ -134,7 +134,7 @@ create recursive view counted (n) as values (1) union all select n + 1 from coun
 create function app.first_of(variadic anyarray) returns anyelement language sql as 'select $1[1]';
 
 create table stays (
-  room int, nights daterange default '[2026-01-01,2026-01-03]', prices nummultirange, void boolean,
+  room int primary key, nights daterange default '[2026-01-01,2026-01-03]', prices nummultirange, void boolean,
   constraint vacant exclude using gist (nights with &&, room with =) where (not void) deferrable);
-insert into stays values (1, default, '{[1.50,2),[3,)}', false), (1, 'empty', '{}', false);
+insert into stays values (1, default, '{[1.50,2),[3,)}', false), (2, 'empty', '{}', false);
 create index on stays using gist (prices);
