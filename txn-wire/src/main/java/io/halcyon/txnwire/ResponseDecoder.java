@@ -51,7 +51,8 @@ final class ResponseDecoder {
     return new Response.Locked(
         PartDecoder.timestamp(locked.getAt()),
         Lists.map(locked.getRowsList(), PartDecoder::row),
-        Lists.map(locked.getSkippedList(), PartDecoder::key));
+        Lists.map(locked.getSkippedList(), PartDecoder::key),
+        Lists.map(locked.getIntentsList(), PartDecoder::obstacle));
   }
 
   private static Response.Ended ended(TxnEnded ended) {

@@ -62,6 +62,7 @@ final class ResponseEncoder {
         .setAt(locked.at())
         .addAllRows(Lists.map(locked.rows(), PartEncoder::row))
         .addAllSkipped(Lists.map(locked.skipped(), PartEncoder::key))
+        .addAllIntents(Lists.map(locked.intents(), PartEncoder::obstacle))
         .build();
   }
 

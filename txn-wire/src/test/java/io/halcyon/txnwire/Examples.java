@@ -74,7 +74,7 @@ final class Examples {
           new Response.Blocked(AT, List.of(new Response.Obstacle(OTHER, B))),
           new Response.Waiting(A, BLOCKERS, 250),
           new Response.LockRefused(A, BLOCKERS),
-          new Response.Locked(AT, ROWS, List.of(B)),
+          new Response.Locked(AT, ROWS, List.of(B), List.of()),
           new Response.Prepared(AT),
           new Response.MustMove(AT),
           new Response.Changed(A, AT, OTHER),

@@ -82,11 +82,11 @@ final class RandomRecords {
   Response like(Response kind) {
     return switch (kind) {
       case Response.Rows _ -> new Response.Rows(timestamp(), list(this::row), list(this::span));
-      case Response.Blocked _ ->
-          new Response.Blocked(timestamp(), list(() -> new Response.Obstacle(ref(), key())));
+      case Response.Blocked _ -> new Response.Blocked(timestamp(), list(this::obstacle));
       case Response.Waiting _ -> new Response.Waiting(key(), list(this::blocker), timestamp());
       case Response.LockRefused _ -> new Response.LockRefused(key(), list(this::blocker));
-      case Response.Locked _ -> new Response.Locked(timestamp(), list(this::row), list(this::key));
+      case Response.Locked _ ->
+          new Response.Locked(timestamp(), list(this::row), list(this::key), list(this::obstacle));
       case Response.Prepared _ -> new Response.Prepared(timestamp());
       case Response.MustMove _ -> new Response.MustMove(timestamp());
       case Response.Changed _ -> new Response.Changed(key(), timestamp(), maybe(this::ref));
@@ -185,5 +185,9 @@ final class RandomRecords {
     return random.nextBoolean()
         ? new TxnOutcome.Committed(timestamp())
         : new TxnOutcome.Aborted(any(TxnOutcome.Cause.values()));
+  }
+
+  private Response.Obstacle obstacle() {
+    return new Response.Obstacle(ref(), key());
   }
 }

@@ -28,7 +28,7 @@ final class Attempt {
   private final Set<Key> contended = new LinkedHashSet<>();
   // Keys that are written and certainly have no intent of this attempt, nor will have.
   private final Set<Key> bare = new HashSet<>();
-  // With snapshots that several reads share: of each key that was written, the one of then.
+  // With snapshots that several reads share: of each key written without a lock, the one of then.
   private final Map<Key, Long> snapshots = new HashMap<>();
   private final Set<Key> presumed = new HashSet<>();
   private @Nullable Key patched;
@@ -133,11 +133,17 @@ final class Attempt {
     return sharesSnapshots;
   }
 
-  /// Takes note that a key was written, going by what was read in the snapshot of now.
-  void written(Key key) {
-    if (sharesSnapshots && readAt != 0) {
+  /// Buffers a write. It goes by the key's lock if it has one by now, else by the snapshot: a lock
+  /// that comes later says nothing of what others have written in between.
+  void write(Statement.Put put) {
+    Key key = put.key();
+    if (sharesSnapshots && !writes.contains(key)) {
+      snapshots.remove(key); // of a write that was rolled back
+    }
+    if (sharesSnapshots && readAt != 0 && !put.derived() && reads.lockedAt(key) == null) {
       snapshots.putIfAbsent(key, readAt);
     }
+    writes.put(key, put.value());
   }
 
   /// Keys are to be written only if they are vacant.
@@ -305,7 +311,7 @@ final class Attempt {
       }
       case READ_COMMITTED -> {
         // The write is checked in place of a lock or a validated read, too.
-        Long snapshot = locked == null ? snapshots.get(key) : null;
+        Long snapshot = snapshots.get(key);
         Long since = reads.since(key);
         if (snapshot == null) {
           yield since == null ? Write.BLIND : since;

@@ -94,6 +94,7 @@ public final class Coordinator {
   /// Takes one input and returns what must be done.
   public List<Effect> step(Input input, long nowMillis) {
     Turn turn = new Turn(nowMillis);
+    boolean wasBusy = desk.busy();
     switch (input) {
       case Input.Said said -> said(turn, said.statement());
       case Input.Answered answered ->
@@ -102,6 +103,9 @@ public final class Coordinator {
       case Input.Outrun outrun -> outrun(outrun);
       case Input.Deserted _ -> desert(turn);
       case Input.Tick _ -> tick(turn);
+    }
+    if (wasBusy && !desk.busy()) {
+      saidMillis = nowMillis; // who has waited for an answer was not idle
     }
     return turn.effects();
   }
@@ -424,10 +428,7 @@ public final class Coordinator {
 
   private void put(Turn turn, Statement.Put put) {
     WriteBuffer writes = desk.attempt().writes();
-    writes.put(put.key(), put.value());
-    if (!put.derived()) {
-      desk.attempt().written(put.key());
-    }
+    desk.attempt().write(put);
     CoordinatorConfig config = desk.config();
     if (writes.count() <= config.writesMax() && writes.bytes() <= config.writeBytesMax()) {
       desk.tell(turn, new Answer.Done());

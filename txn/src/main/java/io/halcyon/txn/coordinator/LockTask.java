@@ -36,6 +36,7 @@ final class LockTask {
   private final Statement.Lock lock;
   private final Then then;
   private final Map<Key, Row> rows = new LinkedHashMap<>();
+  private final Map<Key, Long> lockedAt = new LinkedHashMap<>();
   private final List<Key> skipped = new ArrayList<>();
   // Pieces that are asked for one after the other.
   private final Deque<List<Key>> later = new ArrayDeque<>();
@@ -135,9 +136,10 @@ final class LockTask {
           .rows()
           .forEach(row -> {
             rows.put(row.key(), row);
-            desk.attempt().reads().locked(row.key(), locked.at());
+            lockedAt.put(row.key(), locked.at());
           });
       skipped.addAll(locked.skipped());
+      locked.intents().forEach(intent -> pusher.cleanIfOver(turn, intent.txn(), intent.key()));
       latest = locked.rows().isEmpty() ? latest : Math.max(latest, locked.at());
       open--;
       if (open == 0) {
@@ -153,6 +155,9 @@ final class LockTask {
       }
       wait(turn, keys, waiting);
     } else if (response instanceof Response.LockRefused refused) {
+      refused.blockers().stream()
+          .limit(1)
+          .forEach(first -> pusher.cleanIfOver(turn, first.txn(), refused.key()));
       refuse(
           turn,
           Conflict.Kind.LOCK_NOT_AVAILABLE,
@@ -189,6 +194,9 @@ final class LockTask {
 
   private void complete(Turn turn) {
     Attempt attempt = desk.attempt();
+    // Not before: after a refusal the transaction goes on with its snapshot, and without these
+    // rows.
+    lockedAt.forEach(attempt.reads()::locked);
     long before = attempt.readAt();
     if (attempt.isolation() == Isolation.READ_COMMITTED || rows.isEmpty()) {
       done(turn);

@@ -98,6 +98,33 @@ final class Pusher {
     desk.resolve(turn, ended, keys, outcome, !restarts, _ -> {});
   }
 
+  /// Clears a key of another transaction if that is over, without waiting for it. Else what a dead
+  /// router has left would be in the way of `NOWAIT` and `SKIP LOCKED` for ever.
+  void cleanIfOver(Turn turn, TxnRef other, Key key) {
+    Calls.Reaction reaction =
+        new Calls.Reaction() {
+          @Override
+          public void answered(Turn next, Response response) {
+            if (response instanceof Response.Ended ended) {
+              clean(next, other, List.of(key), ended.outcome());
+            }
+          }
+
+          @Override
+          public boolean again(Turn next) {
+            // The next one who meets it asks again.
+            return false;
+          }
+        };
+    desk.calls()
+        .send(
+            turn,
+            Calls.Scope.BACKGROUND,
+            () -> desk.routing().shardOf(other.anchor()),
+            new Request.Push(other, 0, 0),
+            reaction);
+  }
+
   /// What comes of looking at those one waits for.
   interface Chased {
     /// Ask for the lock again.

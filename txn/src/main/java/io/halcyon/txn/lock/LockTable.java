@@ -235,20 +235,15 @@ public final class LockTable {
     }
   }
 
-  /// Keeps the locks and places of an owner for longer: its coordinator was heard of.
+  /// Keeps the locks of an owner for longer: its coordinator was heard of. Not its places in
+  /// queues, which it may have given up.
   public void touch(Owner owner, long nowMillis) {
     for (Key key : byOwner.getOrDefault(owner, Set.of())) {
       Entry entry = entries.get(key);
-      if (entry != null) {
-        touch(entry.holders.get(owner), nowMillis);
-        touch(entry.waiting(owner), nowMillis);
+      Claim held = entry == null ? null : entry.holders.get(owner);
+      if (held != null) {
+        held.askedMillis = nowMillis;
       }
-    }
-  }
-
-  private static void touch(@Nullable Claim claim, long nowMillis) {
-    if (claim != null) {
-      claim.askedMillis = nowMillis;
     }
   }
 

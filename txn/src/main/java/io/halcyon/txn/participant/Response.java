@@ -71,10 +71,13 @@ public sealed interface Response {
   ///
   /// @param at the timestamp of the read: at or above every version shown
   /// @param rows of each key that is not skipped its newest version
-  record Locked(long at, List<Row> rows, List<Key> skipped) implements Response {
+  /// @param intents some of those for which keys were skipped
+  record Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents)
+      implements Response {
     public Locked {
       rows = List.copyOf(rows);
       skipped = List.copyOf(skipped);
+      intents = List.copyOf(intents);
     }
   }
 

@@ -31,6 +31,9 @@ final class Writer {
   /// The locks of so many intents are not kept: they would take five times their room in the heap.
   private static final int MANY_KEYS = 100;
 
+  /// The anchor of each is asked.
+  private static final int INTENTS_TOLD_MAX = 8;
+
   private final Scene scene;
   private final Anchor anchor;
   private final Reader reader;
@@ -130,7 +133,18 @@ final class Writer {
       }
       rows.add(row);
     }
-    return turn.reply(call, new Response.Locked(at, rows, skipped), shown);
+    return turn.reply(call, new Response.Locked(at, rows, skipped, intentsOn(skipped)), shown);
+  }
+
+  private List<Response.Obstacle> intentsOn(List<Key> keys) {
+    List<Response.Obstacle> found = new ArrayList<>();
+    for (int i = 0; i < keys.size() && found.size() < INTENTS_TOLD_MAX; i++) {
+      Intent intent = scene.state().intent(keys.get(i));
+      if (intent != null) {
+        found.add(new Response.Obstacle(intent.txn(), keys.get(i)));
+      }
+    }
+    return found;
   }
 
   Wait prepare(Turn turn, Call call, Request.Prepare prepare) {

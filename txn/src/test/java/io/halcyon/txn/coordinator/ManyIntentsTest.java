@@ -10,12 +10,14 @@ import io.halcyon.txn.fake.FakeCluster;
 import io.halcyon.txn.fake.FakeCluster.Session;
 import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// However many and large a transaction's intents and locked rows are, each message about them fits
@@ -88,5 +90,20 @@ class ManyIntentsTest {
             keys.stream().map(Key::of).toList(), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT);
     assertThat(cluster.begin(Isolation.SERIALIZABLE).say(lock, Answer.Locked.class).rows())
         .hasSameSizeAs(keys);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NOWAIT", "SKIP_LOCKED"})
+  void whoDoesNotWaitGetsPastTheDead(WaitPolicy policy) {
+    decide(writing("a", 1, "", "x"));
+    Statement lock = new Statement.Lock(List.of(Key.of(key(0, ""))), LockMode.EXCLUSIVE, policy);
+    cluster.pass(10_000);
+    Session first = cluster.begin(Isolation.SERIALIZABLE);
+    first.say(lock);
+    first.say(new Statement.Rollback());
+    cluster.pass(100);
+
+    assertThat(cluster.begin(Isolation.SERIALIZABLE).say(lock, Answer.Locked.class).rows())
+        .hasSize(1);
   }
 }

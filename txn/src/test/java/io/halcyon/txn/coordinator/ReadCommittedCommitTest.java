@@ -59,4 +59,29 @@ class ReadCommittedCommitTest {
     assertThat(txn.say(commit(), Answer.Committed.class).at())
         .isGreaterThanOrEqualTo(locked.rows().getFirst().version().timestamp());
   }
+
+  @Test
+  void aLaterLockDoesNotExcuseAnEarlierWrite() {
+    statement();
+    txn.say(get("a1"));
+    txn.say(put("a1", "mine"));
+    cluster.put("a1", "other");
+    statement();
+    txn.say(lock("a1", LockMode.EXCLUSIVE));
+    assertThat(txn.say(commit())).isInstanceOf(Answer.MustRestart.class);
+  }
+
+  @Test
+  void aWriteThatWasUndoneIsNotHeldAgainstALockedOne() {
+    statement();
+    txn.say(new Statement.Savepoint("s"));
+    txn.say(get("a1"));
+    txn.say(put("a1", "mine"));
+    txn.say(new Statement.RollbackTo("s"));
+    cluster.put("a1", "other");
+    statement();
+    txn.say(lock("a1", LockMode.EXCLUSIVE));
+    txn.say(put("a1", "other and mine"));
+    assertThat(txn.say(commit())).isInstanceOf(Answer.Committed.class);
+  }
 }
