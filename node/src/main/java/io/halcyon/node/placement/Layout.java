@@ -91,6 +91,16 @@ final class Layout {
     return settled().stream().filter(shard -> hosts(shard).stream().allMatch(this::isUp)).toList();
   }
 
+  /// Returns whether a shard can change its members, as far as is known.
+  boolean hasMajority(ShardRecord shard) {
+    return 2 * replicas(shard).stream().filter(this::isUp).count() > shard.getReplicasCount();
+  }
+
+  /// Returns the settled shards that can.
+  List<ShardRecord> changeable() {
+    return settled().stream().filter(this::hasMajority).toList();
+  }
+
   boolean isUp(long node) {
     NodeRecord record = nodes.get(node);
     return record != null && record.getLiveness() == NodeRecord.Liveness.ACTIVE;

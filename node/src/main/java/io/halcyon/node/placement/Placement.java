@@ -115,7 +115,7 @@ public final class Placement {
   }
 
   private Optional<Move> repair() {
-    for (ShardRecord shard : layout.settled()) {
+    for (ShardRecord shard : layout.changeable()) {
       List<Long> hosts = Layout.hosts(shard);
       for (long host : hosts) {
         if (layout.leaving(host)) {
@@ -135,7 +135,7 @@ public final class Placement {
 
   private Optional<Move> missing() {
     int targets = layout.targets().size();
-    for (ShardRecord shard : layout.settled()) {
+    for (ShardRecord shard : layout.changeable()) {
       List<Long> hosts = Layout.hosts(shard);
       int wanted = replication(hosts.size());
       // An even number would need as many for a majority as the next odd one.

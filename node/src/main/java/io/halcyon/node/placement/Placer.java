@@ -73,8 +73,10 @@ public final class Placer {
     noteDown(state);
     Set<Long> lost = downFor(config.lostAfter().toNanos());
     UnaryOperator<ClusterState> next = before -> Placement.next(before, lost, config.balance());
+    // A move that cannot go on takes no turn from others.
+    long going = moving(state).stream().filter(new Layout(state, lost)::hasMajority).count();
     // A change that changes nothing would still cost an entry.
-    for (int room = config.movesMax() - moving(state).size();
+    for (long room = config.movesMax() - going;
         room > 0 && !next.apply(state).equals(state);
         room--) {
       state = records.change(next);

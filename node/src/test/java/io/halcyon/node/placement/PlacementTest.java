@@ -280,4 +280,15 @@ class PlacementTest {
     }
     return now;
   }
+
+  @Test
+  void aShardWithoutAMajorityTakesNoTurnFromOthers() {
+    nodes(5);
+    shard(1, 2, 3);
+    shard(3, 4, 5);
+    shard(5, 1, 2);
+    state.getNodesBuilder(3).setLiveness(Liveness.DOWN);
+    state.getNodesBuilder(4).setLiveness(Liveness.DOWN);
+    assertThat(next(Set.of(4L, 5L))).containsExactly(move(3, 5));
+  }
 }
