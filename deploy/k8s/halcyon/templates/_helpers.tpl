@@ -94,7 +94,8 @@ readinessProbe:
 {{- define "halcyon.settings" -}}
 {{- range $key, $value := . }}
 - name: {{ printf "HALCYON_%s" ($key | replace "." "_" | replace "-" "_" | upper) }}
-  value: {{ toString $value | quote }}
+  {{- /* Helm reads the numbers of a file as floats, and would write 1e+06. */}}
+  value: {{ ternary (int64 $value) $value (kindIs "float64" $value) | quote }}
 {{- end }}
 {{- end -}}
 

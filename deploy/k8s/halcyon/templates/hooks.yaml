@@ -4,11 +4,16 @@
 {{- if .Release.IsUpgrade -}}
 {{- $running = lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-node" $full) -}}
 {{- end -}}
-{{- if and .Values.node.scaleIn.enabled (or (not $running) (gt (int $running.spec.replicas) (int .Values.node.count))) }}
+{{- /* A rollback runs the hooks that were stored with its revision, from however many nodes it comes. */ -}}
+{{- $when := "pre-rollback" -}}
+{{- if or (not $running) (gt (int $running.spec.replicas) (int .Values.node.count)) -}}
+{{- $when = "pre-upgrade,pre-rollback" -}}
+{{- end -}}
+{{- if .Values.node.scaleIn.enabled }}
 ---
 # Empties the nodes that a lower node.count takes away. If it fails, Helm changes nothing.
 {{- $args := list "admin" "node" "shrink" (printf "--keep=%s" (include "halcyon.nodes" .)) (printf "--wait=%s" .Values.node.scaleIn.wait) }}
-{{ include "halcyon.hook" (dict "root" . "name" "scale-in" "when" "pre-upgrade" "retries" 1 "args" $args) }}
+{{ include "halcyon.hook" (dict "root" . "name" "scale-in" "when" $when "retries" 1 "args" $args) }}
 {{- end }}
 {{- if .Values.users.secret }}
 ---

@@ -31,17 +31,16 @@ spec:
   issuerRef: {{- toYaml $.Values.tls.issuer | nindent 4 }}
 {{- end }}
 {{- else }}
-{{- /* An upgrade keeps the certificates: pods are replaced one by one. */ -}}
-{{- $old := dict -}}
-{{- if .Release.IsUpgrade -}}
-{{- $old = lookup "v1" "Secret" .Release.Namespace (printf "%s-ca" $full) -}}
-{{- end -}}
+{{- /* An upgrade keeps the certificates, also if their authority has been taken out of the cluster. */ -}}
 {{- $secrets := dict -}}
-{{- if $old -}}
+{{- if .Release.IsUpgrade -}}
 {{- range $name := list "ca" "node-tls" "router-tls" -}}
-{{- $_ := set $secrets $name (lookup "v1" "Secret" $.Release.Namespace (printf "%s-%s" $full $name)).data -}}
+{{- with lookup "v1" "Secret" $.Release.Namespace (printf "%s-%s" $full $name) -}}
+{{- $_ := set $secrets $name .data -}}
 {{- end -}}
-{{- else -}}
+{{- end -}}
+{{- end -}}
+{{- if not (and (hasKey $secrets "node-tls") (hasKey $secrets "router-tls")) -}}
 {{- $ca := genCA "Halcyon CA" 3650 -}}
 {{- $node := genSignedCert "node" nil $nodeNames 3650 $ca -}}
 {{- $router := genSignedCert "router" (list "127.0.0.1") $names 3650 $ca -}}

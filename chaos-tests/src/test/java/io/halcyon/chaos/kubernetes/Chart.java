@@ -49,6 +49,9 @@ final class Chart {
           Map.entry("Job", Job.class),
           Map.entry("Pod", Pod.class));
 
+  /// Stands in for the secrets of a cluster; the schema admits anything here.
+  static final String SECRETS = "node.podTemplate.secrets";
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private static final Path WITH_HOOKS = copyWithHooksShown();
@@ -62,8 +65,15 @@ final class Chart {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         Path to = copy.resolve(DIRECTORY.relativize(file));
         Files.createDirectories(to.getParent());
-        Files.writeString(
-            to, Files.readString(file).replace("helm.sh/hook:", "helm.sh/hook-shown:"));
+        String text = Files.readString(file).replace("helm.sh/hook:", "helm.sh/hook-shown:");
+        if (file.endsWith("tls.yaml")) {
+          text =
+              text.replace(".Release.IsUpgrade", "true")
+                  .replaceAll(
+                      "lookup \"v1\" \"Secret\" \\S+",
+                      "index (default dict \\$.Values." + SECRETS + ")");
+        }
+        Files.writeString(to, text);
       }
       return copy;
     } catch (IOException e) {

@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -411,5 +413,43 @@ class ChartTest {
       assertThat(panel.path("title").asText()).isNotEmpty();
     }
     assertThat(FULL).contains("halcyon.json: |-").contains("grafana_dashboard: \"1\"");
+  }
+
+  @Test
+  void aRollbackEmptiesNodesFirst() {
+    assertThat(
+            Chart.named(PLAIN, Job.class, "shop-halcyon-scale-in")
+                .getMetadata()
+                .getAnnotations()
+                .get("helm.sh/hook-shown"))
+        .contains("pre-rollback", "pre-upgrade");
+  }
+
+  @Test
+  void certificatesStayWithoutTheirAuthority() {
+    String yaml =
+        Chart.render(
+            Chart.SECRETS + ".shop-halcyon-node-tls.data.old", "b2xk",
+            Chart.SECRETS + ".shop-halcyon-router-tls.data.old", "b2xk");
+    assertThat(Chart.all(yaml, Secret.class))
+        .hasSize(2)
+        .allMatch(secret -> secret.getData().containsKey("old"));
+  }
+
+  @Test
+  void largeNumbersOfAFileStayIntegers(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("values.yaml"),
+            "node: {settings: {node.placement.move-bytes-per-second: 67108864}}");
+    String yaml =
+        new Helm(Chart.DIRECTORY)
+            .template()
+            .withName("shop")
+            .withKubeVersion("1.33.0")
+            .withValuesFile(file)
+            .call();
+    assertThat(environment(container(nodes(yaml)), "HALCYON_NODE_PLACEMENT_MOVE_BYTES_PER_SECOND"))
+        .isEqualTo("67108864");
   }
 }
