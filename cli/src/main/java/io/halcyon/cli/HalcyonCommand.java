@@ -30,6 +30,8 @@ import io.halcyon.core.config.ConfigException;
 import io.halcyon.core.config.DurationText;
 import io.halcyon.core.failure.HalcyonException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -116,8 +118,20 @@ public final class HalcyonCommand implements Runnable {
         .setOut(new PrintWriter(terminal.out(), true, java.nio.charset.StandardCharsets.UTF_8))
         .setErr(new PrintWriter(terminal.err(), true, java.nio.charset.StandardCharsets.UTF_8))
         .setUsageHelpWidth(100)
+        .setExecutionStrategy(parsed -> execute(parsed, terminal))
         .setParameterExceptionHandler((wrong, _) -> explain(wrong, terminal))
         .setExecutionExceptionHandler(failures(terminal));
+  }
+
+  /// Runs a command, which has not worked if its output was lost.
+  private static int execute(CommandLine.ParseResult parsed, Terminal terminal) {
+    int code = new CommandLine.RunLast().execute(parsed);
+    try {
+      terminal.deliver();
+    } catch (UncheckedIOException e) {
+      throw new CommandLine.ExecutionException(parsed.commandSpec().commandLine(), "no output", e);
+    }
+    return code;
   }
 
   /// Says what is wrong with a command line, and shows help only where it is short.
@@ -164,6 +178,12 @@ public final class HalcyonCommand implements Runnable {
           terminal.err().println("error: " + wrong.getMessage());
           return CommandLine.ExitCode.USAGE;
         }
+        case Exception coding
+            when coding instanceof CharacterCodingException
+                || coding.getCause() instanceof CharacterCodingException ->
+            terminal
+                .err()
+                .println("error: the input is not UTF-8: convert it, for instance with iconv");
         case Exception other -> {
           String message = other.getMessage();
           terminal

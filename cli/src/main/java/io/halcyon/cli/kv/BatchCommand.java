@@ -3,11 +3,8 @@ package io.halcyon.cli.kv;
 import io.halcyon.cli.output.Row;
 import io.halcyon.client.BatchResult;
 import io.halcyon.client.Write;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -67,8 +64,7 @@ final class BatchCommand implements Callable<Integer> {
   }
 
   private List<String> lines() {
-    var reader =
-        new BufferedReader(new InputStreamReader(context.terminal().in(), StandardCharsets.UTF_8));
+    var reader = context.terminal().text();
     List<String> lines = new ArrayList<>();
     try {
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {

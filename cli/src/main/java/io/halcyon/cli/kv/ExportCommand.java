@@ -76,7 +76,13 @@ final class ExportCommand implements Callable<Integer> {
   private Writer open() throws IOException {
     return file.equals("-")
         ? new BufferedWriter(
-            new OutputStreamWriter(context.terminal().out(), StandardCharsets.UTF_8))
+            new OutputStreamWriter(context.terminal().out(), StandardCharsets.UTF_8)) {
+          /// A shell goes on printing.
+          @Override
+          public void close() throws IOException {
+            flush();
+          }
+        }
         : Files.newBufferedWriter(Path.of(file));
   }
 }

@@ -3,8 +3,6 @@ package io.halcyon.cli.kv;
 import io.halcyon.cli.txn.TxnConversation;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -56,9 +54,7 @@ final class TxnCommand implements Callable<Integer> {
     Path named = file;
     if (named == null || named.toString().equals("-")) {
       // It belongs to whoever opened it.
-      return run(
-          new BufferedReader(
-              new InputStreamReader(context.terminal().in(), StandardCharsets.UTF_8)));
+      return run(context.terminal().text());
     }
     try (BufferedReader lines = Files.newBufferedReader(named)) {
       return run(lines);

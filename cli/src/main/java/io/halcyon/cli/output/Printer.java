@@ -43,7 +43,7 @@ public final class Printer {
       case TABLE -> terminal.out().println(text);
       case JSON -> terminal.out().println(json(row));
     }
-    terminal.flush();
+    terminal.deliver();
   }
 
   /// Adds a row; call {@link #end} after the last.
@@ -69,7 +69,7 @@ public final class Printer {
   public void end() {
     printPending();
     widths = List.of();
-    terminal.flush();
+    terminal.deliver();
   }
 
   private void printPending() {

@@ -1,10 +1,14 @@
 package io.halcyon.cli.output;
 
+import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /// Where a command reads and writes: the process's streams, or a test's.
@@ -32,6 +36,22 @@ public record Terminal(InputStream in, PrintStream out, PrintStream err, boolean
         new PrintStream(out, false, StandardCharsets.UTF_8),
         new PrintStream(err, true, StandardCharsets.UTF_8),
         interactive);
+  }
+
+  /// Returns the input as text; reading fails where it is not UTF-8.
+  public BufferedReader text() {
+    return new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
+  }
+
+  /// Flushes, for who must not go on if anything has been lost.
+  ///
+  /// @throws UncheckedIOException if it has
+  public void deliver() {
+    if (out.checkError()) {
+      throw new UncheckedIOException(
+          "the output cannot be written: its disk is full, or its reader has gone",
+          new IOException());
+    }
   }
 
   /// Shows what was printed so far.

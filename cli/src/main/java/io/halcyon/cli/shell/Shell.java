@@ -13,11 +13,8 @@ import io.halcyon.cli.output.Terminal;
 import io.halcyon.cli.txn.TxnConversation;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.rpc.Endpoints;
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -105,20 +102,35 @@ public final class Shell {
   }
 
   private int piped() throws IOException {
-    var input = new BufferedReader(new InputStreamReader(terminal.in(), StandardCharsets.UTF_8));
+    var input = terminal.text();
     int code = 0;
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       if (isExit(line)) {
         break;
       }
-      try {
-        code = Math.max(code, execute(parser.parse(line, line.length()).words()));
-      } catch (SyntaxError e) {
-        terminal.err().println("error: " + e.getMessage());
+      boolean within = transaction.isOpen();
+      if (!worked(line)) {
         code = 1;
+        if (within || transaction.isOpen()) {
+          break;
+        }
       }
     }
-    return Math.min(code, 1);
+    if (transaction.isOpen()) {
+      terminal.flush();
+      terminal.err().println("error: the transaction was not committed, and is rolled back");
+      return 1;
+    }
+    return code;
+  }
+
+  private boolean worked(String line) {
+    try {
+      return execute(parser.parse(line, line.length()).words()) == 0;
+    } catch (SyntaxError e) {
+      terminal.err().println("error: " + e.getMessage());
+      return false;
+    }
   }
 
   private int interactive() throws IOException {

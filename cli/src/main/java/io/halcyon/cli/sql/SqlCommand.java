@@ -11,9 +11,7 @@ import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -119,7 +117,7 @@ public final class SqlCommand implements Callable<Integer> {
         new SqlShell(terminal, client, runner, meta).run();
         return true;
       }
-      return script(new InputStreamReader(terminal.in(), StandardCharsets.UTF_8), runner);
+      return script(terminal.text(), runner);
     }
     boolean good = true;
     for (String each : statements) {

@@ -83,6 +83,7 @@ final class SqlRunner {
       } else {
         results(sql, running);
       }
+      terminal.deliver();
       return true;
     } catch (SqlException e) {
       running.hide();

@@ -17,11 +17,11 @@ final class StatementText {
     return new StatementText(text).find();
   }
 
-  /// Returns whether there is nothing but white space and comments.
+  /// Returns whether there is nothing but white space and whole comments.
   static boolean isBlank(String text) {
     StatementText rest = new StatementText(text);
     rest.skipBlank();
-    return rest.at >= text.length();
+    return rest.at >= text.length() && rest.depth == 0;
   }
 
   private void skipBlank() {
@@ -88,7 +88,7 @@ final class StatementText {
         at++;
       }
     } while (nested > 0 && at < text.length());
-    at = nested > 0 ? text.length() : at;
+    depth += nested; // what follows is still within it
   }
 
   private void quoted(char quote, boolean escapes) {

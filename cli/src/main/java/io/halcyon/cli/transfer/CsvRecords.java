@@ -124,7 +124,7 @@ final class CsvRecords implements PairSource {
   /// Reads the rest of a field in quotes; returns the character after it.
   private int quoted(StringBuilder field, long start) throws IOException {
     while (true) {
-      int c = characters.read();
+      int c = characters.readVerbatim();
       if (c < 0) {
         throw new MalformedRecordException(start, "a quoted field does not end");
       }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ final class JsonLines implements PairSource {
           parser.skipChildren();
         } else {
           switch (field) {
-            case "keyBase64" -> key = binary(parser, field);
+            case "keyBase64" -> key = prefixed(binary(parser, field));
             case "value" -> value = bytes(valueText(parser, token, text));
             case "valueBase64" -> value = binary(parser, field);
             default -> parser.skipChildren();
@@ -128,5 +129,10 @@ final class JsonLines implements PairSource {
   @Override
   public void close() throws IOException {
     lines.close();
+  }
+
+  private byte[] prefixed(byte[] key) {
+    byte[] prefix = bytes(keys.prefix());
+    return ByteBuffer.allocate(prefix.length + key.length).put(prefix).put(key).array();
   }
 }

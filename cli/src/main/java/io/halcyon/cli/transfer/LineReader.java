@@ -26,7 +26,8 @@ final class LineReader implements AutoCloseable {
     this.bytes = new Counting(in);
     this.size = size;
     this.reader =
-        new BufferedReader(new InputStreamReader(bytes, StandardCharsets.UTF_8), BUFFER_CHARS);
+        new BufferedReader(
+            new InputStreamReader(bytes, StandardCharsets.UTF_8.newDecoder()), BUFFER_CHARS);
   }
 
   /// Returns the number of the line that the next character is on.
@@ -48,6 +49,15 @@ final class LineReader implements AutoCloseable {
       }
       c = '\n';
     }
+    if (c == '\n') {
+      line++;
+    }
+    return c;
+  }
+
+  /// Returns the next character as it is; -1 at the end.
+  int readVerbatim() throws IOException {
+    int c = reader.read();
     if (c == '\n') {
       line++;
     }

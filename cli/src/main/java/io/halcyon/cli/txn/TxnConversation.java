@@ -35,6 +35,9 @@ public final class TxnConversation implements AutoCloseable {
   private final Bytes bytes;
   private @Nullable Transaction open;
 
+  /// A transaction has failed, or failed to begin: what was meant for it must not run by itself.
+  private boolean broken;
+
   /// @param bytes how keys and values are typed and shown
   public TxnConversation(HalcyonClient client, Terminal terminal, Printer printer, Bytes bytes) {
     this.client = client;
@@ -48,9 +51,9 @@ public final class TxnConversation implements AutoCloseable {
     return ALWAYS;
   }
 
-  /// Returns whether a transaction is under way.
+  /// Returns whether a transaction is under way, or has failed and is yet to be ended.
   public boolean isOpen() {
-    return open != null;
+    return open != null || broken;
   }
 
   /// Returns whether a line with this first word is a statement here: those of transactions always,
@@ -66,6 +69,15 @@ public final class TxnConversation implements AutoCloseable {
   /// @param words of the line, at least one
   /// @return whether it succeeded
   public boolean say(List<String> words) {
+    String verb = words.getFirst().toLowerCase(Locale.ROOT);
+    boolean ends = verb.equals("commit") || (verb.equals("rollback") && words.size() == 1);
+    boolean meant = isOpen() || verb.equals("begin");
+    boolean worked = attempt(words);
+    broken = meant && !ends && open == null;
+    return worked;
+  }
+
+  private boolean attempt(List<String> words) {
     Statement statement;
     try {
       statement = StatementParser.parse(words);
@@ -93,8 +105,17 @@ public final class TxnConversation implements AutoCloseable {
       return begin(begin);
     }
     Transaction txn = open;
+    if (broken && statement instanceof Statement.Rollback) {
+      done(statement, "rolled back");
+      return true;
+    }
     if (txn == null) {
-      return failed(statement.verb(), "Invalid", "no transaction is under way: begin one");
+      return failed(
+          statement.verb(),
+          "Invalid",
+          broken
+              ? "the transaction has failed: roll it back"
+              : "no transaction is under way: begin one");
     }
     switch (statement) {
       case Statement.Begin _ -> throw new AssertionError("handled above");
@@ -247,7 +268,7 @@ public final class TxnConversation implements AutoCloseable {
   private boolean failed(String verb, String kind, String message) {
     if (printer.isJson()) {
       Row row = Row.of("statement", verb).with("failure", kind).with("message", message);
-      printer.single(row.with("goesOn", isOpen()), "");
+      printer.single(row.with("goesOn", open != null), "");
     } else {
       terminal.flush();
       terminal.err().println("error: " + message);

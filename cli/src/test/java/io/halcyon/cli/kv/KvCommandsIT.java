@@ -232,4 +232,11 @@ class KvCommandsIT {
     assertThat(tooLong.code()).isEqualTo(1);
     assertThat(tooLong.err()).contains("9000 bytes exceeds the limit of 8192");
   }
+
+  @Test
+  void pipedStatementsDoNotOutliveTheirTransaction() {
+    piped("begin serialisable\nput stray/a 1\nrollback\n", "kv", "shell");
+    assertThat(halcyon("kv", "get", "stray/a").code()).isEqualTo(1);
+    assertThat(piped("begin\nput stray/b 1\n", "kv", "shell").code()).isEqualTo(1);
+  }
 }

@@ -10,6 +10,8 @@ import io.halcyon.testkit.HalcyonTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -164,5 +166,19 @@ class SqlCommandIT {
             long_name | b
 
             """);
+  }
+
+  @Test
+  void outputThatIsLostIsAFailure() throws IOException {
+    OutputStream full = OutputStream.nullOutputStream();
+    full.close();
+    try (Terminal terminal =
+        Terminal.of(InputStream.nullInputStream(), full, OutputStream.nullOutputStream(), false)) {
+      assertThat(
+              HalcyonCommand.line(terminal)
+                  .execute(
+                      "sql", "--router=" + cluster.routerAddress(), "-o", "csv", "-e", "SELECT 1"))
+          .isEqualTo(1);
+    }
   }
 }

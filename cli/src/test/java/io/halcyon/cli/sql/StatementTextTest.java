@@ -64,4 +64,10 @@ class StatementTextTest {
         .isEqualTo("a;b\n'c\n");
     assertThat(script.next()).isEqualTo("SELECT 1");
   }
+
+  @Test
+  void aCommentOfSeveralLinesIsNotRun() {
+    assertThat(statements("/* not yet:\nDELETE FROM t;\n*/\nSELECT 1;"))
+        .containsExactly("SELECT 1");
+  }
 }

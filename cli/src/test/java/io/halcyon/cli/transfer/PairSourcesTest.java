@@ -88,4 +88,20 @@ class PairSourcesTest {
   private static String show(byte[] bytes) {
     return new String(bytes, java.nio.charset.StandardCharsets.ISO_8859_1);
   }
+
+  @Test
+  void quotedLineEndsAreKept() throws IOException {
+    assertThat(read("key,value\na,\"x\r\ny\rz\"\n", FileFormat.CSV, PLAIN))
+        .containsExactly("a=x\r\ny\rz");
+  }
+
+  @Test
+  void binaryKeysGetThePrefix() throws IOException {
+    assertThat(
+            read(
+                "{\"keyBase64\":\"YQ==\",\"value\":\"1\"}",
+                FileFormat.JSONL,
+                new KeyColumn(null, "copy/")))
+        .containsExactly("copy/a=1");
+  }
 }
