@@ -29,7 +29,7 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
         readOnly && (given || asked == Isolation.SERIALIZABLE) ? Isolation.SNAPSHOT : asked;
     Coordinator.Start start =
         new Coordinator.Start(
-            begin.hasRequestId() ? request(begin.getRequestId()) : transactions.nextRequest(),
+            begin.hasRequestId() ? request(begin.getRequestId()) : transactions.nextToldRequest(),
             Transactions.nextCoordinator(),
             // What is never written and never remembered needs no place to be decided at.
             readOnly || begin.getAnchor().isEmpty() ? null : Statements.key(begin.getAnchor()),

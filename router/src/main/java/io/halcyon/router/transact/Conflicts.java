@@ -16,7 +16,7 @@ public final class Conflicts {
     TxnRef other = conflict.other();
     return new TxnConflict(
         cause(conflict.kind()),
-        other == null ? "" : TransactionNames.of(other),
+        other == null ? "" : TransactionNames.brief(other.id()),
         user(conflict.key()),
         conflict.waitedMillis(),
         hint(conflict.kind()));

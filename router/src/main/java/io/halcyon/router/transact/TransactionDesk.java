@@ -20,6 +20,7 @@ import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -116,6 +117,9 @@ public final class TransactionDesk {
   }
 
   private @Nullable TransactionDriver find(String name) {
+    if (TransactionNames.isBrief(name)) {
+      return transactions.ofCoordinator(HexFormat.fromHexDigitsToLong(name));
+    }
     Owner owner = TransactionNames.owner(name);
     return owner == null ? null : transactions.find(owner);
   }
@@ -164,13 +168,13 @@ public final class TransactionDesk {
 
   /// Ends a transaction.
   public void abort(String name, long millis, Reply<AbortTransactionResponse> reply) {
-    TransactionNames.Named named = named(name, reply);
-    if (named == null) {
-      return;
-    }
-    TransactionDriver own = transactions.find(named.id().owner());
+    TransactionDriver own = find(name);
     if (own != null) {
       own.strand().execute(() -> abortOwn(own, millis, reply));
+      return;
+    }
+    TransactionNames.Named named = named(name, reply);
+    if (named == null) {
       return;
     }
     Key anchor = named.anchor();
@@ -251,7 +255,10 @@ public final class TransactionDesk {
   private static TransactionNames.@Nullable Named named(String name, Reply<?> reply) {
     TransactionNames.Named named = TransactionNames.parse(name);
     if (named == null) {
-      reply.failed(new Failure.Invalid("not the name of a transaction"));
+      reply.failed(
+          TransactionNames.isBrief(name)
+              ? unknown()
+              : new Failure.Invalid("not the name of a transaction"));
     }
     return named;
   }

@@ -8,6 +8,7 @@ import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// Names of transactions for people and tools: opaque outside of routers, and enough for any router
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Layout, in URL-safe base64: `1 | session (8) | sequence (8) | created (8) | coordinator (8) |
 /// attempt (4) | anchor, stored; empty if it has none yet`.
+///
+/// Who knows a request's id can read its answer, or take the place of its session's next requests.
+/// So these names are for its owner and for operators; others are told a *brief* one, the
+/// coordinator in hexadecimal, by which it is found as long as its router has it.
 final class TransactionNames {
   private static final byte VERSION = 1;
   private static final int HEADER = 1 + RequestId.BYTES + Long.BYTES + Integer.BYTES;
@@ -26,6 +31,14 @@ final class TransactionNames {
   record Named(TxnId id, @Nullable Key anchor) {}
 
   private TransactionNames() {}
+
+  static String brief(TxnId id) {
+    return HexFormat.of().toHexDigits(id.coordinator());
+  }
+
+  static boolean isBrief(String name) {
+    return name.length() == 2 * Long.BYTES && name.chars().allMatch(HexFormat::isHexDigit);
+  }
 
   static String of(TxnRef txn) {
     return of(txn.id(), txn.anchor());

@@ -196,6 +196,13 @@ public final class Transactions {
     return new RequestId(names, numbers.incrementAndGet(), clock.millis());
   }
 
+  /// Returns one that the client may be told: it gives no others away.
+  RequestId nextToldRequest() {
+    long number = numbers.incrementAndGet();
+    // Within a millisecond the session tells who is older.
+    return new RequestId((number << 48) | (Randomness.identity() >>> 16), number, clock.millis());
+  }
+
   /// Returns a name for a coordinator, that no other has.
   static long nextCoordinator() {
     return COORDINATORS.incrementAndGet();
@@ -203,6 +210,14 @@ public final class Transactions {
 
   @Nullable TransactionDriver find(Owner owner) {
     return open.get(owner);
+  }
+
+  @Nullable TransactionDriver ofCoordinator(long coordinator) {
+    return open.keySet().stream()
+        .filter(owner -> owner.coordinator() == coordinator)
+        .findAny()
+        .map(open::get)
+        .orElse(null);
   }
 
   Collection<TransactionDriver> all() {

@@ -187,4 +187,34 @@ class TransactionDeskTest {
       assertThat(answer.failure()).isInstanceOf(Failure.Invalid.class);
     }
   }
+
+  @Test
+  void aConflictNamesTheOtherForOperatorsAndKeepsItsRequestSecret() {
+    VirtualSession holder = router.session();
+    holder.begin();
+    holder.say(lock(TxnLockKeys.Wait.WAIT, a));
+    VirtualSession loser = router.session();
+    loser.begin();
+
+    String other =
+        loser
+            .say(lock(TxnLockKeys.Wait.NOWAIT, a))
+            .getFailed()
+            .getFailure()
+            .getConflict()
+            .getOther();
+
+    assertThat(TransactionNames.owner(other)).isNull();
+    assertThat(router.desk.own(other).resultNow()).extracting(TxnInfo::getLocks).containsExactly(1);
+    assertThat(abort(router, other).getEnd().getAbortedBy()).isEqualTo(TxnEnd.Cause.OPERATOR);
+    harness.loop.pass(1_000);
+    Answer<AbortTransactionResponse> again = ask(reply -> router.desk.abort(other, 0, reply));
+    assertThat(again.failure()).isInstanceOf(Failure.TxnEnded.class);
+  }
+
+  @Test
+  void aRequestThatTheRouterHasNamedTellsNothingOfOthers() {
+    assertThat(router.session().begin().getBegun().getRequestId().getSession())
+        .isNotEqualTo(router.session().begin().getBegun().getRequestId().getSession());
+  }
 }
