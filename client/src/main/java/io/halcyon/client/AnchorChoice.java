@@ -1,5 +1,6 @@
 package io.halcyon.client;
 
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Follows which key the router takes as a transaction's anchor, so that the outcome can be asked
@@ -15,6 +16,7 @@ final class AnchorChoice {
   private byte @Nullable [] fixed;
   private byte @Nullable [] firstWritten;
   private byte @Nullable [] firstSent;
+  private CompletableFuture<Void> known = CompletableFuture.completedFuture(null);
 
   AnchorChoice(byte @Nullable [] named) {
     this.fixed = named;
@@ -25,6 +27,18 @@ final class AnchorChoice {
     if (firstSent == null) {
       firstSent = key;
     }
+  }
+
+  /// A lock is on its way.
+  synchronized void mayBeChosenBy(CompletableFuture<?> answer) {
+    if (fixed == null) {
+      known = CompletableFuture.allOf(known, answer).exceptionally(_ -> null);
+    }
+  }
+
+  /// Completes when no lock is on its way that may choose the anchor: a commit waits for that.
+  synchronized CompletableFuture<Void> known() {
+    return known;
   }
 
   /// The router has evaluated a lock.

@@ -129,25 +129,28 @@ public final class AsyncTransaction {
     if (keys.isEmpty()) {
       return CompletableFuture.failedFuture(Limits.invalid("a lock needs at least one key"));
     }
-    return said(
-            () -> {
-              TxnRequest.Builder message =
-                  TxnRequest.newBuilder().setLock(TxnMessages.lock(lock, keys));
-              anchor.sent(keys.getFirst());
-              return message;
-            })
-        .whenComplete((_, thrown) -> {
-          if (thrown == null
-              || Failures.fromException(thrown) instanceof Failure.LockNotAvailable) {
-            anchor.locked(keys.getFirst());
-          }
-        })
-        .thenApply(answer -> {
-          TxnRows rows = rows(answer);
-          return new LockResult(
-              entries(answer, keys.size() - rows.getSkippedCount()),
-              rows.getSkippedList().stream().map(ByteString::toByteArray).toList());
-        });
+    byte[] first = keys.getFirst().clone();
+    CompletableFuture<TxnResponse> answered =
+        said(
+                () -> {
+                  TxnRequest.Builder message =
+                      TxnRequest.newBuilder().setLock(TxnMessages.lock(lock, keys));
+                  anchor.sent(first);
+                  return message;
+                })
+            .whenComplete((_, thrown) -> {
+              if (thrown == null
+                  || Failures.fromException(thrown) instanceof Failure.LockNotAvailable) {
+                anchor.locked(first);
+              }
+            });
+    anchor.mayBeChosenBy(answered);
+    return answered.thenApply(answer -> {
+      TxnRows rows = rows(answer);
+      return new LockResult(
+          entries(answer, keys.size() - rows.getSkippedCount()),
+          rows.getSkippedList().stream().map(ByteString::toByteArray).toList());
+    });
   }
 
   /// @param ttl zero: for ever
@@ -160,7 +163,7 @@ public final class AsyncTransaction {
                   .setKey(TxnMessages.key(key))
                   .setValue(ByteString.copyFrom(Limits.value(value)))
                   .setTtlMillis(Limits.ttlMillis(ttl));
-          anchor.sent(key);
+
           return TxnRequest.newBuilder().setPut(put);
         });
   }
@@ -174,13 +177,20 @@ public final class AsyncTransaction {
         key,
         () -> {
           TxnDelete.Builder delete = TxnDelete.newBuilder().setKey(TxnMessages.key(key));
-          anchor.sent(key);
+
           return TxnRequest.newBuilder().setDelete(delete);
         });
   }
 
   private CompletableFuture<Void> written(byte[] key, Supplier<TxnRequest.Builder> encoder) {
-    return done(encoder).thenRun(() -> anchor.written(key));
+    byte[] own = key.clone();
+    return done(
+            () -> {
+              TxnRequest.Builder message = encoder.get();
+              anchor.sent(own);
+              return message;
+            })
+        .thenRun(() -> anchor.written(own));
   }
 
   public CompletableFuture<Void> savepoint(String name) {
@@ -207,6 +217,10 @@ public final class AsyncTransaction {
             .setAnswer(ByteString.copyFrom(answer))
             .setRemember(true)
             .setUnlessFailed(true);
+    return anchor.known().thenCompose(_ -> sendCommit(commit));
+  }
+
+  private CompletableFuture<CommitOutcome> sendCommit(TxnCommit.Builder commit) {
     CompletableFuture<TxnResponse> answered;
     try {
       answered = answered(TxnRequest.newBuilder().setCommit(commit));

@@ -32,10 +32,10 @@ public final class HalcyonClient implements AutoCloseable {
   private final AsyncClient async;
   private final SqlClient sql;
 
-  private HalcyonClient(Session session, AsyncClient async) {
+  private HalcyonClient(Session session, AsyncClient async, SqlClient sql) {
     this.session = session;
     this.async = async;
-    this.sql = new SqlClient(session, async.timeout(), SqlOptions.DEFAULT);
+    this.sql = sql;
   }
 
   /// Connects in the background with default settings.
@@ -47,7 +47,10 @@ public final class HalcyonClient implements AutoCloseable {
 
   public static HalcyonClient connect(ClientConfig config) {
     Session session = new Session(config);
-    return new HalcyonClient(session, new AsyncClient(session, config.timeout()));
+    return new HalcyonClient(
+        session,
+        new AsyncClient(session, config.timeout()),
+        new SqlClient(session, config.timeout()));
   }
 
   public static ClientBuilder builder() {
@@ -56,7 +59,7 @@ public final class HalcyonClient implements AutoCloseable {
 
   /// Returns the same client with another timeout for its calls; closing either closes both.
   public HalcyonClient withTimeout(Duration timeout) {
-    return new HalcyonClient(session, async.withTimeout(timeout));
+    return new HalcyonClient(session, async.withTimeout(timeout), sql.withTimeout(timeout));
   }
 
   /// Returns the operations as futures, with this client's timeout.

@@ -17,7 +17,7 @@ final class SqlAnswer {
   private final long id;
 
   /// Whether something may have been changed without our hearing of it, if the stream breaks.
-  private final boolean mayChange;
+  private boolean mayChange;
 
   private boolean over;
 
@@ -39,10 +39,15 @@ final class SqlAnswer {
       switch (response.getKindCase()) {
         case SETTING -> session.set(response.getSetting());
         case NOTICE -> session.notice(response.getNotice());
+        case MAY_WRITE -> {
+          mayChange = true;
+          stream.send(
+              SqlRequest.newBuilder().setId(id).setMayWrite(response.getMayWrite()).build());
+        }
         case END -> {
           over = true;
           SqlEnd end = response.getEnd();
-          session.ended(end.getTransaction());
+          session.ended(end);
           if (end.hasError()) {
             throw new SqlException(end.getError());
           }

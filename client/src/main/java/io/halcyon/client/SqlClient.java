@@ -34,10 +34,19 @@ public final class SqlClient {
   private final Session session;
   private final Duration timeout;
   private final SqlOptions options;
-  private final BlockingDeque<SqlSession> idle = new LinkedBlockingDeque<>(IDLE_MAX);
+
+  /// Of all views of a client, the last used first.
+  private final BlockingDeque<SqlSession> idle;
+
   private final AtomicInteger router;
 
-  SqlClient(Session session, Duration timeout, SqlOptions options) {
+  SqlClient(Session session, Duration timeout) {
+    this(session, timeout, SqlOptions.DEFAULT, new LinkedBlockingDeque<>(IDLE_MAX));
+  }
+
+  private SqlClient(
+      Session session, Duration timeout, SqlOptions options, BlockingDeque<SqlSession> idle) {
+    this.idle = idle;
     this.session = session;
     this.timeout = timeout;
     this.options = options;
@@ -46,7 +55,11 @@ public final class SqlClient {
 
   /// Returns SQL whose sessions begin with other options.
   public SqlClient with(SqlOptions newOptions) {
-    return new SqlClient(session, timeout, newOptions);
+    return new SqlClient(session, timeout, newOptions, idle);
+  }
+
+  SqlClient withTimeout(Duration newTimeout) {
+    return new SqlClient(session, newTimeout, options, idle);
   }
 
   /// Opens a session, to be closed by the caller; tries one router after another, within the
@@ -55,13 +68,13 @@ public final class SqlClient {
     long until = session.nowNanos() + timeout.toNanos();
     for (int attempt = 0; ; attempt++) {
       int tried = router.get();
-      SqlSession opened = new SqlSession(session.sql().open(tried));
+      SqlSession opened = new SqlSession(session.sql().open(tried), options);
       boolean usable = false;
       try {
         var timer =
             session.later(Duration.ofNanos(Math.max(1, until - session.nowNanos())), opened::close);
         try {
-          opened.open(options);
+          opened.open();
         } finally {
           timer.cancel(false);
         }
@@ -108,6 +121,7 @@ public final class SqlClient {
   /// The body is run again when the transaction loses to another or its router is lost before the
   /// commit, with jittered pauses and within the client's timeout; so it must have no effects but
   /// through its session, and must let `SqlException` pass. An exception rolls back, and is thrown.
+  /// A result that is closed before its end is cancelled, which fails the transaction (57014).
   ///
   /// @return what the body returned in the attempt that took effect
   /// @throws HalcyonException `Ambiguous` if the router was lost while it committed
@@ -129,7 +143,7 @@ public final class SqlClient {
     boolean done = false;
     try {
       T result = body.apply(each);
-      each.update("COMMIT");
+      each.commit();
       done = true;
       return result;
     } finally {
@@ -170,19 +184,21 @@ public final class SqlClient {
   }
 
   private void putBack(SqlSession taken, boolean reusable) {
-    boolean kept =
-        reusable
-            && !taken.isClosed()
-            && taken.transaction() == SqlSession.Transaction.NONE
-            && idle.offerFirst(taken);
-    if (!kept) {
+    if (!reusable || taken.isClosed() || taken.transaction() != SqlSession.Transaction.NONE) {
       taken.close();
+      return;
+    }
+    while (!idle.offerFirst(taken)) {
+      SqlSession oldest = idle.pollLast();
+      if (oldest != null) {
+        oldest.close();
+      }
     }
   }
 
   private SqlSession take() {
-    for (SqlSession known = idle.pollFirst(); known != null; known = idle.pollFirst()) {
-      if (!known.isClosed()) {
+    for (SqlSession known : idle) {
+      if (known.options().equals(options) && idle.remove(known) && !known.isClosed()) {
         return known;
       }
     }

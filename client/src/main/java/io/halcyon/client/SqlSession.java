@@ -9,6 +9,7 @@ import io.halcyon.proto.v1.SqlCopyEnd;
 import io.halcyon.proto.v1.SqlDescribe;
 import io.halcyon.proto.v1.SqlDescription;
 import io.halcyon.proto.v1.SqlEnd;
+import io.halcyon.proto.v1.SqlErrorDetail;
 import io.halcyon.proto.v1.SqlExecute;
 import io.halcyon.proto.v1.SqlOpen;
 import io.halcyon.proto.v1.SqlRequest;
@@ -20,6 +21,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -44,18 +46,27 @@ public final class SqlSession implements AutoCloseable {
   }
 
   private final SqlStream stream;
+  private final SqlOptions options;
   private final Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private Transaction transaction = Transaction.NONE;
   private Consumer<SqlNotice> notices = _ -> {};
   private volatile @Nullable SqlAnswer current;
   private long lastId;
 
-  SqlSession(SqlStream stream) {
+  /// Why the transaction has failed; null unless it has.
+  private @Nullable SqlErrorDetail failure;
+
+  SqlSession(SqlStream stream, SqlOptions options) {
     this.stream = stream;
+    this.options = options;
+  }
+
+  SqlOptions options() {
+    return options;
   }
 
   /// Opens the session; to be called once.
-  void open(SqlOptions options) {
+  void open() {
     SqlAnswer answer =
         ask(
             SqlRequest.newBuilder()
@@ -90,7 +101,11 @@ public final class SqlSession implements AutoCloseable {
     for (Object parameter : parameters) {
       execute.addParameters(SqlParameters.of(parameter));
     }
-    return new SqlResult(ask(SqlRequest.newBuilder().setExecute(execute), mayChange(sql)));
+    abandonAnswer();
+    boolean mayChange = mayChange(sql);
+    // Only the router knows what the functions of a query do.
+    execute.setAskBeforeWriting(!mayChange && transaction == Transaction.NONE);
+    return new SqlResult(ask(SqlRequest.newBuilder().setExecute(execute), mayChange));
   }
 
   /// Runs a query, and returns all its rows.
@@ -243,11 +258,24 @@ public final class SqlSession implements AutoCloseable {
     stream.close();
   }
 
-  private SqlAnswer ask(SqlRequest.Builder request, boolean mayChange) {
+  /// Commits; throws what the transaction has failed with, where `COMMIT` would just roll back.
+  void commit() {
+    abandonAnswer();
+    if (failure != null) {
+      throw new SqlException(failure);
+    }
+    update("COMMIT");
+  }
+
+  private void abandonAnswer() {
     SqlAnswer before = current;
     if (before != null) {
       before.abandon();
     }
+  }
+
+  private SqlAnswer ask(SqlRequest.Builder request, boolean mayChange) {
+    abandonAnswer();
     SqlAnswer answer = new SqlAnswer(this, stream, ++lastId, mayChange);
     stream.send(request.setId(lastId).build());
     current = answer;
@@ -281,13 +309,17 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// A request is answered.
-  void ended(SqlEnd.Transaction now) {
+  void ended(SqlEnd end) {
     current = null;
     transaction =
-        switch (now) {
+        switch (end.getTransaction()) {
           case TRANSACTION_UNSPECIFIED, UNRECOGNIZED -> Transaction.NONE;
           case OPEN -> Transaction.OPEN;
           case FAILED -> Transaction.FAILED;
         };
+    failure =
+        transaction == Transaction.FAILED
+            ? Objects.requireNonNullElse(failure, end.getError())
+            : null;
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.proto.v1.TxnRequest.KindCase;
 import io.halcyon.rpc.Failures;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -60,5 +61,35 @@ class UnawaitedAnswersIT {
                 said, Failures.detail(new Failure.Invalid("no transaction is under way")), false));
     assertThat(failureOf(() -> connected.client().transact(txn -> txn.get("a"))))
         .isInstanceOf(Failure.RetryWindowPassed.class);
+  }
+
+  @Test
+  void theAnchorOutlastsTheCallersBuffer() {
+    router.next(KindCase.COMMIT, (conversation, _) -> conversation.die());
+    try (Transaction txn = connected.client().begin(TransactionOptions.DEFAULT)) {
+      byte[] key = {'a'};
+      txn.lock(key);
+      key[0] = 'b';
+      assertThat(((CommitOutcome.Ambiguous) txn.tryCommit()).anchor().orElseThrow())
+          .containsExactly('a');
+    }
+  }
+
+  @Test
+  void nothingIsCommittedWhileALockMayChooseTheAnchor() {
+    CompletableFuture<Void> asked = new CompletableFuture<>();
+    router.next(
+        KindCase.LOCK,
+        (conversation, _) -> {
+          var _ = asked.thenRun(conversation::die);
+        });
+    router.next(KindCase.COMMIT, (_, _) -> {});
+    try (Transaction txn = connected.client().begin(TransactionOptions.DEFAULT)) {
+      txn.put("a", "1");
+      var _ = txn.async().lock(KeyLock.FOR_UPDATE, List.of(new byte[] {'b'}));
+      var outcome = txn.async().commit(new byte[0]);
+      asked.complete(null);
+      assertThat(outcome.join()).isInstanceOf(CommitOutcome.Failed.class);
+    }
   }
 }

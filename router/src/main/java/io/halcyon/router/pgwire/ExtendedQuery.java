@@ -145,6 +145,7 @@ final class ExtendedQuery {
     String portal = message.text();
     String name = message.text();
     Parsed parsed = statement(name);
+    session.statementBegins(); // a parameter may be 'now'
     @Nullable Object[] parameters = Binding.parameters(message, parsed.named(), session);
     int[] results = Binding.formats(message);
     Prepared prepared = parsed.prepared();

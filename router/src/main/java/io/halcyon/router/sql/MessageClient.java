@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.proto.v1.SqlCopyData;
 import io.halcyon.proto.v1.SqlCopyIn;
 import io.halcyon.proto.v1.SqlDone;
+import io.halcyon.proto.v1.SqlMayWrite;
 import io.halcyon.proto.v1.SqlNotice;
 import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
@@ -28,6 +29,7 @@ final class MessageClient implements Client {
   private final Supplier<SessionContext> context;
   private long id;
   private boolean asText;
+  private boolean wantsAsking;
 
   /// @param requests waits for what the client says next
   MessageClient(Outlet outlet, Supplier<SqlRequest> requests, Supplier<SessionContext> context) {
@@ -37,9 +39,23 @@ final class MessageClient implements Client {
   }
 
   /// Sets which request is answered, and how.
-  void answers(long request, boolean text) {
-    id = request;
-    asText = text;
+  void answers(SqlRequest request) {
+    id = request.getId();
+    asText = request.getExecute().getAsText();
+    wantsAsking = request.getExecute().getAskBeforeWriting();
+  }
+
+  @Override
+  public void mayWrite() {
+    if (!wantsAsking) {
+      return;
+    }
+    wantsAsking = false;
+    send(SqlResponse.newBuilder().setMayWrite(SqlMayWrite.getDefaultInstance()));
+    SqlRequest answer = requests.get();
+    if (answer.getId() != id || !answer.hasMayWrite()) {
+      throw new OutOfOrder("request %d waits to be told that it may write".formatted(id));
+    }
   }
 
   void send(SqlResponse.Builder response) {

@@ -205,8 +205,8 @@ public final class SqlConversation implements OpenSession.Control {
     }
     try (shown) {
       SqlSession session = shown.session();
-      MessageClient client = new MessageClient(outlet, this::nextOfCopy, session::context);
-      client.answers(first.getId(), false);
+      MessageClient client = new MessageClient(outlet, this::nextWithinStatement, session::context);
+      client.answers(first);
       session.settings().tell(client);
       send(first.getId(), SqlEnd.getDefaultInstance());
       answerAll(session, shown, client);
@@ -233,7 +233,7 @@ public final class SqlConversation implements OpenSession.Control {
     }
   }
 
-  private SqlRequest nextOfCopy() {
+  private SqlRequest nextWithinStatement() {
     SqlRequest request = next();
     while (request != null && request.hasCancel()) {
       if (request.getCancel().getOf() == lastId) {
@@ -242,7 +242,7 @@ public final class SqlConversation implements OpenSession.Control {
       request = next();
     }
     if (request == null) {
-      throw new ClientGone(new EOFException("the session ended within a COPY"));
+      throw new ClientGone(new EOFException("the session ended within a statement"));
     }
     return request;
   }
@@ -271,8 +271,8 @@ public final class SqlConversation implements OpenSession.Control {
           requireNewer(request);
           answer(request, session, shown, client);
         }
-        case COPY_DATA, COPY_END, CANCEL -> {
-          // What is left of a copy that has failed, and of a cancel that has done its work.
+        case COPY_DATA, COPY_END, MAY_WRITE, CANCEL -> {
+          // What is left of a statement that has failed, and of a cancel that has done its work.
         }
         case OPEN -> throw new MessageClient.OutOfOrder("the session is open already");
         case KIND_NOT_SET ->
@@ -286,7 +286,7 @@ public final class SqlConversation implements OpenSession.Control {
       SqlRequest request, SqlSession session, OpenSession shown, MessageClient client) {
     long id = request.getId();
     SqlExecute execute = request.getExecute();
-    client.answers(id, execute.getAsText());
+    client.answers(request);
     String sql = request.hasExecute() ? execute.getSql() : request.getDescribe().getSql();
     SqlEnd.Builder end = SqlEnd.newBuilder();
     synchronized (lock) {

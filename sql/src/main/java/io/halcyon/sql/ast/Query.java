@@ -33,6 +33,12 @@ public record Query(
         : this;
   }
 
+  /// Returns it with a limit, unless it has one or an offset.
+  public Query limitedByDefault(int rows) {
+    Limit first = new Limit(new Expression.IntegerLiteral(at, rows), null, false);
+    return limit == null ? new Query(at, with, body, orderBy, first, locking) : this;
+  }
+
   /// Returns the `CREATE TABLE … AS` that a `SELECT … INTO` is; null if it is none.
   public TableStatement.@Nullable CreateTableAs intoTable() {
     if (!(body instanceof Select select) || select.into() == null) {

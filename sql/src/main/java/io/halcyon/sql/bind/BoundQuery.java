@@ -52,7 +52,12 @@ public sealed interface BoundQuery {
   ///
   /// @param lock how those are locked that are returned; null if they are not
   record Scan(RelationDescriptor relation, List<OutputColumn> columns, @Nullable RowLock lock)
-      implements BoundQuery {}
+      implements BoundQuery {
+    /// Returns whether it has `FOR UPDATE` or the like.
+    public boolean locks() {
+      return lock != null && !lock.namedOnly();
+    }
+  }
 
   /// The rows of functions that return sets, side by side.
   record FunctionScan(List<OutputColumn> columns, List<BoundExpression> calls, boolean ordinality)

@@ -1,6 +1,6 @@
 package io.halcyon.sql.bind;
 
-import io.halcyon.core.runtime.Lists;
+import java.util.function.Predicate;
 
 /// Tells whether a change looks at its own table. Stateless.
 public final class OwnRows {
@@ -8,24 +8,16 @@ public final class OwnRows {
 
   /// Returns whether a query within what a change sets or returns reads the table that is changed.
   public static boolean areReadBy(BoundChange change) {
-    long table = change.target().relation().id();
-    return Lists.any(change.computed(), each -> reads(each, table));
+    return ScanSearch.any(change.computed(), ofTarget(change));
   }
 
   /// Returns whether the rows that a change goes by come from the table that is changed.
   public static boolean areSourceOf(BoundChange change) {
-    return reads(change.source(), change.target().relation().id());
+    return ScanSearch.any(change.source(), ofTarget(change));
   }
 
-  private static boolean reads(BoundExpression expression, long table) {
-    return expression instanceof BoundExpression.Subquery subquery
-        ? reads(subquery.query(), table)
-        : BoundTrees.anyChild(expression, child -> reads(child, table));
-  }
-
-  private static boolean reads(BoundQuery query, long table) {
-    return (query instanceof BoundQuery.Scan scan && scan.relation().id() == table)
-        || QueryParts.expressions(query).stream().anyMatch(each -> reads(each, table))
-        || QueryParts.inputs(query).stream().anyMatch(input -> reads(input.query(), table));
+  /// Returns what tells the scans of the table that is changed.
+  public static Predicate<BoundQuery.Scan> ofTarget(BoundChange change) {
+    return scan -> scan.relation().id() == change.target().relation().id();
   }
 }

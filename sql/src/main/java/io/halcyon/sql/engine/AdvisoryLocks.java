@@ -56,6 +56,9 @@ final class AdvisoryLocks implements AutoCloseable {
   // The session's thread's. Up to the timestamp a commit under the locks may still happen.
   private long unsettledUntil;
   private boolean ofTransaction;
+  // Since the mark: the session's locks that were taken, and whether an earlier one was released.
+  private final List<AdvisoryLock> gained = new ArrayList<>();
+  private boolean released;
 
   private record Name(int space, long number) {}
 
@@ -158,6 +161,9 @@ final class AdvisoryLocks implements AutoCloseable {
     }
     held.computeIfAbsent(name, _ -> new Held()).add(lock, 1);
     ofTransaction |= lock.ofTransaction();
+    if (!lock.ofTransaction()) {
+      gained.add(lock);
+    }
     if (!renewing) {
       renewing = true;
       Thread.ofVirtual().name("halcyon-sql-advisory-locks").start(this::renew);
@@ -233,11 +239,28 @@ final class AdvisoryLocks implements AutoCloseable {
       return false;
     }
     known.add(lock, -1);
+    released |= !gained.remove(lock);
     releaseIfFree(name, known);
     return true;
   }
 
+  /// See {@link EngineSession#markLocks}.
+  void mark() {
+    gained.clear();
+    released = false;
+  }
+
+  /// See {@link EngineSession#revertLocks}.
+  boolean revert() {
+    if (!released) {
+      List.copyOf(gained).forEach(this::unlock);
+    }
+    return !released;
+  }
+
   synchronized void unlockAll() {
+    released |= !held.isEmpty();
+    gained.clear();
     Map.copyOf(held)
         .forEach((name, known) -> {
           known.exclusive = 0;

@@ -9,6 +9,7 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class Callers {
     private final Reach allowed;
     private final SessionContext context;
     private final OvertakenScans scans;
+    private Set<Integer> heldBack = Set.of();
     private boolean settled;
     private @Nullable Routine called;
 
@@ -99,8 +101,29 @@ final class Callers {
     running.element().settled = true;
   }
 
+  /// The innermost statement keeps its writes of some tables from all readers.
+  void holdsBack(Set<Integer> tables) {
+    running.element().heldBack = tables;
+  }
+
+  /// Refuses what would miss rows that it sees in PostgreSQL.
+  private void requireInSight(PreparedStatement statement) {
+    for (Caller each : running) {
+      if (!each.heldBack.isEmpty()
+          && each.called != null
+          && isVolatile(each.called)
+          && statement.scans(scan -> each.heldBack.contains((int) scan.relation().id()))) {
+        throw SqlError.unsupported(
+                "a volatile function (%s) that reads a table in the midst of a MERGE, or a statement of several parts, that changes it"
+                    .formatted(each.called.descriptor().name()))
+            .withHint("If it need not see these changes, declare it STABLE.");
+      }
+    }
+  }
+
   /// Requires that a statement may run within the functions that are.
   void admit(PreparedStatement statement) {
+    requireInSight(statement);
     if (statement.isQuery() || running.isEmpty()) {
       return;
     }

@@ -26,6 +26,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -104,14 +106,28 @@ final class ChangeRunner {
     }
     UnaryOperator<Batch> whole =
         source -> Generated.fill(layout, rows(layout, values, source), context);
-    for (Batch source : gatherOrLoad(insert, whole)) {
-      Batch rows = rows(layout, values, source);
-      if (upsert == null) {
-        PolicyChecks admission = new PolicyChecks(checks.inserted(), context);
-        done(insert, withRaw(triggers().insert(table, rows, admission)));
-      } else {
-        upsert.insert(rows, changed -> done(insert, withRaw(changed)));
-      }
+    forEach(
+        insert,
+        () -> gatherOrLoad(insert, whole),
+        source -> {
+          Batch rows = rows(layout, values, source);
+          if (upsert == null) {
+            PolicyChecks admission = new PolicyChecks(checks.inserted(), context);
+            done(insert, withRaw(triggers().insert(table, rows, admission)));
+          } else {
+            upsert.insert(rows, changed -> done(insert, withRaw(changed)));
+          }
+        });
+  }
+
+  /// Hands out the rows of a change's source: in the batches that are given, unless they must come
+  /// one by one.
+  private void forEach(BoundChange change, Supplier<List<Batch>> batches, Consumer<Batch> taker) {
+    RowByRow single = new RowByRow(transaction.snapshot(), executor, context);
+    if (single.isNeededBy(change)) {
+      single.forEach(change, taker);
+    } else {
+      batches.get().forEach(taker);
     }
   }
 
@@ -167,8 +183,7 @@ final class ChangeRunner {
             && !insert.returning().given()
             && !transaction.changes().ofParts()
             && !OwnRows.areSourceOf(insert)
-            && !transaction.snapshot().routines().mayWrite(UserCalls.in(insert.source()))
-            && !transaction.snapshot().routines().mayWrite(UserCalls.in(insert.computed()));
+            && !transaction.snapshot().routines().mayWrite(UserCalls.in(insert.source()));
     return plain && RowLoad.mayLoad(transaction, table)
         ? RowLoad.ifEmpty(transaction, table, context)
         : null;
@@ -208,22 +223,26 @@ final class ChangeRunner {
     Set<Integer> assigned = update.assignments().keySet();
     PolicyChecks admission = new PolicyChecks(update.target().checks().updated(), context);
     triggers().statement(table, Event.UPDATE, assigned);
-    for (Batch all : executor.all(update.source(), context)) {
-      Batch source = firstOfEach(table, all, sourceWidth > width + 1, seen);
-      if (source.size() == 0) {
-        continue;
-      }
-      List<Vector> columns = new ArrayList<>(source.columns().subList(0, width));
-      for (Map.Entry<Integer, BoundExpression> entry : update.assignments().entrySet()) {
-        columns.set(
-            entry.getKey(), compiled(entry.getValue(), sourceWidth).evaluate(source, context));
-      }
-      Batch before = new Batch(source.size(), source.columns().subList(0, width + 1));
-      Triggers.Done changed =
-          triggers().update(table, before, new Batch(source.size(), columns), assigned, admission);
-      Batch beside = new Batch(source.size(), source.columns().subList(width, sourceWidth));
-      done(update, Batches.beside(changed.rows(), changed.of(beside)));
-    }
+    forEach(
+        update,
+        () -> executor.all(update.source(), context),
+        all -> {
+          Batch source = firstOfEach(table, all, sourceWidth > width + 1, seen);
+          if (source.size() == 0) {
+            return;
+          }
+          List<Vector> columns = new ArrayList<>(source.columns().subList(0, width));
+          for (Map.Entry<Integer, BoundExpression> entry : update.assignments().entrySet()) {
+            columns.set(
+                entry.getKey(), compiled(entry.getValue(), sourceWidth).evaluate(source, context));
+          }
+          Batch before = new Batch(source.size(), source.columns().subList(0, width + 1));
+          Triggers.Done changed =
+              triggers()
+                  .update(table, before, new Batch(source.size(), columns), assigned, admission);
+          Batch beside = new Batch(source.size(), source.columns().subList(width, sourceWidth));
+          done(update, Batches.beside(changed.rows(), changed.of(beside)));
+        });
   }
 
   private void delete(BoundChange.Delete delete) {
@@ -236,11 +255,14 @@ final class ChangeRunner {
     boolean joined = delete.source().columns().size() > width + 1;
     Set<Bytes> seen = new HashSet<>();
     triggers().statement(table, Event.DELETE, Set.of());
-    for (Batch all : executor.all(delete.source(), context)) {
-      Batch source = firstOfEach(table, all, joined, seen);
-      Batch own = new Batch(source.size(), source.columns().subList(0, width + 1));
-      done(delete, triggers().delete(table, own).of(source));
-    }
+    forEach(
+        delete,
+        () -> executor.all(delete.source(), context),
+        all -> {
+          Batch source = firstOfEach(table, all, joined, seen);
+          Batch own = new Batch(source.size(), source.columns().subList(0, width + 1));
+          done(delete, triggers().delete(table, own).of(source));
+        });
   }
 
   /// Of the rows of a join that are for the same row of the table the first, and none for a row

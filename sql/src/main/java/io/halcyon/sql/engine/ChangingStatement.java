@@ -5,6 +5,9 @@ import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.OwnRows;
+import io.halcyon.sql.bind.ScanSearch;
+import io.halcyon.sql.bind.UserCalls;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.value.Batch;
@@ -49,7 +52,11 @@ final class ChangingStatement implements Executor.ChangedRows {
 
   /// Runs a statement that changes rows itself.
   Rows run(BoundChange change) {
-    begin(change instanceof BoundChange.Merge || !beside.isEmpty() || OwnRows.areReadBy(change));
+    begin(
+        change instanceof BoundChange.Merge
+            || !beside.isEmpty()
+            || OwnRows.areReadBy(change)
+            || Onlookers.withTriggers(transaction.snapshot(), change).wantWritesHeld());
     ChangeRunner runner = new ChangeRunner(transaction, executor, context);
     String tag =
         transaction
@@ -69,7 +76,7 @@ final class ChangingStatement implements Executor.ChangedRows {
 
   /// Returns the rows of a query whose `WITH` changes rows.
   List<Batch> rows(BoundQuery query) {
-    begin(true);
+    begin(!mayShowWrites(query));
     List<Batch> rows = executor.all(query, context);
     end();
     return rows;
@@ -81,10 +88,25 @@ final class ChangingStatement implements Executor.ChangedRows {
     return beside.isEmpty() ? executor.open(query, context) : BatchSource.ofAll(() -> rows(query));
   }
 
+  /// Returns whether functions are to see the one change of a query, and nothing else can.
+  private boolean mayShowWrites(BoundQuery query) {
+    if (beside.size() != 1) {
+      return false;
+    }
+    BoundChange change = beside.getFirst().change();
+    CatalogSnapshot catalog = transaction.snapshot();
+    return Onlookers.withTriggers(catalog, change)
+            .and(Onlookers.among(catalog, () -> UserCalls.in(query)))
+            .and(Onlookers.among(catalog, () -> UserCalls.in(change.source())))
+            .ofEarlierRows()
+        && !OwnRows.areReadBy(change)
+        && !ScanSearch.any(query, OwnRows.ofTarget(change));
+  }
+
   private void begin(boolean ofParts) {
     executor.makeChanges(this);
     if (ofParts) {
-      transaction.changes().statementOfParts(context);
+      transaction.callers().holdsBack(transaction.changes().statementOfParts(context));
     } else {
       transaction.changes().statement(context);
     }

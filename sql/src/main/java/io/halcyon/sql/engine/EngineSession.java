@@ -70,6 +70,12 @@ public interface EngineSession extends AutoCloseable {
   /// The next transaction does again what has lost to another.
   void runsAgain();
 
+  /// Takes note of the session's advisory locks, which no rollback changes.
+  void markLocks();
+
+  /// Releases those taken since; does nothing and returns false if one of then has been released.
+  boolean revertLocks();
+
   /// Reads what is left of the rows of {@link #execute}, so that they outlast the transaction
   /// however it ends.
   void detach(Rows rows);

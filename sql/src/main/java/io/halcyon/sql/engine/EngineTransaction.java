@@ -370,15 +370,18 @@ public final class EngineTransaction {
     // A statement that is a transaction by itself is run again by the session if it loses: then it
     // takes its turn, or it might lose for as long as others want the same rows.
     changes.ofBlock(!one);
-    tables.lockNamed(!one || again);
-    tables.lockFound(again || (!one && readsAnew()));
+    tables.locks().lockNamed(!one || again);
+    tables.locks().lockFound(again || (!one && readsAnew()));
   }
 
   /// Says that its statement writes through functions. So it locks rows as it comes to them, as a
   /// block does: if it took all at the commit, side by side, it would meet in a cycle those that
   /// have lost before and take them in turn.
   void writesInSteps() {
-    tables.lockNamed(true);
+    tables.locks().lockNamed(true);
+    if (readsAnew()) {
+      tables.locks().lockFound(true);
+    }
   }
 
   /// Returns the numbers that were drafted for this transaction.

@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.ScanSearch;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
@@ -23,6 +24,7 @@ import io.halcyon.sql.schema.Uses;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// A statement whose meaning is decided for one version of the catalog.
 ///
@@ -153,6 +155,19 @@ record PreparedStatement(
             id ->
                 catalog.find(id) instanceof TableDescriptor table
                     && routines.mayWrite(Lists.map(table.triggers(), TriggerDescriptor::function)));
+  }
+
+  /// Returns whether it has a scan of some kind, itself and not in a function.
+  boolean scans(Predicate<BoundQuery.Scan> wanted) {
+    Predicate<BoundQuery.Changed> part = each -> ScanSearch.any(each.change(), wanted);
+    return switch (meaning) {
+      case OfQuery(var query, var changes) ->
+          ScanSearch.any(query, wanted) || Lists.any(changes, part);
+      case OfChange(var change, var beside) ->
+          ScanSearch.any(change, wanted) || Lists.any(beside, part);
+      case OfExplain(var explained, _) -> explained.scans(wanted);
+      default -> false;
+    };
   }
 
   private boolean changesViews() {

@@ -259,6 +259,14 @@ final class SealedEngine implements EngineSession {
   public void runsAgain() {}
 
   @Override
+  public void markLocks() {}
+
+  @Override
+  public boolean revertLocks() {
+    return true;
+  }
+
+  @Override
   public void rollback() {}
 
   @Override

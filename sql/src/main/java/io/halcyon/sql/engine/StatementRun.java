@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.RoutineStatement;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.engine.Callers.Caller;
 import io.halcyon.sql.error.SqlError;
@@ -16,6 +17,7 @@ import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Hands a statement whose tables are claimed to what runs those of its kind.
@@ -49,7 +51,11 @@ record StatementRun(
       // The body may ask no shard, and must be the newest all the same.
       now.confirmation().unlessRead();
     }
-    return now.callers().run(caller, () -> run(statement, parameters, budget, caller));
+    Supplier<Rows> work =
+        () -> now.callers().run(caller, () -> run(statement, parameters, budget, caller));
+    return now.readsAnew() && statement.changesRows() && statement.scans(BoundQuery.Scan::locks)
+        ? now.tables().locks().ofAll(work)
+        : work.get();
   }
 
   private Rows run(

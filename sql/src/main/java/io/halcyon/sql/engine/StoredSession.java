@@ -257,6 +257,16 @@ final class StoredSession implements EngineSession {
     losses.runsAgain();
   }
 
+  @Override
+  public void markLocks() {
+    services.locks().mark();
+  }
+
+  @Override
+  public boolean revertLocks() {
+    return services.locks().revert();
+  }
+
   boolean isCancelled() {
     return cancelled;
   }

@@ -125,7 +125,8 @@ final class Upsert {
       new PolicyChecks(checks.inserted(), context).accept(proposed);
       transaction.changes().requireValid(table, proposed);
       if (exclusions.isEmpty()) {
-        place(proposed, changed);
+        int keys = proposed.size() * Lists.filter(table.indexes(), IndexDescriptor::unique).size();
+        transaction.tables().locks().alike(keys, () -> place(proposed, changed));
       } else {
         placeOneByOne(proposed, changed);
       }
@@ -164,6 +165,11 @@ final class Upsert {
       if (!keys.isEmpty()) {
         Batch before =
             transaction.changes().rowsAt(table, arbiters.getFirst().number(), keys, context);
+        if (before.size() != keys.size()) {
+          throw new SqlError(
+              SqlState.SERIALIZATION_FAILURE,
+              "could not serialize access due to concurrent delete");
+        }
         requireUnchanged(before);
         // Unlike in PostgreSQL before WHERE, which could tell what is in them.
         new PolicyChecks(checks.updating(), context).accept(before);

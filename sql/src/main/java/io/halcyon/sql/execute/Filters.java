@@ -33,14 +33,19 @@ record Filters(Executor executor, EvaluationContext context) {
     List<BoundExpression> kept = new ArrayList<>();
     List<SemiJoin> joins = new ArrayList<>();
     BitSet columns = new BitSet();
+    // The scan checks them all, so that it locks no more rows than are wanted.
+    boolean beforeLocks =
+        request.rowsMax() < Long.MAX_VALUE
+            && filter.input() instanceof BoundQuery.Scan scan
+            && scan.locks();
     for (BoundExpression condition : Conjuncts.of(filter.condition())) {
-      SemiJoin join = executor.subplans().join(condition, width);
+      SemiJoin join = beforeLocks ? null : executor.subplans().join(condition, width);
       if (join != null
           && (!Conjuncts.movable(condition)
               || Estimates.rows(join.rows(), List.of(), executor.tables()) > MEMBERS_MAX)) {
         joins.add(join);
       } else {
-        (Conjuncts.movable(condition) ? moved : kept).add(condition);
+        (beforeLocks || Conjuncts.movable(condition) ? moved : kept).add(condition);
       }
       BoundExpression narrower = byFirstField(condition, filter.input());
       if (narrower != null) {

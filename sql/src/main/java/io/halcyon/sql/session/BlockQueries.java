@@ -130,6 +130,15 @@ final class BlockQueries {
     return result;
   }
 
+  /// Runs a statement; a query only for its first rows, so that the others have no effects.
+  Result first(Step.Source source, int rows) {
+    Statement statement = only(statements(source));
+    return run(
+        statement instanceof Query query ? query.limitedByDefault(rows) : statement,
+        List.of(),
+        true);
+  }
+
   /// Opens the rows of a query.
   Rows open(Step.Source source) {
     return opened(source).rows();

@@ -19,11 +19,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a block of PL/pgSQL in the transaction under way. What runs steps returns the {@link Jump}
 /// that has ended them early; null if they have come to their end.
 final class BlockRunner {
+  /// No two blocks share a name, nor one with a client: that of a block whose error was not handled
+  /// stays, and must not be taken for its caller's.
+  private static final AtomicLong SAVEPOINTS = new AtomicLong();
+
   private static final String OPERAND = "case operand";
 
   private final SqlSession session;
@@ -36,7 +41,6 @@ final class BlockRunner {
   private final Variables.Single found =
       new Variables.Single(new OutputColumn("found", Types.BOOL, -1));
   private long rowCount;
-  private long savepoints;
 
   /// @param result null for a `DO`
   BlockRunner(BlockQueries queries, MemoryBudget memory, @Nullable FunctionResult result) {
@@ -96,7 +100,7 @@ final class BlockRunner {
   }
 
   private @Nullable Jump guarded(Step.Block block) {
-    String name = "block " + savepoints++;
+    String name = "\0block " + SAVEPOINTS.incrementAndGet();
     session.savepoint(name);
     Jump jump;
     try {
@@ -228,7 +232,10 @@ final class BlockRunner {
 
   private void sql(Step.Sql sql) {
     boolean dynamic = sql.source().dynamic();
-    BlockQueries.Result done = queries.run(sql.source());
+    BlockQueries.Result done =
+        dynamic || sql.into().isEmpty()
+            ? queries.run(sql.source())
+            : queries.first(sql.source(), sql.strict() ? 2 : 1);
     counted(done, !dynamic);
     if (sql.into().isEmpty()) {
       if (done.returnsRows() && !dynamic) {

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// The other end of a session: takes what statements return. Calls may block while the client is
 /// slow; they throw {@link ClientGone} when it is no more. Owned by the session's thread.
 public interface Client {
+  /// A statement is about to run that may write, if only through a function.
+  default void mayWrite() {}
+
   /// Rows of these columns follow.
   void columns(List<OutputColumn> columns);
 

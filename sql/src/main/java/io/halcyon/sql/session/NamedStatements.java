@@ -13,6 +13,7 @@ import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeNames;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -148,7 +149,8 @@ public final class NamedStatements {
 
   /// Works out an argument, by asking for it as a query would.
   private @Nullable Object argument(Expression expression, SqlType type) {
-    String sql = "SELECT CAST((" + Printer.print(expression) + ") AS " + type.displayName() + ")";
+    String sql =
+        "SELECT CAST((" + Printer.print(expression) + ") AS " + TypeNames.display(type, -1) + ")";
     return OwnQuery.run(session, sql).value();
   }
 

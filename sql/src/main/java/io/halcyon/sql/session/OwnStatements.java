@@ -99,7 +99,7 @@ public final class OwnStatements {
         session.run(routine, parameters, client, last, last);
       }
     } else {
-      session.run(statement, client, false, false);
+      session.run(statement, client, last && !NamedStatements.executes(statement), false);
     }
   }
 }

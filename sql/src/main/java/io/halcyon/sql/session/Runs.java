@@ -40,6 +40,7 @@ final class Runs {
   /// @param repeatable whether it is a transaction by itself
   /// @param last whether the implicit transaction ends with it
   void execute(Supplier<Filled> statement, Client client, boolean repeatable, boolean last) {
+    session.engine().markLocks();
     for (int attempt = 0; ; attempt++) {
       WithheldRows rows = new WithheldRows(client, repeatable);
       try {
@@ -64,6 +65,7 @@ final class Runs {
       Client client,
       boolean repeatable,
       boolean last) {
+    session.engine().markLocks();
     for (int attempt = 0; ; attempt++) {
       BlockHost host = BlockHost.of(session, client);
       try {
@@ -97,7 +99,10 @@ final class Runs {
   }
 
   private void beginAgainOrThrow(SqlError e, boolean repeatable, int attempt, Client client) {
-    if (!repeatable || attempt == RETRIES || !LOST.contains(e.sqlState())) {
+    if (!repeatable
+        || attempt == RETRIES
+        || !LOST.contains(e.sqlState())
+        || !session.engine().revertLocks()) {
       session.tellNotices(client);
       throw e;
     }
@@ -106,6 +111,9 @@ final class Runs {
   }
 
   private void runOnce(Filled statement, Client client, WithheldRows returned, boolean last) {
+    if (!statement.prepared().onlyReads()) {
+      client.mayWrite();
+    }
     try (Rows rows = session.open(statement)) {
       long count = 0;
       if (statement.prepared().returnsRows()) {

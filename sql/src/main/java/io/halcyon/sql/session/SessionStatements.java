@@ -28,6 +28,7 @@ final class SessionStatements {
   private final SqlSession session;
   private final @Nullable Client client;
   private boolean within;
+  private boolean amongOthers;
 
   /// @param client null if only the columns of results are wanted, and within a function
   SessionStatements(SqlSession session, @Nullable Client client) {
@@ -52,8 +53,14 @@ final class SessionStatements {
     run(statement);
   }
 
+  /// @param alone whether nothing else is in its message; several statements count as a block
+  void run(SessionStatement statement, boolean alone) {
+    amongOthers = !alone;
+    run(statement);
+  }
+
   private boolean inBlock() {
-    return within || session.state() == SqlSession.State.BLOCK;
+    return within || amongOthers || session.state() == SqlSession.State.BLOCK;
   }
 
   /// Returns the columns of what a statement returns; empty if it returns no rows.
@@ -180,9 +187,8 @@ final class SessionStatements {
   }
 
   private void local(String name, String value) {
-    if (inBlock()) {
-      session.settings().setLocal(name, value);
-    } else {
+    session.settings().setLocal(name, value);
+    if (!inBlock()) {
       session
           .settings()
           .warn(

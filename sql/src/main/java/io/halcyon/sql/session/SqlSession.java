@@ -227,7 +227,8 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  void statementBegins() {
+  /// Takes the time: that of the statement, and of its transaction if none is under way.
+  public void statementBegins() {
     statementMicros = nowMicros.getAsLong();
     if (state == State.IDLE) {
       transactionMicros = statementMicros;
@@ -249,7 +250,7 @@ public final class SqlSession implements AutoCloseable {
       }
       case SessionStatement ofSession -> {
         requireSound();
-        new SessionStatements(this, client).run(ofSession);
+        new SessionStatements(this, client).run(ofSession, alone);
       }
       case RoutineStatement routine when OwnStatements.isOne(routine) ->
           run(routine, List.of(), client, alone, last);
@@ -377,6 +378,8 @@ public final class SqlSession implements AutoCloseable {
   }
 
   void begin(TransactionMode wanted, boolean implicit) {
+    // The transaction before it may have ended in the same message.
+    transactionMicros = Math.max(transactionMicros, statementMicros);
     engine.begin(wanted, implicit);
     settings.begin(wanted, this::changeAtEngine);
     state = implicit ? State.IMPLICIT : State.BLOCK;

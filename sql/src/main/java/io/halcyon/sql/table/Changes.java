@@ -103,9 +103,12 @@ public final class Changes {
 
   /// As {@link #statement}, of one of several parts: none of them sees what the others change, only
   /// what may not be there twice is looked for among all. What foreign keys do comes at the end.
-  public void statementOfParts(EvaluationContext newContext) {
+  ///
+  /// @return the ids of the tables whose writes are held back, at any time
+  public Set<Integer> statementOfParts(EvaluationContext newContext) {
     statement(newContext);
     writes.hold(newContext.room());
+    return now.held;
   }
 
   /// Returns whether a row was changed by another part of the statement under way.
@@ -420,7 +423,7 @@ public final class Changes {
     TableAccess access = TableAccess.whole(relation, List.of(), Long.MAX_VALUE);
     List<KeyRange> points = KeyRange.points(keys);
     EntrySource entries =
-        new EntrySource(transaction, points, Manner.ALL, tables.ofKeys(keys.size()));
+        new EntrySource(transaction, points, Manner.ALL, tables.locks().ofKeys(keys.size()));
     RowSource rows =
         new RowSource(
             transaction, layout, layout.indexNumbered(index).entries(), entries, access, with);

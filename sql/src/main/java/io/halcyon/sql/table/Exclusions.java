@@ -103,10 +103,11 @@ public final class Exclusions {
     ExclusionIndex entries = entries(table, index);
     // Who would wait for a unique key waits for the others that write to a group, and does not
     // lose.
-    if (changes.tables().ofKeys(1) != null) {
+    if (changes.tables().locks().ofKeys(1) != null) {
       List<byte[]> tokens = entries.tokens(keys);
       var _ =
-          EntrySource.read(changes.transaction(), tokens, changes.tables().ofKeys(tokens.size()));
+          EntrySource.read(
+              changes.transaction(), tokens, changes.tables().locks().ofKeys(tokens.size()));
     }
     changes.seeLatest();
     Rivals rivals = entries.at(keys);

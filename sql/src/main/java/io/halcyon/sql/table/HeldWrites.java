@@ -127,7 +127,7 @@ final class HeldWrites implements EntryWrites {
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
     List<byte @Nullable []> found =
-        new ArrayList<>(EntrySource.read(transaction, keys, tables.ofKeys(keys.size())));
+        new ArrayList<>(EntrySource.read(transaction, keys, tables.locks().ofKeys(keys.size())));
     if (held != null) {
       for (int i = 0; i < keys.size(); i++) {
         Held write = held.get(keys.get(i));

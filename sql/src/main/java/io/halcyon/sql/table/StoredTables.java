@@ -10,6 +10,7 @@ import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -53,9 +54,6 @@ public final class StoredTables implements Tables {
   private static final double START_COST = 10;
   private static final double SHARD_COST = 20;
 
-  /// More rows than this are changed without being locked before.
-  private static final int NAMED_MAX = 1_000;
-
   /// So many more rows are read at first where some may not meet the conditions, or be locked.
   private static final int SPARE_ROWS = 24;
 
@@ -64,9 +62,8 @@ public final class StoredTables implements Tables {
   private final KnownStatistics statistics;
 
   private final Consumer<LockStrength> mayLock;
+  private final ChangeLocks locks = new ChangeLocks();
   private LongFunction<@Nullable StorageTransaction> aside = _ -> null;
-  private boolean locksNamed;
-  private boolean locksFound;
   private boolean onlyReads;
 
   /// @param layouts the layout of a table by its id, in the version that the transaction uses
@@ -82,16 +79,8 @@ public final class StoredTables implements Tables {
     this.statistics = statistics;
   }
 
-  /// Sets whether rows that are named by their key are locked before they are changed.
-  public void lockNamed(boolean locks) {
-    locksNamed = locks;
-  }
-
-  /// Sets whether rows that are found by a search are locked before they are changed, and keys that
-  /// must be free before they are taken. Where each statement has its own snapshot, that is what
-  /// lets it go on from what others have changed since.
-  public void lockFound(boolean locks) {
-    locksFound = locks;
+  public ChangeLocks locks() {
+    return locks;
   }
 
   /// Sets whether the transaction is known to write nothing.
@@ -112,11 +101,6 @@ public final class StoredTables implements Tables {
   ///   null if the transaction is to search itself
   public void searchAside(LongFunction<@Nullable StorageTransaction> snapshots) {
     aside = snapshots;
-  }
-
-  /// Returns how keys are locked that are looked for in a unique index; null if they are not.
-  @Nullable RowLock ofKeys(int count) {
-    return locksFound && count <= NAMED_MAX ? RowLock.CHANGE : null;
   }
 
   @Override
@@ -278,6 +262,8 @@ public final class StoredTables implements Tables {
   static void columns(BoundExpression expression, Set<Integer> found) {
     if (expression instanceof BoundExpression.Column column && column.levelsUp() == 0) {
       found.add(column.index());
+    } else if (expression instanceof BoundExpression.Subquery subquery) {
+      OuterReferences.columns(subquery.query()).stream().forEach(found::add);
     }
     BoundTrees.children(expression).forEach(child -> columns(child, found));
   }
@@ -337,20 +323,6 @@ public final class StoredTables implements Tables {
   private static IndexLayout ordered(TableLayout layout, AccessPath path) {
     IndexLayout index = layout.indexNumbered(path.index());
     return index.index().inverted() ? layout.indexes().getFirst() : index;
-  }
-
-  /// Returns how points are locked when they are read.
-  private @Nullable RowLock ofPoints(@Nullable RowLock lock, int points) {
-    boolean locked = lock != null && (!lock.namedOnly() || (locksNamed && points <= NAMED_MAX));
-    return locked ? lock : null;
-  }
-
-  private TableAccess lockedAsFound(TableAccess access) {
-    RowLock lock = access.lock();
-    return lock == null || !lock.namedOnly() || locksFound
-        ? access
-        : new TableAccess(
-            access.relation(), access.columns(), access.conditions(), access.rowsMax(), null);
   }
 
   @Override
@@ -463,9 +435,9 @@ public final class StoredTables implements Tables {
                 transaction,
                 inOrder,
                 new Manner(path.reverse(), rowsMax, rowsEach),
-                index.index().primary() ? ofPoints(access.lock(), ranges.size()) : null);
+                index.index().primary() ? locks.ofPoints(access.lock(), ranges.size()) : null);
     RowSource rows =
-        new RowSource(transaction, layout, index.entries(), entries, lockedAsFound(access), context)
+        new RowSource(transaction, layout, index.entries(), entries, locks.ofFound(access), context)
             .sieved(match);
     boolean many = access.rowsMax() > SHARD_ROWS_MIN || !exact;
     return many && inAnyOrder ? rows.withShards(work) : rows;

@@ -184,4 +184,20 @@ class LosingStatementTest implements Timeouts {
   public void pause(int attempt) {
     betweenAttempts.run();
   }
+
+  @Test
+  void attemptsThatHaveLostLeaveNoAdvisoryLocks() {
+    loseAfter(400);
+    session.query(SCANS + " returning pg_try_advisory_lock(id)", owner);
+    session.query("select pg_advisory_unlock(1)", owner);
+    assertThat(owner.run("select pg_try_advisory_lock(1)")).containsExactly("t");
+  }
+
+  @Test
+  void whatHasGivenAnAdvisoryLockAwayIsNotRunAgain() {
+    session.query("select pg_advisory_lock(1)", owner);
+    loseAfter(400);
+    assertThatThrownBy(() -> session.query(SCANS + " returning pg_advisory_unlock(id)", owner))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("40001"));
+  }
 }

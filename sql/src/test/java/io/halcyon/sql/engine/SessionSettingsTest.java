@@ -190,4 +190,22 @@ class SessionSettingsTest {
     sql.run("discard all");
     assertThat(sql.run("select pg_advisory_unlock(1)")).containsExactly("f");
   }
+
+  @Test
+  void anArgumentKeepsItsLength() {
+    sql.run("create table c (code char(3))");
+    sql.run("prepare p as insert into c values ($1)");
+    sql.run("execute p('USD')");
+    assertThat(sql.run("table c")).containsExactly("USD");
+    sql.run("prepare b(bit(3)) as select $1");
+    assertThat(sql.run("execute b(B'101')")).containsExactly("101");
+  }
+
+  @Test
+  void aLocalSettingHoldsForTheRestOfItsMessage() {
+    sql.run("create schema s; create table s.t (i int); create table t (i int)");
+    sql.run("insert into t values (1)");
+    sql.run("set local search_path = s; delete from t");
+    assertThat(sql.run("table t")).containsExactly("1");
+  }
 }

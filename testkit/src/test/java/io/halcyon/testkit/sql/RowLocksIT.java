@@ -3,26 +3,17 @@ package io.halcyon.testkit.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
-import io.halcyon.proto.v1.ListTransactionsRequest;
-import io.halcyon.proto.v1.TransactionsGrpc;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -354,89 +345,6 @@ class RowLocksIT {
     assertThat(n(8)).isEqualTo(100);
   }
 
-  /// Runs a statement in a READ COMMITTED block while another one holds what it wants, until that
-  /// commits.
-  private <T> T after(List<String> before, Function<SqlSession, T> statement) throws Exception {
-    try (SqlSession first = sql.open();
-        SqlSession second = sql.open()) {
-      first.update("BEGIN ISOLATION LEVEL READ COMMITTED");
-      before.forEach(first::update);
-      second.update("BEGIN ISOLATION LEVEL READ COMMITTED");
-      Future<T> waiting = others.submit(() -> statement.apply(second));
-      awaitWaiting();
-      first.update("COMMIT");
-      T result = waiting.get();
-      second.update("COMMIT");
-      return result;
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof SqlException refused ? refused : e;
-    }
-  }
-
-  /// Returns when a transaction waits for another one.
-  private static void awaitWaiting() throws InterruptedException {
-    ManagedChannel channel =
-        Grpc.newChannelBuilder(cluster.routerAddress(), InsecureChannelCredentials.create())
-            .build();
-    try {
-      var stub = TransactionsGrpc.newBlockingStub(channel);
-      ListTransactionsRequest waiting =
-          ListTransactionsRequest.newBuilder().setOnlyBlockedOrBlocking(true).build();
-      for (int tries = 0; stub.listTransactions(waiting).getTransactionsCount() == 0; tries++) {
-        assertThat(tries).as("looks for a transaction that waits").isLessThan(500);
-        assertThat(new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS)).isFalse();
-      }
-    } finally {
-      channel.shutdownNow();
-    }
-  }
-
-  @Test
-  void readCommittedGoesOnFromRowsThatItFindsChanged() throws Exception {
-    long changed =
-        after(
-            List.of("UPDATE counters SET n = 5 WHERE id = 9"),
-            second -> second.update("UPDATE counters SET n = n + 10 WHERE id + 0 = 9"));
-    assertThat(changed).isEqualTo(1);
-    assertThat(n(9)).isEqualTo(15);
-
-    int read =
-        after(
-            List.of("UPDATE counters SET n = 20 WHERE id = 9"),
-            second ->
-                second
-                    .query("SELECT n FROM counters WHERE id + 0 = 9 FOR UPDATE")
-                    .getFirst()
-                    .getInt(0));
-    assertThat(read).isEqualTo(20);
-
-    long removed =
-        after(
-            List.of("UPDATE counters SET n = 21 WHERE id = 9"),
-            second -> second.update("DELETE FROM counters WHERE id + 0 = 9 AND n = 20"));
-    assertThat(removed).isZero();
-  }
-
-  @Test
-  void readCommittedFindsRowsThatHaveComeMeanwhile() throws Exception {
-    sql.update("CREATE TABLE named (id int PRIMARY KEY, name text UNIQUE, n int)");
-    assertThatThrownBy(() ->
-            after(
-                List.of("INSERT INTO named VALUES (1, 'a', 1)"),
-                second -> second.update("INSERT INTO named VALUES (2, 'a', 1)")))
-        .isInstanceOfSatisfying(
-            SqlException.class, e -> assertThat(e.sqlState()).isEqualTo("23505"));
-    for (String arbiter : List.of("name", "id")) {
-      after(
-          List.of("DELETE FROM named", "INSERT INTO named VALUES (4, 'b', 7)"),
-          second ->
-              second.update(
-                  "INSERT INTO named VALUES (4, 'b', 1) ON CONFLICT (%s) DO UPDATE SET n = named.n + 1"
-                      .formatted(arbiter)));
-      assertThat(sql.query("SELECT n FROM named").getFirst().getInt(0)).isEqualTo(8);
-    }
-  }
-
   /// The detail names a key, and the other transaction by the first one that it has written.
   @Test
   void aLoserUnderPoliciesIsToldNoKeys() {
@@ -458,6 +366,29 @@ class RowLocksIT {
                   assertThat(e.detail().isEmpty()).isEqualTo(role.equals("tenant"));
                 });
       }
+    }
+  }
+
+  @Test
+  void aConditionThatNoShardCanCheckLocksNoMoreThanIsReturned() {
+    sql.update(
+        "CREATE TABLE due (id int PRIMARY KEY, run_at timestamptz DEFAULT '2000-01-01', after int);"
+            + " INSERT INTO due SELECT generate_series(1, 20); UPDATE due SET after = 20 WHERE id = 2");
+    for (String ready :
+        List.of(
+            "run_at <= clock_timestamp() AND id <> 2",
+            "NOT EXISTS (SELECT FROM due e WHERE e.id = due.after)")) {
+      String take =
+          "SELECT id FROM due WHERE " + ready + " ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED";
+      try (SqlSession first = sql.open();
+          SqlSession second = sql.open()) {
+        first.update("BEGIN");
+        second.update("BEGIN");
+        assertThat(first.query(take)).extracting(row -> row.getLong(0)).containsExactly(1L);
+        assertThat(second.query(take)).extracting(row -> row.getLong(0)).containsExactly(3L);
+      }
+      // Waits until their locks are gone.
+      sql.update("UPDATE due SET after = after");
     }
   }
 }

@@ -2,6 +2,7 @@ package io.halcyon.testkit.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.halcyon.client.HalcyonClient;
@@ -37,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -366,6 +368,53 @@ class SqlClientIT {
           .isInstanceOfSatisfying(
               HalcyonException.class,
               e -> assertThat(e.failure()).isInstanceOf(Failure.Unavailable.class));
+    }
+  }
+
+  @Test
+  void aTransactionThatWasRolledBackDoesNotReturn() {
+    assertThatThrownBy(() ->
+            sql.transact(session -> {
+              try (SqlResult result =
+                  session.execute("SELECT repeat('x', 1000) FROM generate_series(1, 100000000)")) {
+                return result.next() != null;
+              }
+            }))
+        .isInstanceOf(SqlException.class)
+        .hasMessageContaining("57014");
+  }
+
+  @Test
+  void viewsOfAClientShareTheirSessions() {
+    assertThat(
+            Stream.generate(() -> cluster.client().withTimeout(Duration.ofSeconds(30)).sql())
+                .limit(5)
+                .map(view -> view.query("SELECT pg_backend_pid()").getFirst().getLong(0))
+                .distinct())
+        .hasSize(1);
+  }
+
+  @Test
+  void aQueryThatMayHaveWrittenIsNotRepeated() {
+    sql.update(
+        """
+        CREATE SEQUENCE visits;
+        CREATE TABLE visited (n bigint);
+        CREATE FUNCTION visit() RETURNS bigint LANGUAGE plpgsql AS $$ BEGIN
+          INSERT INTO visited VALUES (nextval('visits'));
+          RAISE NOTICE 'written';
+          RETURN currval('visits');
+        END $$;
+        CREATE VIEW visiting AS SELECT visit()
+        """);
+    assertThat(sql.query("TABLE visiting").getFirst().getLong(0)).isEqualTo(1);
+
+    try (SqlSession session = sql.open()) {
+      // Breaks the session between the write and its answer.
+      session.onNotice(_ -> Thread.currentThread().interrupt());
+      Throwable thrown = catchThrowable(() -> session.query("TABLE visiting"));
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(((HalcyonException) thrown).failure()).isInstanceOf(Failure.Ambiguous.class);
     }
   }
 }

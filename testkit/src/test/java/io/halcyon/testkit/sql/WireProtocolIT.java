@@ -293,4 +293,17 @@ class WireProtocolIT {
     }
     return bytes;
   }
+
+  @Test
+  void theNextTransactionHasItsOwnTime() throws IOException {
+    for (String next : List.of("commit and chain", "rollback and chain", "commit; begin")) {
+      try (RawSession session = raw()) {
+        session.ask(query("begin"));
+        List<String> before = session.ask(query("select now()"));
+        session.ask(query("select pg_sleep(0.02)"));
+        session.ask(query(next));
+        assertThat(session.ask(query("select now()"))).as(next).isNotEqualTo(before);
+      }
+    }
+  }
 }

@@ -1,0 +1,176 @@
+package io.halcyon.testkit.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.halcyon.client.SqlClient;
+import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlSession;
+import io.halcyon.proto.v1.ListTransactionsRequest;
+import io.halcyon.proto.v1.TransactionsGrpc;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// What a statement of `READ COMMITTED` goes on from when it has waited for another transaction.
+@Timeout(120)
+class ReadCommittedIT {
+  private static EmbeddedCluster cluster;
+  private static SqlClient sql;
+  private final ExecutorService others = Executors.newCachedThreadPool();
+
+  @BeforeAll
+  static void start() throws Exception {
+    // With a single node no shard gets another leader, who would not know of the locks.
+    cluster = Halcyon.cluster(1).shards(3).start();
+    sql = cluster.client().sql();
+    sql.update("CREATE TABLE counters (id int PRIMARY KEY, n int NOT NULL)");
+    sql.update("INSERT INTO counters SELECT i, 0 FROM generate_series(1, 20) i");
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static int n(int id) {
+    return sql.query("SELECT n FROM counters WHERE id = $1", id).getFirst().getInt(0);
+  }
+
+  /// Runs a statement in a READ COMMITTED block while another one holds what it wants, until that
+  /// commits.
+  private <T> T after(List<String> before, Function<SqlSession, T> statement) throws Exception {
+    try (SqlSession first = sql.open();
+        SqlSession second = sql.open()) {
+      first.update("BEGIN ISOLATION LEVEL READ COMMITTED");
+      before.forEach(first::update);
+      second.update("BEGIN ISOLATION LEVEL READ COMMITTED");
+      Future<T> waiting = others.submit(() -> statement.apply(second));
+      awaitWaiting();
+      first.update("COMMIT");
+      T result = waiting.get();
+      second.update("COMMIT");
+      return result;
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof SqlException refused ? refused : e;
+    }
+  }
+
+  /// Returns when a transaction waits for another one.
+  private static void awaitWaiting() throws InterruptedException {
+    ManagedChannel channel =
+        Grpc.newChannelBuilder(cluster.routerAddress(), InsecureChannelCredentials.create())
+            .build();
+    try {
+      var stub = TransactionsGrpc.newBlockingStub(channel);
+      ListTransactionsRequest waiting =
+          ListTransactionsRequest.newBuilder().setOnlyBlockedOrBlocking(true).build();
+      for (int tries = 0; stub.listTransactions(waiting).getTransactionsCount() == 0; tries++) {
+        assertThat(tries).as("looks for a transaction that waits").isLessThan(500);
+        assertThat(new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS)).isFalse();
+      }
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void readCommittedGoesOnFromRowsThatItFindsChanged() throws Exception {
+    long changed =
+        after(
+            List.of("UPDATE counters SET n = 5 WHERE id = 9"),
+            second -> second.update("UPDATE counters SET n = n + 10 WHERE id + 0 = 9"));
+    assertThat(changed).isEqualTo(1);
+    assertThat(n(9)).isEqualTo(15);
+
+    int read =
+        after(
+            List.of("UPDATE counters SET n = 20 WHERE id = 9"),
+            second ->
+                second
+                    .query("SELECT n FROM counters WHERE id + 0 = 9 FOR UPDATE")
+                    .getFirst()
+                    .getInt(0));
+    assertThat(read).isEqualTo(20);
+
+    long removed =
+        after(
+            List.of("UPDATE counters SET n = 21 WHERE id = 9"),
+            second -> second.update("DELETE FROM counters WHERE id + 0 = 9 AND n = 20"));
+    assertThat(removed).isZero();
+  }
+
+  @Test
+  void readCommittedFindsRowsThatHaveComeMeanwhile() throws Exception {
+    sql.update("CREATE TABLE named (id int PRIMARY KEY, name text UNIQUE, n int)");
+    assertThatThrownBy(() ->
+            after(
+                List.of("INSERT INTO named VALUES (1, 'a', 1)"),
+                second -> second.update("INSERT INTO named VALUES (2, 'a', 1)")))
+        .isInstanceOfSatisfying(
+            SqlException.class, e -> assertThat(e.sqlState()).isEqualTo("23505"));
+    for (String arbiter : List.of("name", "id")) {
+      after(
+          List.of("DELETE FROM named", "INSERT INTO named VALUES (4, 'b', 7)"),
+          second ->
+              second.update(
+                  "INSERT INTO named VALUES (4, 'b', 1) ON CONFLICT (%s) DO UPDATE SET n = named.n + 1"
+                      .formatted(arbiter)));
+      assertThat(sql.query("SELECT n FROM named").getFirst().getInt(0)).isEqualTo(8);
+    }
+  }
+
+  @Test
+  void aSingleStatementGoesOnFromWhatItsSubqueryHasLocked() throws Exception {
+    sql.update("CREATE TABLE taken (id int PRIMARY KEY, n int); INSERT INTO taken VALUES (1, 0)");
+    try (SqlSession first = sql.open();
+        SqlSession second = sql.open()) {
+      first.update("BEGIN; UPDATE taken SET n = 5 WHERE id = 1");
+      second.update("SET default_transaction_isolation = 'read committed'");
+      Future<Long> waiting =
+          others.submit(() ->
+              second.update(
+                  "UPDATE taken SET n = n + 10 WHERE id = (SELECT id FROM taken FOR UPDATE)"));
+      awaitWaiting();
+      first.update("COMMIT");
+      waiting.get();
+    }
+    assertThat(sql.query("SELECT n FROM taken").getFirst().getLong(0)).isEqualTo(15);
+  }
+
+  @Test
+  void anUpsertOfTooManyRowsToLockLosesToADelete() throws Exception {
+    sql.update(
+        "CREATE TABLE wide (id int PRIMARY KEY, n int); INSERT INTO wide VALUES (1,0),(2,0),(3,0)");
+    try (SqlSession first = sql.open();
+        SqlSession second = sql.open()) {
+      first.update("BEGIN; DELETE FROM wide WHERE id = 1");
+      Future<Long> waiting =
+          others.submit(() ->
+              second.update(
+                  """
+                  BEGIN ISOLATION LEVEL READ COMMITTED;
+                  INSERT INTO wide SELECT i, i FROM generate_series(1, 1010) i ON CONFLICT (id) DO UPDATE SET n = excluded.n;
+                  COMMIT
+                  """));
+      awaitWaiting();
+      first.update("COMMIT");
+      assertThatThrownBy(waiting::get).hasMessageContaining("40001");
+    }
+    assertThat(sql.query("SELECT * FROM wide WHERE n <> 0")).isEmpty();
+  }
+}
