@@ -32,7 +32,8 @@ public sealed interface BoundChange {
         }
       }
       case Update update -> all.addAll(update.assignments().values());
-      case Delete _, Merge _ -> {}
+      case Merge merge -> merge.whens().forEach(when -> when.addComputed(all));
+      case Delete _ -> {}
     }
     List<BoundExpression> present = new ArrayList<>(all.size());
     for (BoundExpression each : all) {
@@ -191,7 +192,16 @@ public sealed interface BoundChange {
     /// `WHEN … THEN …`: of the clauses that are for a row the first counts.
     ///
     /// @param condition over the rows of the source; null for all
-    public record When(boolean matched, @Nullable BoundExpression condition, Action action) {}
+    public record When(boolean matched, @Nullable BoundExpression condition, Action action) {
+      private void addComputed(List<@Nullable BoundExpression> all) {
+        all.add(condition);
+        switch (action) {
+          case Add(var values) -> all.addAll(values);
+          case Replace(var assignments) -> all.addAll(assignments.values());
+          case Nothing _, Remove _ -> {}
+        }
+      }
+    }
 
     /// What is done with a row.
     public sealed interface Action {}

@@ -1,6 +1,7 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -43,8 +44,23 @@ public sealed interface BoundExpression {
   sealed interface Composite extends BoundExpression {}
 
   /// A value. Of type `unknown` it is the text of a literal.
-  record Constant(Position at, SqlType type, int modifier, @Nullable Object value)
-      implements Leaf {}
+  record Constant(Position at, SqlType type, int modifier, @Nullable Object value) implements Leaf {
+    /// Equal values may not stand for each other: a month is not 30 days when it is added.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Constant that
+          && type.equals(that.type)
+          && modifier == that.modifier
+          && (ValueCodec.writes(type)
+              ? ValueCodec.identical(type, value, that.value)
+              : Objects.equals(value, that.value));
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(type, modifier, value);
+    }
+  }
 
   /// A column of the input.
   ///

@@ -1,10 +1,12 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Maps;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ final class Grouping {
   private final List<BoundExpression> keys;
   private final List<List<Integer>> sets;
   private final List<BoundExpression.Aggregate> aggregates = new ArrayList<>();
+  private final IdentityHashMap<BoundExpression.Aggregate, Integer> places = Maps.fewByIdentity();
   private final List<List<Integer>> groupings = new ArrayList<>();
 
   /// @param input what is grouped
@@ -42,10 +45,14 @@ final class Grouping {
     }
     if (expression instanceof BoundExpression.Aggregate aggregate) {
       aggregate.direct().forEach(this::requireGrouped);
-      int index = Repeatable.is(aggregate) ? aggregates.indexOf(aggregate) : -1;
+      int index =
+          Repeatable.is(aggregate)
+              ? aggregates.indexOf(aggregate)
+              : places.getOrDefault(aggregate, -1);
       if (index < 0) {
         index = aggregates.size();
         aggregates.add(aggregate);
+        places.put(aggregate, index);
       }
       return column(aggregate, keys.size() + index);
     }

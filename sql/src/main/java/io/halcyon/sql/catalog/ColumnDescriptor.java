@@ -165,4 +165,9 @@ public record ColumnDescriptor(
     return new ColumnDescriptor(
         id, name, sqlType(), modifier, notNull, defaultText, generated, hidden, missing, text);
   }
+
+  /// Returns whether a `COPY` that names no columns has it.
+  public boolean copied() {
+    return !hidden() && generated() != Generated.STORED;
+  }
 }

@@ -14,6 +14,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /// Runs one statement that changes rows, by itself or within its `WITH`. All its parts see what was
 /// there before it. A change within `WITH` is made when its rows are asked for, and to its end;
@@ -58,14 +59,7 @@ final class ChangingStatement implements Executor.ChangedRows {
             || OwnRows.areReadBy(change)
             || Onlookers.withTriggers(transaction.snapshot(), change).wantWritesHeld());
     ChangeRunner runner = new ChangeRunner(transaction, executor, context);
-    String tag =
-        transaction
-            .confirmation()
-            .after(() -> {
-              String done = runner.run(change);
-              end();
-              return done;
-            });
+    String tag = transaction.confirmation().after(() -> toItsEnd(() -> runner.run(change)));
     return Outcome.of(tag, change.returning().columns(), runner.returned());
   }
 
@@ -77,9 +71,7 @@ final class ChangingStatement implements Executor.ChangedRows {
   /// Returns the rows of a query whose `WITH` changes rows.
   List<Batch> rows(BoundQuery query) {
     begin(!mayShowWrites(query));
-    List<Batch> rows = executor.all(query, context);
-    end();
-    return rows;
+    return toItsEnd(() -> executor.all(query, context));
   }
 
   /// Opens a query whose `WITH` may change rows: if it does, all is done when the first row is
@@ -109,6 +101,18 @@ final class ChangingStatement implements Executor.ChangedRows {
       transaction.callers().holdsBack(transaction.changes().statementOfParts(context));
     } else {
       transaction.changes().statement(context);
+    }
+  }
+
+  private <R> R toItsEnd(Supplier<R> own) {
+    try {
+      R result = own.get();
+      end();
+      return result;
+    } catch (RuntimeException e) {
+      // A function that is called later must not find it under way.
+      transaction.changes().statement(context);
+      throw e;
     }
   }
 

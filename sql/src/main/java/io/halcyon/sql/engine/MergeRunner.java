@@ -123,6 +123,11 @@ final class MergeRunner {
   /// Returns how many rows were changed.
   long run() {
     begin();
+    RowByRow single = new RowByRow(transaction.snapshot(), executor, context);
+    if (single.isNeededBy(merge)) {
+      single.forEach(merge, this::merge);
+      return count;
+    }
     try (BatchSource rows = executor.open(merge.source(), context)) {
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
         merge(batch);

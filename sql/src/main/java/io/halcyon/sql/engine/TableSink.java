@@ -2,6 +2,7 @@ package io.halcyon.sql.engine;
 
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Relation;
@@ -33,19 +34,25 @@ final class TableSink implements RowSink {
   private final EvaluationContext context;
   // Of a table that had no rows before the transaction.
   private final @Nullable RowLoad load;
+  private final boolean rowByRow;
   private long count;
 
   private TableSink(
       EngineTransaction transaction,
-      TableLayout layout,
+      TableDescriptor table,
       List<Integer> given,
-      EvaluationContext context,
-      @Nullable RowLoad load) {
+      EvaluationContext context) {
     this.transaction = transaction;
-    this.layout = layout;
+
     this.given = given;
     this.context = context;
-    this.load = load;
+    List<@Nullable BoundExpression> used =
+        new ArrayList<>(transaction.layout(table.id()).defaults());
+    given.forEach(ordinal -> used.set(ordinal, null));
+    this.rowByRow =
+        Onlookers.among(transaction.snapshot(), () -> UserCalls.in(used)).ofEarlierRows();
+    this.load = rowByRow ? null : RowLoad.ifEmpty(transaction, table, context);
+    this.layout = transaction.layout(table.id());
   }
 
   static TableSink open(
@@ -78,9 +85,7 @@ final class TableSink implements RowSink {
     }
     List<Integer> given = new ArrayList<>();
     for (int i = 0; i < table.columns().size(); i++) {
-      ColumnDescriptor column = table.columns().get(i);
-      boolean plain = !column.hidden() && column.generated() != ColumnDescriptor.Generated.STORED;
-      if (columns.isEmpty() && plain) {
+      if (columns.isEmpty() && table.columns().get(i).copied()) {
         given.add(i);
       }
     }
@@ -92,8 +97,7 @@ final class TableSink implements RowSink {
     EvaluationContext context = executor.context(session, List.of());
     transaction.changes().statement(context);
     transaction.changes().triggered().statement(table, Event.INSERT, Set.of());
-    RowLoad load = RowLoad.ifEmpty(transaction, table, context);
-    return new TableSink(transaction, transaction.layout(table.id()), given, context, load);
+    return new TableSink(transaction, table, given, context);
   }
 
   private static int ordinal(TableDescriptor table, String name) {
@@ -122,6 +126,16 @@ final class TableSink implements RowSink {
 
   @Override
   public void add(Batch rows) {
+    if (rowByRow) {
+      for (int row = 0; row < rows.size(); row++) {
+        insert(rows.between(row, row + 1));
+      }
+    } else {
+      insert(rows);
+    }
+  }
+
+  private void insert(Batch rows) {
     TableDescriptor table = layout.table();
     List<Vector> columns = new ArrayList<>();
     for (int i = 0; i < table.columns().size(); i++) {

@@ -1,12 +1,16 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction that keeps the rows of temporary tables in its session, and leaves all else to the
-/// store. The keys of one call are of one kind. Owned by one thread at a time, except {@link
+/// store. The ranges of one call are of one kind. Owned by one thread at a time, except {@link
 /// #cancel}.
 final class TemporaryTransaction extends ForwardingTransaction {
   private final TemporaryRows rows;
@@ -17,12 +21,26 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   private static boolean temporary(List<byte[]> keys) {
-    return !keys.isEmpty() && TemporaryRows.has(keys.getFirst());
+    return Lists.any(keys, TemporaryRows::has);
+  }
+
+  /// Reads keys of both kinds, as the checks of several foreign keys have them.
+  private List<byte @Nullable []> mixed(
+      List<byte[]> keys, Function<List<byte[]>, List<byte @Nullable []>> store) {
+    List<byte[]> lasting = Lists.filter(keys, key -> !TemporaryRows.has(key));
+    if (lasting.isEmpty()) {
+      return rows.get(keys);
+    }
+    Iterator<byte @Nullable []> stored = store.apply(lasting).iterator();
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
+    keys.forEach(key ->
+        values.add(TemporaryRows.has(key) ? rows.get(List.of(key)).getFirst() : stored.next()));
+    return values;
   }
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    return temporary(keys) ? rows.get(keys) : inner.get(keys);
+    return temporary(keys) ? mixed(keys, inner::get) : inner.get(keys);
   }
 
   @Override
@@ -32,7 +50,7 @@ final class TemporaryTransaction extends ForwardingTransaction {
 
   @Override
   public List<byte @Nullable []> peek(List<byte[]> keys) {
-    return temporary(keys) ? rows.get(keys) : inner.peek(keys);
+    return temporary(keys) ? mixed(keys, inner::peek) : inner.peek(keys);
   }
 
   @Override
@@ -59,9 +77,11 @@ final class TemporaryTransaction extends ForwardingTransaction {
 
   @Override
   public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
-    // Nobody else could have them.
+    // Nobody else could have them; and what skips rows reads one table.
     return temporary(keys)
-        ? new LockedRows(rows.get(keys), new boolean[keys.size()])
+        ? new LockedRows(
+            mixed(keys, lasting -> inner.lock(lasting, strength, policy).values()),
+            new boolean[keys.size()])
         : inner.lock(keys, strength, policy);
   }
 

@@ -122,10 +122,14 @@ final class KeyedAnswers {
     if (!whole && !read(wanted, values, context)) {
       return null;
     }
+    // Taken now: another reader of the same query may have the answers forgotten meanwhile.
+    List<List<@Nullable Object[]>> taken = new ArrayList<>(keys.length);
+    for (GroupKey key : keys) {
+      taken.add(key == null ? List.of() : answers.getOrDefault(key, List.of()));
+    }
     return row -> {
-      GroupKey key = keys[row];
-      List<@Nullable Object[]> rows = key == null ? null : answers.get(key);
-      return rows == null || rows.isEmpty()
+      List<@Nullable Object[]> rows = taken.get(row);
+      return rows.isEmpty()
           ? none(context)
           : rows.subList((int) Math.min(bounds(context).offset(), rows.size()), rows.size());
     };

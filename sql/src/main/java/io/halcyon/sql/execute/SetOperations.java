@@ -1,5 +1,6 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
 import io.halcyon.sql.ast.Query;
@@ -7,7 +8,9 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.function.Function;
 
@@ -18,9 +21,8 @@ final class SetOperations {
   static Opened open(
       Executor executor, BoundQuery.SetOperation set, Request request, EvaluationContext context) {
     int width = set.columns().size();
-    List<BoundExpression> moved = request.conditions().stream().filter(Conjuncts::movable).toList();
-    List<BoundExpression> kept =
-        request.conditions().stream().filter(c -> !Conjuncts.movable(c)).toList();
+    List<BoundExpression> moved = Lists.filter(request.conditions(), each -> goesBelow(each, set));
+    List<BoundExpression> kept = Lists.filter(request.conditions(), each -> !goesBelow(each, set));
     boolean appends = set.operator() == Query.SetOperator.UNION && set.all() && kept.isEmpty();
     Request below =
         (appends ? Request.of(request.needed()) : Request.all(width)).withConditions(moved);
@@ -51,5 +53,15 @@ final class SetOperations {
       rows = set.all() ? found : new DistinctSource(found, types, executor.memory());
     }
     return Opened.unsorted(Executor.filtered(rows, kept, width, context));
+  }
+
+  /// A condition that tells equal values apart, such as 1.0 and 1.00, could take away the row that
+  /// is to be subtracted.
+  private static boolean goesBelow(BoundExpression condition, BoundQuery.SetOperation set) {
+    return Conjuncts.movable(condition)
+        && (set.operator() != Query.SetOperator.EXCEPT
+            || Conjuncts.columns(condition).stream()
+                .mapToObj(column -> set.columns().get(column).type())
+                .allMatch(type -> type.carrier() == Carrier.LONG || type.equals(Types.TEXT)));
   }
 }

@@ -42,7 +42,9 @@ final class WithQueries {
       return executor.open(query, request, context);
     }
     if (!isKept(definition, context)) {
+      // A condition from outside would keep effects from some rows.
       return definition.fenced()
+              || (!request.conditions().isEmpty() && Repeatable.hasEffects(query))
           ? Executor.filtered(executor.open(query, context), table, request, context)
           : executor.open(query, request, context);
     }

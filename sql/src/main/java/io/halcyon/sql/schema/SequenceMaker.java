@@ -116,10 +116,16 @@ final class SequenceMaker {
     for (Option option : options) {
       if (option.name().equals("restart")) {
         Long from = option.value() == null ? null : (Long) SequenceOptions.number(option);
-        changed = restarted(changed, from);
+        return restarted(changed, from);
       }
     }
-    return changed;
+    if (changed.min() > sequence.min() || changed.max() < sequence.max()) {
+      requireInBounds(changed, schema.session().services().sequencePosition(sequence.id()).last());
+    }
+    // A new start is for the next restart, also if no value has been taken yet.
+    return changed.start() == sequence.start()
+        ? changed
+        : changed.restarted(sequence.position(), sequence.first());
   }
 
   /// Returns a new sequence at its start, or where `RESTART` says.
@@ -137,7 +143,14 @@ final class SequenceMaker {
   ///
   /// @param from its first value; null for its start
   SequenceDescriptor restarted(SequenceDescriptor sequence, @Nullable Long from) {
-    if (from != null && (from < sequence.min() || from > sequence.max())) {
+    if (from != null) {
+      requireInBounds(sequence, from);
+    }
+    return schema.positioned(sequence, from);
+  }
+
+  private static void requireInBounds(SequenceDescriptor sequence, long from) {
+    if (from < sequence.min() || from > sequence.max()) {
       boolean low = from < sequence.min();
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE,
@@ -148,7 +161,6 @@ final class SequenceMaker {
                   low ? "MINVALUE" : "MAXVALUE",
                   low ? sequence.min() : sequence.max()));
     }
-    return schema.positioned(sequence, from);
   }
 
   /// Makes a sequence for a column.

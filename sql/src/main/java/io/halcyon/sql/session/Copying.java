@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
@@ -7,6 +8,8 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.copy.BinaryCopy;
 import io.halcyon.sql.copy.BinaryCopyReader;
 import io.halcyon.sql.copy.CopyFormat;
@@ -26,6 +29,7 @@ import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Runs `COPY` between a table, or a query, and the client.
@@ -79,19 +83,30 @@ final class Copying {
     return "COPY " + count;
   }
 
+  /// Returns the columns that could be copied in again; none of what is no stored table.
+  private List<String> copied(DataStatement.Copy copy) {
+    List<String> name = Objects.requireNonNull(copy.table()).parts();
+    return session.consult(context ->
+        Objects.requireNonNull(context.services().seen()).find(name)
+                instanceof TableDescriptor table
+            ? Lists.map(
+                Lists.filter(table.columns(), ColumnDescriptor::copied), ColumnDescriptor::name)
+            : List.of());
+  }
+
   /// Returns the query of a table's rows.
-  private static Query select(DataStatement.Copy copy) {
+  private Query select(DataStatement.Copy copy) {
     Position at = copy.at();
     List<Query.Item> items = new ArrayList<>();
-    if (copy.columns().isEmpty()) {
+    List<String> columns = copy.columns().isEmpty() ? copied(copy) : copy.columns();
+    if (columns.isEmpty()) {
       items.add(new Query.Item(at, new Expression.ColumnRef(at, List.of(), true), null));
     }
-    for (String column : copy.columns()) {
+    for (String column : columns) {
       items.add(new Query.Item(at, new Expression.ColumnRef(at, List.of(column), false), null));
     }
     TableRef table =
-        new TableRef.Relation(
-            at, java.util.Objects.requireNonNull(copy.table()), false, null, null);
+        new TableRef.Relation(at, Objects.requireNonNull(copy.table()), false, null, null);
     Query.Select select =
         new Query.Select(
             at,

@@ -417,4 +417,34 @@ class SqlClientIT {
       assertThat(((HalcyonException) thrown).failure()).isInstanceOf(Failure.Ambiguous.class);
     }
   }
+
+  @Test
+  void aTableIsCopiedOutAsItIsCopiedIn() throws IOException {
+    sql.update(
+        "CREATE TABLE twice (a int, b int GENERATED ALWAYS AS (a * 2) STORED); INSERT INTO twice VALUES (1)");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (SqlSession session = sql.open()) {
+      session.copyOut("COPY twice TO STDOUT", out);
+    }
+    assertThat(out.toByteArray()).containsExactly('1', '\n');
+  }
+
+  @Test
+  void aVolatileDefaultSeesEarlierRowsOrIsRefused() throws IOException {
+    sql.update(
+        """
+        CREATE TABLE bills (id int PRIMARY KEY, n int);
+        CREATE FUNCTION next_bill() RETURNS int LANGUAGE sql AS 'SELECT coalesce(max(n), 0) + 1 FROM bills';
+        ALTER TABLE bills ALTER n SET DEFAULT next_bill()
+        """);
+    try (SqlSession session = sql.open()) {
+      session.copyIn(
+          "COPY bills (id) FROM STDIN", new ByteArrayInputStream(new byte[] {'1', '\n', '2'}));
+    }
+    assertThat(sql.query("SELECT DISTINCT n FROM bills")).hasSize(2);
+    assertThatThrownBy(() ->
+            sql.update(
+                "MERGE INTO bills USING generate_series(3, 4) g ON id = g WHEN NOT MATCHED THEN INSERT VALUES (g)"))
+        .hasMessageContaining("0A000");
+  }
 }
