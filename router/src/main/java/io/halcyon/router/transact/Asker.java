@@ -115,6 +115,7 @@ final class Asker {
           Statement.Presume _,
           Statement.Patch _,
           Statement.NewSnapshot _,
+          Statement.SwapSnapshot _,
           Statement.Savepoint _,
           Statement.RollbackTo _,
           Statement.ReleaseSavepoint _,

@@ -42,6 +42,7 @@ final class CommitWatch {
           Statement.Presume _,
           Statement.Patch _,
           Statement.NewSnapshot _,
+          Statement.SwapSnapshot _,
           Statement.Advance _,
           Statement.Savepoint _,
           Statement.RollbackTo _,

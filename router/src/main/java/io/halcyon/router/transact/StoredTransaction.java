@@ -96,6 +96,11 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   @Override
+  public long swapSnapshot(long to) {
+    return expect(asker.ask(new Statement.SwapSnapshot(to)), Answer.Rows.class).readAt();
+  }
+
+  @Override
   public void newSnapshot() {
     expect(asker.ask(new Statement.NewSnapshot()), Answer.Done.class);
   }

@@ -107,7 +107,17 @@ public sealed interface BoundChange {
       /// The system, from the other columns.
       GENERATED,
       /// A sequence, unless the statement insists.
-      IDENTITY_ALWAYS;
+      IDENTITY_ALWAYS,
+      /// The statement, or else a sequence.
+      IDENTITY_BY_DEFAULT;
+
+      boolean isIdentity() {
+        return this == IDENTITY_ALWAYS || this == IDENTITY_BY_DEFAULT;
+      }
+
+      boolean takesValues() {
+        return this == PLAIN || this == IDENTITY_BY_DEFAULT;
+      }
 
       /// Returns why a column that is not plain takes no value.
       String detail(String column) {

@@ -16,6 +16,7 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Converts bound expressions to types: `coerce_type` and its kin of PostgreSQL's `parse_coerce.c`.
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Coercion {
   private final SessionContext session;
   private final ParameterTypes parameters;
+  private BiConsumer<String, BoundExpression.Constant> literals = (_, _) -> {};
 
   /// The slot of all placeholders: each stands right in what provides its value, so that none is
   /// mistaken for another, and what is written alike is equal.
@@ -31,6 +33,11 @@ final class Coercion {
   Coercion(SessionContext session, ParameterTypes parameters) {
     this.session = session;
     this.parameters = parameters;
+  }
+
+  /// Has somebody told of each literal what it is read as.
+  void onLiteral(BiConsumer<String, BoundExpression.Constant> listener) {
+    literals = listener;
   }
 
   /// Returns whether there is a way.
@@ -126,7 +133,9 @@ final class Coercion {
     }
     try {
       Object value = TextFormats.read(target, given, (String) constant.value(), session);
-      return new BoundExpression.Constant(constant.at(), target, given, value);
+      var meant = new BoundExpression.Constant(constant.at(), target, given, value);
+      literals.accept((String) constant.value(), meant);
+      return meant;
     } catch (SqlError error) {
       throw error.at(constant.at());
     }

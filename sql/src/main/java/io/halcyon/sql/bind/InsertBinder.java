@@ -69,12 +69,7 @@ final class InsertBinder {
     if (query == null) {
       return new BoundQuery.SingleRow();
     }
-    boolean plain =
-        query.body() instanceof Query.Values
-            && query.with() == null
-            && query.orderBy().isEmpty()
-            && query.limit() == null;
-    return plain
+    return isPlain(query)
         ? rows((Query.Values) query.body(), insert, aim, ordinals)
         : queries.typed(
             query,
@@ -138,7 +133,7 @@ final class InsertBinder {
       DataStatement.Overriding overriding, Target target, int ordinal, Position at) {
     Target.Kind kind = target.kinds().get(ordinal);
     boolean identity = kind == Target.Kind.IDENTITY_ALWAYS;
-    if (kind == Target.Kind.PLAIN || (identity && overriding != DataStatement.Overriding.NONE)) {
+    if (kind.takesValues() || (identity && overriding != DataStatement.Overriding.NONE)) {
       return;
     }
     String name = target.relation().columns().get(ordinal).name();
@@ -182,7 +177,7 @@ final class InsertBinder {
           at >= 0 && at < given.size()
               ? cell(given.get(at), expressions, insert.overriding(), aim, ordinal)
               : target.defaults().get(ordinal);
-      if (user && kind == Target.Kind.IDENTITY_ALWAYS) {
+      if (user && kind.isIdentity()) {
         value = target.defaults().get(ordinal);
       }
       values.add(kind == Target.Kind.GENERATED ? null : value);
@@ -197,11 +192,11 @@ final class InsertBinder {
     int width = target.relation().columns().size();
     List<@Nullable BoundExpression> values = new ArrayList<>(width);
     boolean user = insert.overriding() == DataStatement.Overriding.USER;
-    boolean bound = source instanceof BoundQuery.Rows;
+    boolean bound = isPlain(insert.source());
     for (int ordinal = 0; ordinal < width; ordinal++) {
       int at = ordinals.indexOf(ordinal);
       boolean given = at >= 0;
-      if (user && target.kinds().get(ordinal) == Target.Kind.IDENTITY_ALWAYS) {
+      if (user && target.kinds().get(ordinal).isIdentity()) {
         given = false;
       }
       if (target.kinds().get(ordinal) == Target.Kind.GENERATED) {
@@ -269,5 +264,14 @@ final class InsertBinder {
     return new BoundChange.ConflictUpdate(
         changes.assignments(conflict.assignments(), aim, scope, 0),
         where == null ? null : changes.expressions(scope, Clause.WHERE).condition(where, "WHERE"));
+  }
+
+  /// Returns whether a source is a list of rows whose values are bound for their columns.
+  private static boolean isPlain(@Nullable Query query) {
+    return query != null
+        && query.body() instanceof Query.Values
+        && query.with() == null
+        && query.orderBy().isEmpty()
+        && query.limit() == null;
   }
 }

@@ -140,11 +140,10 @@ final class PredicateBinder {
   private BoundExpression distinct(Expression.DistinctFrom distinct) {
     Position at = distinct.at();
     if (distinct.right() instanceof Expression.Null) {
-      return new BoundExpression.IsNull(at, expressions.bind(distinct.left()), !distinct.negated());
+      return fromNull(expressions.bind(distinct.left()), distinct.negated(), at);
     }
     if (distinct.left() instanceof Expression.Null) {
-      return new BoundExpression.IsNull(
-          at, expressions.bind(distinct.right()), !distinct.negated());
+      return fromNull(expressions.bind(distinct.right()), distinct.negated(), at);
     }
     if (distinct.left() instanceof Expression.Row left
         && distinct.right() instanceof Expression.Row right) {
@@ -155,6 +154,17 @@ final class PredicateBinder {
         expressions.bind(distinct.right()),
         distinct.negated(),
         at);
+  }
+
+  /// Unlike `IS NULL` it does not look into a row.
+  private BoundExpression fromNull(BoundExpression value, boolean negated, Position at) {
+    return value.type().isRow()
+        ? operators.call(
+            EQUAL,
+            expressions.calls().builtIn("num_nulls", List.of(value), at),
+            new BoundExpression.Constant(at, Types.INT4, -1, negated ? 1 : 0),
+            at)
+        : new BoundExpression.IsNull(at, value, !negated);
   }
 
   private BoundExpression distinctRows(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,21 @@ public final class QueryBinder {
   ///
   /// @throws SqlError if it means nothing
   public static BoundQuery bind(Query query, Catalog catalog, SessionContext session) {
+    return bind(query, catalog, session, (_, _) -> {});
+  }
+
+  /// @param literals is told what those of its own text are read as
+  public static BoundQuery bind(
+      Query query,
+      Catalog catalog,
+      SessionContext session,
+      BiConsumer<String, BoundExpression.Constant> literals) {
     BindContext context = new BindContext(catalog, session, List.of(), true);
+    context.coercion.onLiteral((written, meant) -> {
+      if (context.view == 0) {
+        literals.accept(written, meant);
+      }
+    });
     return new QueryBinder(context).query(query, null);
   }
 

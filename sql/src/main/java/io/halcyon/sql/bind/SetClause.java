@@ -128,7 +128,7 @@ final class SetClause {
 
   private void requirePlain(int ordinal) {
     Target.Kind kind = target.kinds().get(ordinal);
-    if (kind == Target.Kind.PLAIN) {
+    if (kind.takesValues()) {
       return;
     }
     String name = target.relation().columns().get(ordinal).name();

@@ -9,7 +9,9 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,12 @@ final class Callers {
   private static final int CALLS_UNCOUNTED = 2;
 
   private final Deque<Caller> running = new ArrayDeque<>();
+  private final LongUnaryOperator snapshots;
+
+  /// @param snapshots as {@link io.halcyon.sql.storage.StorageTransaction#swapSnapshot}
+  Callers(LongUnaryOperator snapshots) {
+    this.snapshots = snapshots;
+  }
 
   /// A statement.
   static final class Caller {
@@ -32,6 +40,8 @@ final class Callers {
     private Set<Integer> heldBack = Set.of();
     private boolean settled;
     private @Nullable Routine called;
+    // Its own, while the function that it has called has others.
+    private @Nullable Long snapshot;
 
     /// @param allowed what the functions may do that it calls
     /// @param context of the session above
@@ -70,13 +80,44 @@ final class Callers {
     return !running.isEmpty() && any(each -> each.called != null);
   }
 
-  /// Returns whether the snapshot must stay: a statement has read rows that it is yet to write, or
-  /// will read more; or a function has promised to see what its caller sees.
+  /// Returns whether a caller needs its snapshot and catalog: a statement has read rows that it is
+  /// yet to write, or will read more; or a function has promised to see what its caller sees.
   boolean holdSnapshot() {
     return !running.isEmpty()
         && any(each ->
             each.called != null
                 && (!isVolatile(each.called) || (each.usesTables && !each.settled)));
+  }
+
+  /// Gives the innermost function a new snapshot, if all are volatile: it must see what it has
+  /// waited for. Its caller gets its own back when it returns.
+  void newSnapshotWithin() {
+    if (!any(
+        each ->
+            each.called != null
+                && (!isVolatile(each.called) || each.called.reach() == Reach.NONE))) {
+      Caller caller =
+          running.stream().filter(each -> each.called != null).findFirst().orElseThrow();
+      long left = snapshots.applyAsLong(0);
+      caller.snapshot = Objects.requireNonNullElse(caller.snapshot, left);
+    }
+  }
+
+  /// Has a statement do some of its work in the midst of a function that it has called.
+  void resume(Caller statement, Runnable work) {
+    Long own = statement.snapshot;
+    long others = own == null ? 0 : snapshots.applyAsLong(own);
+    statement.snapshot = null;
+    running.push(statement);
+    try {
+      work.run();
+    } finally {
+      running.pop();
+      statement.snapshot = own;
+    }
+    if (own != null) {
+      statement.snapshot = snapshots.applyAsLong(others);
+    }
   }
 
   Caller innermost() {
@@ -180,7 +221,12 @@ final class Callers {
     Routine before = caller.called;
     caller.called = routine;
     try {
-      return body.apply(caller);
+      R result = body.apply(caller);
+      if (caller.snapshot != null) {
+        var _ = snapshots.applyAsLong(caller.snapshot);
+        caller.snapshot = null;
+      }
+      return result;
     } finally {
       caller.called = before;
     }

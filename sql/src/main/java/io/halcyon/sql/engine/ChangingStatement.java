@@ -57,7 +57,8 @@ final class ChangingStatement implements Executor.ChangedRows {
         change instanceof BoundChange.Merge
             || !beside.isEmpty()
             || OwnRows.areReadBy(change)
-            || Onlookers.withTriggers(transaction.snapshot(), change).wantWritesHeld());
+            || (Onlookers.withTriggers(transaction.snapshot(), change).wantWritesHeld()
+                && !new RowByRow(transaction.snapshot(), executor, context).isNeededBy(change)));
     ChangeRunner runner = new ChangeRunner(transaction, executor, context);
     String tag = transaction.confirmation().after(() -> toItsEnd(() -> runner.run(change)));
     return Outcome.of(tag, change.returning().columns(), runner.returned());

@@ -157,6 +157,9 @@ public final class EngineTransaction {
 
   /// A statement begins: it goes by the newest catalog that is known at its snapshot.
   void statementBegins() {
+    if (readsAnew()) {
+      storage.newSnapshot();
+    }
     if (callers().holdSnapshot()) {
       return;
     }
@@ -165,7 +168,6 @@ public final class EngineTransaction {
       var _ = storage.validateReads(false);
     }
     if (readsAnew()) {
-      storage.newSnapshot();
       if (mode.readOnly() && changes.touched().isEmpty()) {
         storage.forgetTables();
       }

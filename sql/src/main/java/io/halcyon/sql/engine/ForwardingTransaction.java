@@ -18,6 +18,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   }
 
   @Override
+  public long swapSnapshot(long to) {
+    return inner.swapSnapshot(to);
+  }
+
+  @Override
   public void newSnapshot() {
     inner.newSnapshot();
   }

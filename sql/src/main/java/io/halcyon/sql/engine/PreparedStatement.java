@@ -150,6 +150,7 @@ record PreparedStatement(
     }
     return isQuery()
         || changesViews()
+        || callsWriters()
         || Lists.any(
             tables,
             id ->
@@ -159,28 +160,33 @@ record PreparedStatement(
 
   /// Returns whether it has a scan of some kind, itself and not in a function.
   boolean scans(Predicate<BoundQuery.Scan> wanted) {
-    Predicate<BoundQuery.Changed> part = each -> ScanSearch.any(each.change(), wanted);
-    return switch (meaning) {
-      case OfQuery(var query, var changes) ->
-          ScanSearch.any(query, wanted) || Lists.any(changes, part);
-      case OfChange(var change, var beside) ->
-          ScanSearch.any(change, wanted) || Lists.any(beside, part);
-      case OfExplain(var explained, _) -> explained.scans(wanted);
-      default -> false;
-    };
+    return anyPart(
+        query -> ScanSearch.any(query, wanted), change -> ScanSearch.any(change, wanted));
+  }
+
+  /// Returns whether it calls functions that may change or lock rows.
+  boolean callsWriters() {
+    Routines routines = catalog.routines();
+    Predicate<BoundQuery> calls = query -> routines.mayWrite(UserCalls.in(query));
+    return !routines.isEmpty()
+        && anyPart(
+            calls,
+            change ->
+                calls.test(change.source()) || routines.mayWrite(UserCalls.in(change.computed())));
   }
 
   private boolean changesViews() {
-    return switch (meaning) {
-      case OfChange(var change, var beside) -> change.target().isView() || changeViews(beside);
-      case OfQuery(_, var changes) -> changeViews(changes);
-      case OfExplain(var explained, _) -> explained.changesViews();
-      default -> false;
-    };
+    return anyPart(_ -> false, change -> change.target().isView());
   }
 
-  private static boolean changeViews(List<BoundQuery.Changed> changes) {
-    return Lists.any(changes, each -> each.change().target().isView());
+  private boolean anyPart(Predicate<BoundQuery> ofQuery, Predicate<BoundChange> ofChange) {
+    Predicate<BoundQuery.Changed> ofWith = each -> ofChange.test(each.change());
+    return switch (meaning) {
+      case OfQuery(var query, var changes) -> ofQuery.test(query) || Lists.any(changes, ofWith);
+      case OfChange(var change, var beside) -> ofChange.test(change) || Lists.any(beside, ofWith);
+      case OfExplain(var explained, _) -> explained.anyPart(ofQuery, ofChange);
+      default -> false;
+    };
   }
 
   /// Returns whether it is a query that changes nothing by itself, or explains one.

@@ -43,7 +43,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   /// Up to which `latest` is current, without a lease.
   private long readUntil;
 
-  private final Callers callers = new Callers();
+  private final Callers callers;
   private long locks;
   private boolean hasRead;
   private boolean presumes;
@@ -63,6 +63,7 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
       Claims claims,
       @Nullable Lease lease) {
     super(inner);
+    this.callers = new Callers(inner::swapSnapshot);
     this.database = database;
     this.leases = leases;
     this.catalogs = catalogs;
@@ -78,7 +79,9 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
 
   @Override
   public void newSnapshot() {
-    if (!callers.holdSnapshot()) {
+    if (callers.holdSnapshot()) {
+      callers.newSnapshotWithin();
+    } else {
       inner.newSnapshot();
     }
   }

@@ -53,7 +53,9 @@ record StatementRun(
     }
     Supplier<Rows> work =
         () -> now.callers().run(caller, () -> run(statement, parameters, budget, caller));
-    return now.readsAnew() && statement.changesRows() && statement.scans(BoundQuery.Scan::locks)
+    return now.readsAnew()
+            && statement.changesRows()
+            && (statement.scans(BoundQuery.Scan::locks) || statement.callsWriters())
         ? now.tables().locks().ofAll(work)
         : work.get();
   }

@@ -302,14 +302,7 @@ final class StoredServices extends CatalogServices {
     SessionContext inner = now.callers().innermost().context();
     try {
       var _ = serve(statement.context(), now, onSnapshot);
-      var _ =
-          now.callers()
-              .run(
-                  statement,
-                  () -> {
-                    work.run();
-                    return true;
-                  });
+      now.callers().resume(statement, work);
     } finally {
       var _ = serve(inner, now, onSnapshot);
     }

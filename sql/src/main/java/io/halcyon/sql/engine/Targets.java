@@ -20,7 +20,8 @@ final class Targets {
 
   private static Target.Kind kind(ColumnDescriptor column) {
     return switch (column.generated()) {
-      case NO, IDENTITY_BY_DEFAULT -> Target.Kind.PLAIN;
+      case NO -> Target.Kind.PLAIN;
+      case IDENTITY_BY_DEFAULT -> Target.Kind.IDENTITY_BY_DEFAULT;
       case STORED -> Target.Kind.GENERATED;
       case IDENTITY_ALWAYS -> Target.Kind.IDENTITY_ALWAYS;
     };

@@ -125,8 +125,8 @@ final class Upsert {
       new PolicyChecks(checks.inserted(), context).accept(proposed);
       transaction.changes().requireValid(table, proposed);
       if (exclusions.isEmpty()) {
-        int keys = proposed.size() * Lists.filter(table.indexes(), IndexDescriptor::unique).size();
-        transaction.tables().locks().alike(keys, () -> place(proposed, changed));
+
+        transaction.tables().locks().alike(proposed.size(), () -> place(proposed, changed));
       } else {
         placeOneByOne(proposed, changed);
       }

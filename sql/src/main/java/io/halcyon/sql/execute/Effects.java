@@ -49,6 +49,11 @@ public final class Effects {
     return BLIND.containsAll(calls(expressions));
   }
 
+  /// Returns whether nobody can tell for how many rows an expression was evaluated.
+  static boolean leaveNoTrace(BoundExpression expression) {
+    return calls(List.of(expression)).stream().allMatch("clock_timestamp"::equals);
+  }
+
   private static boolean in(BoundExpression expression) {
     return !calls(List.of(expression)).isEmpty();
   }

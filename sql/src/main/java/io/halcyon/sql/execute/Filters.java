@@ -37,7 +37,8 @@ record Filters(Executor executor, EvaluationContext context) {
     boolean beforeLocks =
         request.rowsMax() < Long.MAX_VALUE
             && filter.input() instanceof BoundQuery.Scan scan
-            && scan.locks();
+            && scan.locks()
+            && Effects.leaveNoTrace(filter.condition());
     for (BoundExpression condition : Conjuncts.of(filter.condition())) {
       SemiJoin join = beforeLocks ? null : executor.subplans().join(condition, width);
       if (join != null

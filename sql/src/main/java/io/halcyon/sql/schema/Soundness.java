@@ -27,6 +27,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -146,11 +147,16 @@ record Soundness(Schema schema) {
             "cannot change name of view column \"%s\" to \"%s\"".formatted(name, names.get(i)));
       }
       SqlType type = schema.snapshot().type(view.types().get(i));
-      if (!type.equals(columns.get(i).type())) {
+      int modifier = view.modifiers().get(i);
+      OutputColumn now = columns.get(i);
+      if (!type.equals(now.type()) || modifier != now.modifier()) {
         throw new SqlError(
             SqlState.INVALID_TABLE_DEFINITION,
             "cannot change data type of view column \"%s\" from %s to %s"
-                .formatted(name, type, columns.get(i).type()));
+                .formatted(
+                    name,
+                    TypeNames.display(type, modifier),
+                    TypeNames.display(now.type(), now.modifier())));
       }
     }
     if (leadTo(uses, view.id())) {

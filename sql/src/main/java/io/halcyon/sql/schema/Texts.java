@@ -136,11 +136,31 @@ final class Texts {
     BoundTrees.children(expression).forEach(child -> requireNoSubquery(child, where));
   }
 
+  /// The times that a query names, as its author's settings have them; a reader's may be others.
+  static final class Times {
+    private record Literal(int offset, String text) {}
+
+    private final Map<Literal, String> meant = new HashMap<>();
+
+    void note(String written, BoundExpression.Constant value) {
+      if (isTime(value.type())) {
+        meant.put(
+            new Literal(value.at().offset(), written),
+            write(value.type(), Objects.requireNonNull(value.value())));
+      }
+    }
+  }
+
   /// Returns the text of a view's query.
-  static String of(Query written, CatalogView view) {
+  static String of(Query written, Times times, CatalogView view) {
     return Printer.print(
         written,
         new Spelling() {
+          @Override
+          public String literal(Position at, String value) {
+            return times.meant.getOrDefault(new Times.Literal(at.offset(), value), value);
+          }
+
           @Override
           public QualifiedName type(QualifiedName name) {
             return withSchema(name, view);
@@ -182,7 +202,8 @@ final class Texts {
   }
 
   private static boolean isTime(SqlType type) {
-    return (type.isArray() ? Types.elementOf(type) : type).category() == 'D';
+    SqlType one = type.isArray() ? Types.elementOf(type) : type;
+    return one.category() == 'D' || one.isRanges();
   }
 
   /// Returns a literal as it was written if it means the same wherever it is read, else as its

@@ -3,6 +3,7 @@ package io.halcyon.sql.schema;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Option;
+import io.halcyon.sql.ast.Persistence;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableStatement;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
@@ -35,7 +36,13 @@ record ViewMaker(Schema schema) {
           SqlState.FEATURE_NOT_SUPPORTED,
           "views must not contain data-modifying statements in WITH");
     }
-    Relation there = schema.view().find(create.name().parts());
+    Relation there =
+        create.persistence() == Persistence.TEMPORARY
+            ? null
+            : schema
+                .snapshot()
+                .relation(
+                    schema.view().schemaForNew(create.name().parts()).id(), create.name().last());
     if (create.orReplace() && there != null && !(there instanceof ViewDescriptor)) {
       throw new SqlError(
           SqlState.WRONG_OBJECT_TYPE, "\"%s\" is not a view".formatted(there.name()));
@@ -47,7 +54,9 @@ record ViewMaker(Schema schema) {
             ? schema.place(create.name(), create.persistence(), false)
             : (SchemaDescriptor) schema.snapshot().find(replaced.schema());
     ReadingGuard read = new ReadingGuard(schema.view(), schema.session()).withoutPolicies();
-    List<OutputColumn> columns = QueryBinder.bind(query, read, schema.session()).columns();
+    Texts.Times times = new Texts.Times();
+    List<OutputColumn> columns =
+        QueryBinder.bind(query, read, schema.session(), times::note).columns();
     List<String> names = Schema.names(columns, create.columns());
     if (read.readsTemporary()) {
       throw SqlError.unsupported("a view of a temporary table", create.at());
@@ -71,7 +80,7 @@ record ViewMaker(Schema schema) {
             names,
             columns.stream().map(column -> column.type().declaredOid()).toList(),
             columns.stream().map(OutputColumn::modifier).toList(),
-            Texts.of(query, schema.view()),
+            Texts.of(query, times, schema.view()),
             read.relations(),
             read.names(),
             Map.of(),

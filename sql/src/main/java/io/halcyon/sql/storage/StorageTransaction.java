@@ -36,6 +36,12 @@ public interface StorageTransaction {
   /// with other isolations.
   void newSnapshot();
 
+  /// As {@link #newSnapshot}, with a way back.
+  ///
+  /// @param to what this has returned before; 0 for a new one
+  /// @return the one that is left
+  long swapSnapshot(long to);
+
   /// Says whether all that is read from now on is checked at the commit, whatever the isolation.
   ///
   /// @return what was said before

@@ -17,7 +17,8 @@ public final class ChangeLocks {
   private boolean named;
   private boolean found;
   private boolean all;
-  private boolean tooManyKeys;
+  // Whose keys are treated alike at the moment; 0 if none are.
+  private int rowsAlike;
 
   /// Sets whether rows are locked that are named by their key.
   public void lockNamed(boolean locks) {
@@ -44,21 +45,23 @@ public final class ChangeLocks {
     }
   }
 
-  /// Does work that looks for up to so many keys more than once, and must find them the same each
-  /// time: all as they are when locked, or all as they are in the snapshot.
-  public void alike(int keys, Runnable work) {
-    boolean before = tooManyKeys;
-    tooManyKeys |= keys > NAMED_MAX;
+  /// Does work that looks for the keys of so many rows more than once, and must find them the same
+  /// each time: all as they are when locked, or all as they are in the snapshot.
+  public void alike(int rows, Runnable work) {
+    int before = rowsAlike;
+    rowsAlike = rows;
     try {
       work.run();
     } finally {
-      tooManyKeys = before;
+      rowsAlike = before;
     }
   }
 
   /// Returns how keys are locked that are looked for in a unique index; null if they are not.
   @Nullable RowLock ofKeys(int count) {
-    return all || (found && !tooManyKeys && count <= NAMED_MAX) ? RowLock.CHANGE : null;
+    return all || (found && (rowsAlike > 0 ? rowsAlike : count) <= NAMED_MAX)
+        ? RowLock.CHANGE
+        : null;
   }
 
   /// Returns how points are locked when they are read.

@@ -229,6 +229,11 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
+    public long swapSnapshot(long to) {
+      return 0;
+    }
+
+    @Override
     public void newSnapshot() {}
 
     @Override

@@ -268,6 +268,7 @@ final class TxnDriver {
           Statement.Presume _,
           Statement.Patch _,
           Statement.NewSnapshot _,
+          Statement.SwapSnapshot _,
           Statement.Advance _,
           Statement.ReleaseSavepoint _,
           Statement.Commit _,

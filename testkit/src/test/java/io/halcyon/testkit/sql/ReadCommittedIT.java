@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a statement of `READ COMMITTED` goes on from when it has waited for another transaction.
 @Timeout(120)
@@ -134,17 +136,22 @@ class ReadCommittedIT {
     }
   }
 
-  @Test
-  void aSingleStatementGoesOnFromWhatItsSubqueryHasLocked() throws Exception {
-    sql.update("CREATE TABLE taken (id int PRIMARY KEY, n int); INSERT INTO taken VALUES (1, 0)");
+  @ParameterizedTest
+  @ValueSource(strings = {"(SELECT id FROM taken FOR UPDATE)", "pick()"})
+  void aSingleStatementGoesOnFromWhatAPartOfItHasLocked(String id) throws Exception {
+    sql.update(
+        """
+        DROP TABLE IF EXISTS taken;
+        CREATE TABLE taken (id int PRIMARY KEY, n int);
+        INSERT INTO taken VALUES (1, 0);
+        CREATE OR REPLACE FUNCTION pick() RETURNS int LANGUAGE sql AS 'SELECT id FROM taken FOR UPDATE'
+        """);
     try (SqlSession first = sql.open();
         SqlSession second = sql.open()) {
       first.update("BEGIN; UPDATE taken SET n = 5 WHERE id = 1");
       second.update("SET default_transaction_isolation = 'read committed'");
       Future<Long> waiting =
-          others.submit(() ->
-              second.update(
-                  "UPDATE taken SET n = n + 10 WHERE id = (SELECT id FROM taken FOR UPDATE)"));
+          others.submit(() -> second.update("UPDATE taken SET n = n + 10 WHERE id = " + id));
       awaitWaiting();
       first.update("COMMIT");
       waiting.get();
@@ -172,5 +179,41 @@ class ReadCommittedIT {
       assertThatThrownBy(waiting::get).hasMessageContaining("40001");
     }
     assertThat(sql.query("SELECT * FROM wide WHERE n <> 0")).isEmpty();
+  }
+
+  @Test
+  void aVolatileFunctionSeesWhatItHasWaitedForAndItsCallerDoesNot() throws Exception {
+    sql.update(
+        """
+        CREATE TABLE purses (id int PRIMARY KEY, n int);
+        CREATE TABLE marks (id int PRIMARY KEY, n int);
+        INSERT INTO purses VALUES (1, 0);
+        INSERT INTO marks SELECT generate_series(1, 3000), 0;
+        CREATE FUNCTION add_ten() RETURNS int LANGUAGE plpgsql AS $$ DECLARE v int; BEGIN
+          PERFORM FROM purses WHERE id = 1 FOR UPDATE;
+          SELECT sum(n) INTO v FROM purses;
+          UPDATE purses SET n = v + 10 WHERE id = 1;
+          RETURN 0;
+        END $$
+        """);
+    var seen =
+        after(
+            List.of("UPDATE purses SET n = 5", "UPDATE marks SET n = 1 WHERE id = 3000"),
+            second ->
+                second.query(
+                    "SELECT CASE id WHEN 1 THEN add_ten() ELSE n END FROM marks ORDER BY id"));
+
+    assertThat(sql.query("SELECT n FROM purses").getFirst().getInt(0)).isEqualTo(15);
+    assertThat(seen.getLast().getInt(0)).isZero();
+  }
+
+  @Test
+  void anUpsertWaitsHoweverManyUniqueKeysItsRowsHave() throws Exception {
+    sql.update("CREATE TABLE keyed (id int PRIMARY KEY, a int UNIQUE, b int UNIQUE, n int)");
+    String upsert =
+        "INSERT INTO keyed SELECT i, i, i, 0 FROM generate_series(1, 400) i ON CONFLICT (id) DO UPDATE SET n = keyed.n + 1";
+    sql.update(upsert);
+    after(List.of("UPDATE keyed SET n = 5 WHERE id = 1"), second -> second.update(upsert));
+    assertThat(sql.query("SELECT max(n) FROM keyed").getFirst().getInt(0)).isEqualTo(6);
   }
 }

@@ -129,6 +129,16 @@ final class Attempt {
     }
   }
 
+  /// See {@link Statement.SwapSnapshot}.
+  long swapSnapshot(long to) {
+    long left = readAt;
+    beginsSnapshot();
+    if (sharesSnapshots && to != 0) {
+      readAt(to);
+    }
+    return left;
+  }
+
   boolean sharesSnapshots() {
     return sharesSnapshots;
   }

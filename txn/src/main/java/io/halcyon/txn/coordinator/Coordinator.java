@@ -341,6 +341,8 @@ public final class Coordinator {
         attempt.beginsSnapshot();
         desk.tell(turn, new Answer.Done());
       }
+      case Statement.SwapSnapshot swap ->
+          desk.tell(turn, new Answer.Rows(attempt.swapSnapshot(swap.to()), List.of(), false));
       case Statement.Advance advance -> advance(turn, advance.to());
       case Statement.Savepoint savepoint -> {
         attempt.writes().savepoint(savepoint.name());

@@ -115,6 +115,12 @@ public sealed interface Statement {
   /// new; without any, each read has its own. Answer: `Done`.
   record NewSnapshot() implements Statement {}
 
+  /// As {@link NewSnapshot}, for a statement that runs in the midst of another. Answer: `Rows`,
+  /// none, at the snapshot that is left; 0 if nothing was read in it.
+  ///
+  /// @param to what such an answer has told, to go back there; 0 for a new one
+  record SwapSnapshot(long to) implements Statement {}
+
   /// Moves the snapshot up to a timestamp that a shard has read at, and loses if what must be
   /// unchanged is not. That of `SNAPSHOT` stays once it has read; that of `READ_COMMITTED` is a new
   /// one. Answer: `Done`.
