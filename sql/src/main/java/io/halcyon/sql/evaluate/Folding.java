@@ -2,6 +2,8 @@ package io.halcyon.sql.evaluate;
 
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.UserCalls;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function.Volatility;
 import io.halcyon.sql.kernel.Kernels;
 import io.halcyon.sql.value.Batch;
@@ -16,6 +18,18 @@ public final class Folding {
 
   /// Returns the expression with constants for its constant parts.
   public static BoundExpression fold(BoundExpression expression, EvaluationContext context) {
+    try {
+      return simplified(expression, context);
+    } catch (SqlError e) {
+      if (!e.isOfValue() || UserCalls.in(List.of(expression)).isEmpty()) {
+        throw e;
+      }
+      // A user's function is not called beforehand, and may guard what has failed.
+      return expression;
+    }
+  }
+
+  private static BoundExpression simplified(BoundExpression expression, EvaluationContext context) {
     return switch (expression) {
       case BoundExpression.Parameter parameter ->
           constant(parameter, context.parameters().get(parameter.number() - 1));
@@ -36,7 +50,7 @@ public final class Folding {
       case BoundExpression.Subquery subquery -> subquery;
       default -> {
         BoundExpression folded =
-            BoundTrees.replaceChildren(expression, child -> fold(child, context));
+            BoundTrees.replaceChildren(expression, child -> simplified(child, context));
         yield isConstant(folded) ? evaluated(folded, context) : folded;
       }
     };
@@ -51,7 +65,7 @@ public final class Folding {
       List<BoundExpression> operands, boolean all, EvaluationContext context) {
     List<BoundExpression> kept = new ArrayList<>();
     for (BoundExpression operand : operands) {
-      BoundExpression folded = fold(operand, context);
+      BoundExpression folded = simplified(operand, context);
       if (folded instanceof BoundExpression.Constant(_, _, _, @Nullable Object value)
           && value instanceof Boolean truth) {
         if (truth != all) {
@@ -67,28 +81,28 @@ public final class Folding {
   @SuppressWarnings("ReferenceEquality") // the very operand
   private static BoundExpression caseOf(BoundExpression.Case branches, EvaluationContext context) {
     if (branches.operand() != null) {
-      BoundExpression operand = fold(branches.operand(), context);
+      BoundExpression operand = simplified(branches.operand(), context);
       if (operand instanceof BoundExpression.Constant constant) {
         BoundExpression plain = withOperand(branches, constant);
         return caseOf((BoundExpression.Case) plain, context);
       }
       // Folded again, it would take twice as long for each CASE that it is the operand of.
       return BoundTrees.replaceChildren(
-          branches, child -> child == branches.operand() ? operand : fold(child, context));
+          branches, child -> child == branches.operand() ? operand : simplified(child, context));
     }
     List<BoundExpression.When> whens = new ArrayList<>();
     for (BoundExpression.When when : branches.whens()) {
-      BoundExpression condition = fold(when.condition(), context);
+      BoundExpression condition = simplified(when.condition(), context);
       if (condition instanceof BoundExpression.Constant(_, _, _, @Nullable Object value)) {
         if (Boolean.TRUE.equals(value)) {
-          BoundExpression result = fold(when.result(), context);
+          BoundExpression result = simplified(when.result(), context);
           return whens.isEmpty() ? result : rebuilt(branches, whens, result);
         }
         continue;
       }
-      whens.add(new BoundExpression.When(condition, fold(when.result(), context)));
+      whens.add(new BoundExpression.When(condition, simplified(when.result(), context)));
     }
-    BoundExpression otherwise = fold(branches.otherwise(), context);
+    BoundExpression otherwise = simplified(branches.otherwise(), context);
     return whens.isEmpty() ? otherwise : rebuilt(branches, whens, otherwise);
   }
 
@@ -132,7 +146,7 @@ public final class Folding {
       BoundExpression.Coalesce coalesce, EvaluationContext context) {
     List<BoundExpression> kept = new ArrayList<>();
     for (BoundExpression operand : coalesce.operands()) {
-      BoundExpression folded = fold(operand, context);
+      BoundExpression folded = simplified(operand, context);
       if (folded instanceof BoundExpression.Constant(_, _, _, @Nullable Object value)) {
         if (value == null) {
           continue;

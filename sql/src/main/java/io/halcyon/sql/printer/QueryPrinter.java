@@ -151,7 +151,7 @@ final class QueryPrinter {
     if (select.distinct().distinct()) {
       out.raw(" DISTINCT").listIn(" ON (", select.distinct().on(), expressions::print);
     }
-    out.when(!select.items().isEmpty(), " ").list(select.items(), this::item);
+    out.when(!select.items().isEmpty(), " ").list(out.spelling().items(select), this::item);
     if (select.into() != null) {
       out.raw(" INTO ").raw(persistence(select.into().persistence())).raw("TABLE ");
       out.name(select.into().name());

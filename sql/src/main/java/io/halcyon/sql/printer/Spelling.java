@@ -38,4 +38,9 @@ public interface Spelling {
   default List<String> column(List<String> parts) {
     return parts;
   }
+
+  /// Returns the select list of a query.
+  default List<Query.Item> items(Query.Select select) {
+    return select.items();
+  }
 }

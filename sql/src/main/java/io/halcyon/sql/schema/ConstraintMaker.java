@@ -142,6 +142,12 @@ final class ConstraintMaker {
         columns.add(column);
       }
     }
+    List<String> order = Lists.map(columns, ColumnDescriptor::name);
+    if (!order.equals(key.columns())) {
+      schema.remark(
+          "DISTRIBUTE BY makes the primary key (%s); a foreign key that names no columns refers to them in this order"
+              .formatted(String.join(", ", order)));
+    }
     String name = name(constraint, List.of(), "pkey");
     for (ColumnDescriptor column : columns) {
       table = table.changing(column.id(), known -> known.withNotNull(true));

@@ -42,7 +42,8 @@ final class Dropper {
     if (TypeEditor.edits(drop.kind())) {
       return new TypeEditor(schema).drop(drop);
     }
-    for (ObjectRef object : drop.objects()) {
+    // A name that came again would mean what is next on the search path.
+    for (ObjectRef object : drop.objects().stream().distinct().toList()) {
       if (!(object instanceof ObjectRef.Named(_, _, QualifiedName name))) {
         throw SqlError.unsupported("DROP " + drop.kind().words(), drop.at());
       }

@@ -48,12 +48,22 @@ record Soundness(Schema schema) {
           .withHint(
               "Drop that first, and make it again afterwards; or give the function another name.");
     }
-    boolean all = Lists.any(differences, each -> concernsAll(each.old(), each.now()));
+    boolean all =
+        Lists.any(
+            differences,
+            each -> concernsAll(each.old(), each.now()) || concernsViews(each.old(), each.now()));
     for (Descriptor now : all ? after.all() : Difference.written(differences)) {
       Descriptor old = before.find(now.id());
       SqlError broken = problem(now, after);
       if (broken == null && !after.routines().isEmpty() && now instanceof TableDescriptor table) {
         requireFitForStoring(table, after);
+      }
+      if (broken == null
+          && now instanceof Relation view
+          && view.query() != null
+          && now.equals(old)
+          && problem(now, before) == null) {
+        requireSameColumns(view, bind(view, before).columns(), bind(view, after).columns());
       }
       if (broken != null && (old == null || problem(old, before) == null)) {
         throw new SqlError(
@@ -78,6 +88,32 @@ record Soundness(Schema schema) {
           was.hasPrimaryKey() && was.primary().id() != is.primary().id();
       case null, default -> false;
     };
+  }
+
+  /// A view may name a column with its table's schema, or have a table's rows from a function.
+  private boolean concernsViews(@Nullable Descriptor old, @Nullable Descriptor now) {
+    return old instanceof Relation was
+        && now instanceof Relation is
+        && (was.schema() != is.schema()
+            || Lists.any(
+                schema.snapshot().routines().all(), each -> each.relations().contains(is.id())));
+  }
+
+  /// A view takes the columns of its query by their places, so more may come only at the end.
+  private static void requireSameColumns(
+      Relation view, List<OutputColumn> was, List<OutputColumn> is) {
+    int taken = view instanceof ViewDescriptor plain ? plain.columns().size() : was.size();
+    for (int i = 0; i < Math.min(taken, was.size()); i++) {
+      if (i >= is.size()
+          || was.get(i).type().oid() != is.get(i).type().oid()
+          || (was.size() != is.size() && !was.get(i).name().equals(is.get(i).name()))) {
+        throw new SqlError(
+                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                "cannot make this change because %s would get other columns"
+                    .formatted(view.described()))
+            .withHint("Drop the view, and make it anew afterwards.");
+      }
+    }
   }
 
   private @Nullable SqlError problem(Descriptor object, CatalogSnapshot catalog) {

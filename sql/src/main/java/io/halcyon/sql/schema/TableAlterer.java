@@ -18,6 +18,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.session.Skips;
+import io.halcyon.sql.system.SystemTables;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -186,7 +187,9 @@ final class TableAlterer {
   }
 
   private boolean uses(TableDescriptor table, String expression, ColumnDescriptor column) {
-    return new ColumnsOf(table, schema.view()).in(Texts.parse(expression)).contains(column.name());
+    return new ColumnsOf(table, SystemTables.ofTexts(schema.snapshot()))
+        .in(Texts.parse(expression))
+        .contains(column.name());
   }
 
   private boolean uses(TableDescriptor table, IndexDescriptor index, ColumnDescriptor column) {

@@ -13,6 +13,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bytes.ValueCodec;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor.Generated;
@@ -23,6 +24,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Vector;
@@ -352,16 +354,24 @@ final class TableMaker {
   /// @return the table with these as the catalog is to keep them
   TableDescriptor settled(TableDescriptor table, Predicate<ColumnDescriptor> written) {
     RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
-    RowExpressions overRow = RowExpressions.over(schema.view(), schema.session(), relation);
+    // What is kept already does not go by this session's search path.
+    CatalogView stored = SystemTables.ofTexts(schema.snapshot());
+    RowExpressions overRow = RowExpressions.over(stored, schema.session(), relation);
     TableDescriptor settled = table;
     for (ColumnDescriptor column : table.columns()) {
       String text = column.defaultText();
       if (text == null) {
         continue;
       }
+      if (!written.test(column) && column.generated() != Generated.STORED) {
+        var _ =
+            overRow.assigned(Texts.parse(text), column.name(), column.sqlType(), column.modifier());
+        continue;
+      }
       String kept =
           column.generated() == Generated.STORED
-              ? settledGeneration(table, column, Texts.parse(text), overRow)
+              ? settledGeneration(
+                  table, column, Texts.parse(text), written.test(column) ? schema.view() : stored)
               : settledDefault(schema, text, column.name(), column.sqlType(), column.modifier());
       if (written.test(column)) {
         settled =
@@ -375,10 +385,12 @@ final class TableMaker {
   }
 
   private String settledGeneration(
-      TableDescriptor table, ColumnDescriptor column, Expression written, RowExpressions overRow) {
+      TableDescriptor table, ColumnDescriptor column, Expression written, CatalogView names) {
+    RelationDescriptor relation = table.relation(schema.snapshot().schemaName(table.schema()));
+    RowExpressions overRow = RowExpressions.over(names, schema.session(), relation);
     BoundExpression bound =
         overRow.assigned(written, column.name(), column.sqlType(), column.modifier());
-    for (String name : new ColumnsOf(table, schema.view()).in(written)) {
+    for (String name : new ColumnsOf(table, names).in(written)) {
       if (Objects.requireNonNull(table.column(name)).generated() == Generated.STORED) {
         throw new SqlError(
                 SqlState.INVALID_OBJECT_DEFINITION,
@@ -391,6 +403,6 @@ final class TableMaker {
       throw new SqlError(
           SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
     }
-    return Texts.of(written, bound, schema.view());
+    return Texts.of(written, bound, names);
   }
 }

@@ -17,6 +17,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.table.ReferringTypes;
 import io.halcyon.sql.type.SqlType;
@@ -167,7 +168,8 @@ final class TypeChanger {
 
   private boolean uses(String expression) {
     BoundExpression bound =
-        RowExpressions.over(schema.view(), schema.session(), relation(table))
+        RowExpressions.over(
+                SystemTables.ofTexts(schema.snapshot()), schema.session(), relation(table))
             .bind(Texts.parse(expression));
     return uses(bound);
   }
@@ -210,7 +212,8 @@ final class TypeChanger {
             column.comment());
     TableDescriptor changed = of.changing(column.id(), _ -> made);
     RowExpressions expressions =
-        RowExpressions.over(schema.view(), schema.session(), relation(changed));
+        RowExpressions.over(
+            SystemTables.ofTexts(schema.snapshot()), schema.session(), relation(changed));
     List<IndexDescriptor> indexes = new ArrayList<>();
     for (IndexDescriptor index : changed.indexes()) {
       IndexDescriptor typed =
@@ -244,7 +247,8 @@ final class TypeChanger {
     }
     boolean literal = Texts.parse(text) instanceof Expression.StringLiteral;
     String meant = literal ? text + "::" + typeName() : text;
-    RowExpressions expressions = RowExpressions.over(schema.view(), schema.session(), null);
+    RowExpressions expressions =
+        RowExpressions.over(SystemTables.ofTexts(schema.snapshot()), schema.session(), null);
     if (expressions.convertible(Texts.parse(meant), type, modifier) == null) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,

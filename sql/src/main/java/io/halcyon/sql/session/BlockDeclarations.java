@@ -3,9 +3,11 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +28,30 @@ record BlockDeclarations(BlockQueries queries, Variables variables) {
     List<OutputColumn> columns;
     boolean isRow = declaration.row();
     try {
-      columns = shape == null ? null : queries.columns(shape);
+      columns = shape == null ? null : columns(shape, declaration);
     } catch (SqlError noType) {
       columns = columnsOfTable(declaration.type(), noType);
       isRow = true;
     }
     declare(declaration, columns, isRow);
+  }
+
+  /// `%TYPE` and `%ROWTYPE` need no right to read the table: the type of its rows tells as much.
+  private List<OutputColumn> columns(String shape, Step.Declaration declaration) {
+    try {
+      return queries.columns(shape);
+    } catch (SqlError refused) {
+      if (!refused.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE)) {
+        throw refused;
+      }
+      try {
+        List<String> table = new ArrayList<>(QuotedName.parts(declaration.type()));
+        String field = declaration.row() ? "*" : QuotedName.of(table.removeLast());
+        return queries.columns("SELECT (NULL::%s).%s".formatted(QuotedName.joined(table), field));
+      } catch (SqlError _) {
+        throw refused;
+      }
+    }
   }
 
   /// Temporary tables are no types, but for this.
@@ -57,9 +77,7 @@ record BlockDeclarations(BlockQueries queries, Variables variables) {
               ? Variables.Composite.of(Objects.requireNonNull(columns).getFirst().type())
               : new Variables.Composite(columns);
       variables.declare(declaration.name(), row);
-      if (initial != null) {
-        queries.assign(row, value);
-      }
+      queries.assign(row, value);
       return;
     }
     OutputColumn column = columns.getFirst();

@@ -236,7 +236,8 @@ final class BlockRunner {
         dynamic || sql.into().isEmpty()
             ? queries.run(sql.source())
             : queries.first(sql.source(), sql.strict() ? 2 : 1);
-    counted(done, !dynamic);
+    // CREATE TABLE AS counts rows, but leaves FOUND alone.
+    counted(done, !dynamic && (done.returnsRows() || done.changes()));
     if (sql.into().isEmpty()) {
       if (done.returnsRows() && !dynamic) {
         throw new SqlError(SqlState.SYNTAX_ERROR, "query has no destination for result data")

@@ -1,6 +1,7 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -153,10 +154,13 @@ final class FunctionRunner {
     List<Statement> statements = queries.statements(routine.descriptor().body());
     for (int i = 0; i < statements.size(); i++) {
       if (result != null && i == statements.size() - 1) {
-        var _ =
-            result.addAll(
-                queries.open(statements.get(i), List.of(), true),
-                routine.descriptor().returnsSet());
+        boolean all = routine.descriptor().returnsSet();
+        // Rows that are not returned are to have no effects, no locks and no errors.
+        Statement last =
+            !all && statements.get(i) instanceof Query query && !query.changesRows()
+                ? query.limitedByDefault(1)
+                : statements.get(i);
+        var _ = result.addAll(queries.open(last, List.of(), true), all);
       } else {
         var _ = queries.run(statements.get(i), List.of(), true);
       }

@@ -100,6 +100,14 @@ final class Variables {
       fields.forEach(field -> field.owner = this);
     }
 
+    /// Returns a type by which its fields can be named wherever its value goes: `USING`, say.
+    private SqlType type() {
+      return Types.RECORD.withFields(
+          Objects.requireNonNull(fields).stream()
+              .map(field -> new TypeDetails.Field(field.column.name(), field.column.type()))
+              .toList());
+    }
+
     /// Returns whether its fields are just some columns.
     boolean has(List<OutputColumn> columns) {
       return fixed
@@ -274,18 +282,12 @@ final class Variables {
       case Single single -> constant(single, at);
       case Composite row when row.fields == null ->
           new BoundExpression.Constant(at, Types.RECORD, -1, null);
-      case Composite row when row.absent -> {
-        List<TypeDetails.Field> fields =
-            Objects.requireNonNull(row.fields).stream()
-                .map(field -> new TypeDetails.Field(field.column.name(), field.column.type()))
-                .toList();
-        yield new BoundExpression.Constant(at, Types.RECORD.withFields(fields), -1, null);
-      }
+      case Composite row when row.absent -> new BoundExpression.Constant(at, row.type(), -1, null);
       case Composite row -> {
         List<Single> fields = Objects.requireNonNull(row.fields);
         yield new BoundExpression.RowConstructor(
             at,
-            Types.RECORD,
+            row.type(),
             -1,
             fields.stream().map(field -> constant(field, at)).toList(),
             fields.stream().map(field -> field.column.name()).toList());

@@ -46,7 +46,7 @@ public final class ViewText implements Spelling {
 
   /// Returns it as `pg_get_viewdef` does.
   public static String of(Relation view, CatalogSnapshot catalog, SessionContext session) {
-    ViewText spelling = new ViewText(view, catalog, session);
+    ViewText spelling = new ViewText(view, catalog, session).withoutStars();
     String text = Printer.print(spelling.query, spelling);
     List<String> names = shown(catalog.described(view).outputs());
     if (!spelling.gives(names)) {
@@ -62,6 +62,20 @@ public final class ViewText implements Spelling {
       String text, Relation view, CatalogSnapshot catalog, SessionContext session) {
     return Printer.print(
         new Parser(ParserConfig.DEFAULT).expression(text), new ViewText(view, catalog, session));
+  }
+
+  /// Spells the stars out if they would show later columns. A subquery in the place of the table
+  /// hides these too, but rows cannot be changed through it, nor grouped by their primary key.
+  private ViewText withoutStars() {
+    if (!laterColumnsMatter()) {
+      return this;
+    }
+    String text = Printer.print(query, new SpelledStars(inside));
+    boolean same =
+        ColumnsRead.same(
+            () -> QueryBinder.bind(query, inside, session),
+            () -> QueryBinder.bind(parse(text), inside, session));
+    return same ? new ViewText(view.saying(text), reader.snapshot(), session) : this;
   }
 
   /// Returns whether the query by itself has the view's names for its columns.
@@ -118,6 +132,9 @@ public final class ViewText implements Spelling {
 
   @Override
   public List<String> column(List<String> parts) {
+    if (parts.size() > 2 && namesSeveral(parts.get(parts.size() - 2))) {
+      return parts;
+    }
     // The table may be in another schema by now.
     return parts.subList(Math.max(0, parts.size() - 2), parts.size());
   }
@@ -132,5 +149,16 @@ public final class ViewText implements Spelling {
 
   private static Query parse(String text) {
     return (Query) Parser.parse(text).getFirst();
+  }
+
+  /// Returns whether the query has tables of one name, which only their schemas tell apart.
+  private boolean namesSeveral(String table) {
+    String last = Relation.written(List.of(table));
+    return view.names().entrySet().stream()
+            .filter(each -> each.getKey().endsWith(last))
+            .map(each -> each.getValue().id())
+            .distinct()
+            .count()
+        > 1;
   }
 }

@@ -3,6 +3,7 @@ package io.halcyon.sql.table;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
@@ -17,6 +18,7 @@ import io.halcyon.sql.session.Firing;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -195,7 +197,8 @@ public final class Triggers {
                 && (event != Event.UPDATE
                     || each.columns().isEmpty()
                     || Lists.any(
-                        each.columns(), column -> assigned.contains(table.ordinal(column)))));
+                        each.columns(),
+                        column -> updates(table, table.ordinal(column), assigned))));
   }
 
   /// Returns the rows that the triggers leave, as they leave them.
@@ -424,5 +427,20 @@ public final class Triggers {
 
   private static List<OutputColumn> columns(TableDescriptor table) {
     return table.relation("").outputs();
+  }
+
+  /// Returns whether an update counts as one `OF` a column. A generated one changes with those that
+  /// it is made of, which a trigger before each row may set, too.
+  private boolean updates(TableDescriptor table, int column, Set<Integer> assigned) {
+    if (table.columns().get(column).generated() != ColumnDescriptor.Generated.STORED) {
+      return assigned.contains(column);
+    }
+    Set<Integer> sources = new HashSet<>(Set.of(column));
+    StoredTables.columns(
+        Objects.requireNonNull(changes.layout(table.id()).defaults().get(column)), sources);
+    return Lists.any(sources, assigned::contains)
+        || Lists.any(
+            table.triggers(),
+            each -> each.before() && each.eachRow() && each.events().contains(Event.UPDATE));
   }
 }

@@ -70,6 +70,8 @@ final class AnswerCorpus {
           "renames",
           "triggers",
           "procedures",
+          "bodies",
+          "definitions",
           "inverted",
           "acting",
           "policies",
