@@ -36,8 +36,7 @@ public record BoundCall(BoundExpression.Call call, List<SqlType> parameters) {
     ExpressionBinder expressions =
         new ExpressionBinder(context, new Scope(null), Clause.CALL, new QueryBinder(context));
     BoundExpression.Call call =
-        new CallBinder(expressions, catalog, context.coercion)
-            .procedure((Expression.Call) statement.call());
+        new CallBinder(expressions, context).procedure((Expression.Call) statement.call());
     if (BoundTrees.has(call, BoundExpression.Subquery.class)) {
       throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "cannot use subquery in CALL argument");
     }

@@ -105,8 +105,7 @@ public sealed interface BoundExpression {
       LOCAL_TIMESTAMP,
       USER,
       SESSION_USER,
-      DATABASE,
-      SCHEMA
+      DATABASE
     }
   }
 

@@ -34,11 +34,13 @@ final class CallBinder {
   private final ExpressionBinder expressions;
   private final Catalog catalog;
   private final Coercion coercion;
+  private final BindContext context;
 
-  CallBinder(ExpressionBinder expressions, Catalog catalog, Coercion coercion) {
+  CallBinder(ExpressionBinder expressions, BindContext context) {
     this.expressions = expressions;
-    this.catalog = catalog;
-    this.coercion = coercion;
+    this.context = context;
+    this.catalog = context.catalog;
+    this.coercion = context.coercion;
   }
 
   /// A function that may be meant.
@@ -194,7 +196,7 @@ final class CallBinder {
   }
 
   private @Nullable Function exact(QualifiedName name, Given given) {
-    for (Function function : catalog.functions(name.parts())) {
+    for (Function function : functions(name)) {
       if (function.arguments().equals(given.types())) {
         return function;
       }
@@ -205,7 +207,7 @@ final class CallBinder {
   private Choice choose(
       String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
     List<SqlType> actual = given.types();
-    List<Candidate<Choice>> candidates = candidates(catalog.functions(name.parts()), given);
+    List<Candidate<Choice>> candidates = candidates(functions(name), given);
     for (Candidate<Choice> candidate : candidates) {
       if (candidate.arguments().equals(actual)) {
         return candidate.target();
@@ -398,5 +400,15 @@ final class CallBinder {
 
   static String signature(String name, List<SqlType> types) {
     return name + Signatures.list(types);
+  }
+
+  private List<Function> functions(QualifiedName name) {
+    try {
+      return context.view == 0
+          ? catalog.functions(name.parts())
+          : catalog.functionsOfView(name.parts());
+    } catch (SqlError refused) {
+      throw refused.at(name.at());
+    }
   }
 }

@@ -65,6 +65,11 @@ public interface Catalog {
   /// Returns all functions that a name may mean.
   List<Function> functions(List<String> name);
 
+  /// Returns those for a name in the query of a view, whose reader needs no rights on schemas.
+  default List<Function> functionsOfView(List<String> name) {
+    return functions(name);
+  }
+
   /// Returns all operators that a symbol may mean.
   List<Operator> operators(List<String> schema, String symbol, boolean prefix);
 

@@ -48,7 +48,7 @@ final class ExpressionBinder {
     this.scope = scope;
     this.clause = clause;
     this.queries = queries;
-    this.calls = new CallBinder(this, context.catalog, context.coercion);
+    this.calls = new CallBinder(this, context);
     this.predicates = new PredicateBinder(this, context);
     this.values = new ValueBinder(this, context);
     this.aggregates = new AggregateBinder(this, context);
@@ -390,7 +390,7 @@ final class ExpressionBinder {
         SqlState.UNDEFINED_TABLE, "missing FROM-clause entry for table \"%s\"".formatted(name), at);
   }
 
-  private static BoundExpression contextValue(Expression.ContextValue value) {
+  private BoundExpression contextValue(Expression.ContextValue value) {
     int precision = value.precision() == null ? -1 : Math.min(value.precision(), 6);
     return switch (value.kind()) {
       case CURRENT_DATE -> of(value, Types.DATE, ContextValue.ContextKind.DATE, -1);
@@ -404,7 +404,7 @@ final class ExpressionBinder {
           of(value, Types.NAME, ContextValue.ContextKind.USER, -1);
       case SESSION_USER -> of(value, Types.NAME, ContextValue.ContextKind.SESSION_USER, -1);
       case CURRENT_CATALOG -> of(value, Types.NAME, ContextValue.ContextKind.DATABASE, -1);
-      case CURRENT_SCHEMA -> of(value, Types.NAME, ContextValue.ContextKind.SCHEMA, -1);
+      case CURRENT_SCHEMA -> calls.builtIn("current_schema", List.of(), value.at());
     };
   }
 

@@ -53,8 +53,9 @@ abstract class CatalogServices implements SessionServices {
   }
 
   @Override
-  public boolean schemaExists(String name) {
-    return SystemTables.byName().containsKey(name) || view().snapshot().schema(name) != null;
+  public boolean searches(String name) {
+    return SystemTables.byName().containsKey(name)
+        || (view().snapshot().schema(name) != null && view().searchPath().contains(name));
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.plan.PlanRecorder;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -376,7 +377,7 @@ public final class EngineTransaction {
     tables.locks().lockFound(again || (!one && readsAnew()));
   }
 
-  /// Says that its statement writes through functions. So it locks rows as it comes to them, as a
+  /// Says that it writes in steps, as functions do. So it locks rows as it comes to them, as a
   /// block does: if it took all at the commit, side by side, it would meet in a cycle those that
   /// have lost before and take them in turn.
   void writesInSteps() {
@@ -468,7 +469,8 @@ public final class EngineTransaction {
   }
 
   public CatalogView view(SessionContext context) {
-    return new CatalogView(edit.snapshot(), context.searchPath(), SystemTables.byName());
+    return new CatalogView(
+        edit.snapshot(), Authority.searchPath(edit.snapshot(), context), SystemTables.byName());
   }
 
   public TableLayout layout(long id) {

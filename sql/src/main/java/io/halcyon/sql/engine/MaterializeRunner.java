@@ -46,7 +46,7 @@ record MaterializeRunner(
         alone,
         () -> executor.open(view.query(), evaluation),
         evaluation,
-        rows -> materializer(evaluation).refresh(view.statement(), rows, evaluation));
+        rows -> materializer(evaluation).refresh(view.statement(), view.view(), rows, evaluation));
   }
 
   private Materializer materializer(EvaluationContext evaluation) {

@@ -209,7 +209,8 @@ final class Preparation {
         new ReadingGuard(within.view(context).inside(view), context).refreshing(view.id());
     QueryBinder.Bound bound = QueryBinder.prepare(query, inside, targets, context, List.of());
     inside.requireForRefresh(view.id());
-    return withoutRows(refresh, List.of(), new PreparedStatement.OfRefresh(refresh, bound.query()));
+    return withoutRows(
+        refresh, List.of(), new PreparedStatement.OfRefresh(refresh, bound.query(), view.id()));
   }
 
   /// Returns what returns no rows, but depends on what names mean.

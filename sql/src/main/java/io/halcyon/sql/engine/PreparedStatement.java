@@ -66,7 +66,9 @@ record PreparedStatement(
       implements Meaning {}
 
   /// @param query of the materialized view
-  record OfRefresh(TableStatement.RefreshView statement, BoundQuery query) implements Meaning {}
+  /// @param view its id: to its owner the name may mean another
+  record OfRefresh(TableStatement.RefreshView statement, BoundQuery query, int view)
+      implements Meaning {}
 
   /// Its tables are claimed, as for any statement; nothing else happens.
   ///

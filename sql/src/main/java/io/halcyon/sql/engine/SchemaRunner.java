@@ -134,7 +134,8 @@ record SchemaRunner(StoredEngine engine, EngineTransaction transaction, Statemen
   /// What a block goes on to do with a table that it has altered must not lose to its writers.
   private List<Integer> subject(CatalogSnapshot before, SessionContext session) {
     TableDescriptor table =
-        ReadTables.subject(statement, new CatalogView(before, session.searchPath(), Map.of()));
+        ReadTables.subject(
+            statement, new CatalogView(before, Authority.searchPath(before, session), Map.of()));
     return table == null ? List.of() : List.of(table.id());
   }
 

@@ -37,6 +37,34 @@ record StatementRun(
       @Nullable Object[] parameters,
       MemoryBudget budget,
       SessionContext above) {
+    SessionContext owner =
+        statement.meaning() instanceof PreparedStatement.OfRefresh refresh
+            ? asOwner(refresh, above)
+            : null;
+    if (owner == null) {
+      return start(statement, parameters, budget, above);
+    }
+    try {
+      return new StatementRun(engine, session, now, session.served(owner, now), implicit, alone)
+          .start(statement, parameters, budget, owner);
+    } finally {
+      var _ = session.served(above, now);
+    }
+  }
+
+  /// A materialized view's query is its owner's code, and must not get the rights of whoever
+  /// refreshes it.
+  private @Nullable SessionContext asOwner(
+      PreparedStatement.OfRefresh refresh, SessionContext above) {
+    Authority.of(now.snapshot(), context).requireOwner(refresh.view());
+    return above.services().asDefiner(now.snapshot().owner(refresh.view()).name());
+  }
+
+  private Rows start(
+      PreparedStatement statement,
+      @Nullable Object[] parameters,
+      MemoryBudget budget,
+      SessionContext above) {
     Reach allowed = statement.allowed();
     boolean usesTables = !statement.tables().isEmpty() || !statement.isQuery();
     Caller caller = new Caller(usesTables, allowed, above, new OvertakenScans(budget));
@@ -44,7 +72,9 @@ record StatementRun(
         .onlyReads(
             now.mode().readOnly() || (implicit && statement.isQuery() && allowed != Reach.WRITES));
     boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
-    if (implicit && (call || statement.writesInSteps())) {
+    // Later snapshots must not show what others have done to the rows that this one changes.
+    boolean amongOthers = !alone && now.readsAnew();
+    if (amongOthers || (implicit && (call || statement.writesInSteps()))) {
       now.writesInSteps();
     }
     if (call) {

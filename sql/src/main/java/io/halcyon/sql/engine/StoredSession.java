@@ -103,7 +103,7 @@ final class StoredSession implements EngineSession {
   }
 
   /// Returns a session's context with what functions may ask of this engine.
-  private SessionContext served(SessionContext above, EngineTransaction within) {
+  SessionContext served(SessionContext above, EngineTransaction within) {
     return services.serve(above, within, () -> blank = false);
   }
 

@@ -210,7 +210,7 @@ final class Upsert {
       }
     }
     List<byte[]> asked = keys.stream().flatMap(List::stream).toList();
-    Iterator<byte @Nullable []> found = transaction.changes().entries(asked).iterator();
+    Iterator<byte @Nullable []> found = entries(asked).iterator();
     for (int row = 0; row < rows.size(); row++) {
       for (byte[] key : keys.get(row)) {
         boolean stored = found.next() != null;
@@ -279,5 +279,25 @@ final class Upsert {
 
   private CompiledExpression compiled(BoundExpression expression, int width) {
     return CompiledExpression.folded(expression, width, context);
+  }
+
+  /// `DO NOTHING` locks only the keys that seem free: else all who make sure of the same rows would
+  /// wait for each other, also in cycles.
+  private List<byte @Nullable []> entries(List<byte[]> keys) {
+    if (update != null || !transaction.readsAnew() || !transaction.tables().locks().locksKeys()) {
+      return transaction.changes().entries(keys);
+    }
+    List<byte @Nullable []> found = new ArrayList<>(transaction.storage().get(keys));
+    List<Integer> open = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      if (found.get(i) == null || transaction.changes().changedByStatement(keys.get(i))) {
+        open.add(i);
+      }
+    }
+    List<byte @Nullable []> latest = transaction.changes().entries(Lists.map(open, keys::get));
+    for (int i = 0; i < open.size(); i++) {
+      found.set(open.get(i), latest.get(i));
+    }
+    return found;
   }
 }

@@ -31,7 +31,6 @@ final class ContextValues {
       case USER -> session.user();
       case SESSION_USER -> Acting.of(session).sessionUser();
       case DATABASE -> session.database();
-      case SCHEMA -> session.searchPath().isEmpty() ? "" : session.searchPath().getFirst();
     };
   }
 

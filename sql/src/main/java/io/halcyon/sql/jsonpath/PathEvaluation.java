@@ -21,6 +21,9 @@ public final class PathEvaluation {
   private final PathMethods methods;
   private final ArrayDepth arrays = new ArrayDepth();
 
+  /// Whether the condition of a filter behind `.**` is being evaluated.
+  private boolean descended;
+
   /// The lengths of the arrays whose subscripts are being evaluated: what `last` counts from.
   private static final class ArrayDepth {
     final List<Integer> lengths = new ArrayList<>();
@@ -48,9 +51,10 @@ public final class PathEvaluation {
       case PathNode.Last _ -> List.of(last());
       case PathNode.Literal(Json value) -> List.of(value);
       case PathNode.Variable(String name) -> List.of(variable(name));
-      case PathNode.Member(var base, String key) -> members(items(base, current), key);
-      case PathNode.AnyMember(var base) -> anyMembers(items(base, current));
-      case PathNode.AnyElement(var base) -> anyElements(items(base, current));
+      case PathNode.Member(var base, String key) ->
+          members(items(base, current), key, insists(base));
+      case PathNode.AnyMember(var base) -> anyMembers(items(base, current), insists(base));
+      case PathNode.AnyElement(var base) -> anyElements(items(base, current), insists(base));
       case PathNode.Descend descend -> {
         List<Json> found = new ArrayList<>();
         for (Json item : items(descend.base(), current)) {
@@ -67,15 +71,7 @@ public final class PathEvaluation {
         }
         yield found;
       }
-      case PathNode.Filter(var base, var condition) -> {
-        List<Json> found = new ArrayList<>();
-        for (Json item : unwrapped(items(base, current))) {
-          if (Boolean.TRUE.equals(holds(condition, item))) {
-            found.add(item);
-          }
-        }
-        yield found;
-      }
+      case PathNode.Filter filter -> filtered(filter, current);
       case PathNode.Signed(var operand, boolean negative) -> {
         List<Json> found = new ArrayList<>();
         for (Json item : unwrapped(items(operand, current))) {
@@ -91,6 +87,38 @@ public final class PathEvaluation {
         @Nullable Boolean truth = holds(predicate, current);
         yield List.of(truth == null ? new Json.Null() : new Json.Bool(truth));
       }
+    };
+  }
+
+  private List<Json> filtered(PathNode.Filter filter, Json current) {
+    List<Json> all = unwrapped(items(filter.base(), current));
+    boolean before = descended;
+    descended |= descends(filter.base());
+    try {
+      return all.stream()
+          .filter(item -> Boolean.TRUE.equals(holds(filter.condition(), item)))
+          .toList();
+    } finally {
+      descended = before;
+    }
+  }
+
+  /// Returns whether it is an error if items lack what is asked of them. Behind `.**` it never is,
+  /// since that gives items of all kinds.
+  private boolean insists(PathNode.Items base) {
+    return path.isStrict() && !descended && !descends(base);
+  }
+
+  private static boolean descends(PathNode.Items node) {
+    return switch (node) {
+      case PathNode.Descend _ -> true;
+      case PathNode.Member(var base, _) -> descends(base);
+      case PathNode.AnyMember(var base) -> descends(base);
+      case PathNode.AnyElement(var base) -> descends(base);
+      case PathNode.Subscript(var base, _) -> descends(base);
+      case PathNode.Method(var base, _) -> descends(base);
+      case PathNode.Filter(var base, _) -> descends(base);
+      default -> false;
     };
   }
 
@@ -123,19 +151,19 @@ public final class PathEvaluation {
     return open;
   }
 
-  private List<Json> members(List<Json> bases, String key) {
+  private List<Json> members(List<Json> bases, String key, boolean insists) {
     List<Json> found = new ArrayList<>();
     for (Json item : unwrapped(bases)) {
       if (item instanceof Json.Members(var members)) {
         @Nullable Json value = members.get(key);
         if (value != null) {
           found.add(value);
-        } else if (path.isStrict()) {
+        } else if (insists) {
           throw new SqlError(
               SqlState.SQL_JSON_MEMBER_NOT_FOUND,
               "JSON object does not contain key \"" + key + "\"");
         }
-      } else if (path.isStrict()) {
+      } else if (insists) {
         throw new SqlError(
             SqlState.SQL_JSON_MEMBER_NOT_FOUND,
             "jsonpath member accessor can only be applied to an object");
@@ -144,12 +172,12 @@ public final class PathEvaluation {
     return found;
   }
 
-  private List<Json> anyMembers(List<Json> bases) {
+  private List<Json> anyMembers(List<Json> bases, boolean insists) {
     List<Json> found = new ArrayList<>();
     for (Json item : unwrapped(bases)) {
       if (item instanceof Json.Members(var members)) {
         found.addAll(members.values());
-      } else if (path.isStrict()) {
+      } else if (insists) {
         throw new SqlError(
             SqlState.SQL_JSON_OBJECT_NOT_FOUND,
             "jsonpath wildcard member accessor can only be applied to an object");
@@ -158,17 +186,17 @@ public final class PathEvaluation {
     return found;
   }
 
-  private List<Json> anyElements(List<Json> bases) {
+  private List<Json> anyElements(List<Json> bases, boolean insists) {
     List<Json> found = new ArrayList<>();
     for (Json item : bases) {
       if (item instanceof Json.Array(var elements)) {
         ValueLimit.requireParts(found.size());
         found.addAll(elements);
-      } else if (path.isStrict()) {
+      } else if (insists) {
         throw new SqlError(
             SqlState.SQL_JSON_ARRAY_NOT_FOUND,
             "jsonpath wildcard array accessor can only be applied to an array");
-      } else {
+      } else if (!path.isStrict()) {
         found.add(item);
       }
     }
@@ -199,6 +227,9 @@ public final class PathEvaluation {
     List<Json> found = new ArrayList<>();
     for (Json item : items(subscript.base(), current)) {
       if (path.isStrict() && !(item instanceof Json.Array)) {
+        if (!insists(subscript.base())) {
+          continue;
+        }
         throw new SqlError(
             SqlState.SQL_JSON_ARRAY_NOT_FOUND,
             "jsonpath array accessor can only be applied to an array");
@@ -208,7 +239,7 @@ public final class PathEvaluation {
       for (PathNode.Range range : subscript.ranges()) {
         int from = index(range.from(), current);
         int to = range.to() == null ? from : index(range.to(), current);
-        if (path.isStrict() && (from < 0 || from > to || to >= elements.size())) {
+        if (insists(subscript.base()) && (from < 0 || from > to || to >= elements.size())) {
           throw new SqlError(
               SqlState.INVALID_JSON_SUBSCRIPT, "jsonpath array subscript is out of bounds");
         }

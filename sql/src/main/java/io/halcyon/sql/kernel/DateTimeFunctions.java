@@ -219,7 +219,8 @@ final class DateTimeFunctions {
         (arguments, _) ->
             Timestamps.toUtc(
                 makeTimestamp(arguments),
-                io.halcyon.sql.text.TimeZones.find((String) Objects.requireNonNull(arguments[6]))));
+                io.halcyon.sql.text.TimeZones.ofTimestamp(
+                    (String) Objects.requireNonNull(arguments[6]))));
     table.one("float8_timestamptz", DateTimeFunctions::ofEpoch);
   }
 

@@ -30,6 +30,12 @@ final class Encodings {
 
   static String decode(byte[] bytes, String encoding) {
     Charset charset = charset(encoding);
+    for (byte each : bytes) {
+      // Clients would cut the text there, also when they restore a dump.
+      if (each == 0) {
+        throw invalidSequence(encoding, "0x00");
+      }
+    }
     ByteBuffer input = ByteBuffer.wrap(bytes);
     try {
       return charset
@@ -44,12 +50,7 @@ final class Encodings {
           HexFormat.ofDelimiter(" ")
               .withPrefix("0x")
               .formatHex(bytes, input.position(), input.position() + length);
-      throw new SqlError(
-          SqlState.CHARACTER_NOT_IN_REPERTOIRE,
-          "invalid byte sequence for encoding \""
-              + encoding.toUpperCase(Locale.ROOT)
-              + "\": "
-              + sequence);
+      throw invalidSequence(encoding, sequence);
     }
   }
 
@@ -78,5 +79,12 @@ final class Encodings {
                   HexFormat.ofDelimiter(" ").withPrefix("0x").formatHex(character),
                   encoding.toUpperCase(Locale.ROOT)));
     }
+  }
+
+  private static SqlError invalidSequence(String encoding, String sequence) {
+    return new SqlError(
+        SqlState.CHARACTER_NOT_IN_REPERTOIRE,
+        "invalid byte sequence for encoding \"%s\": %s"
+            .formatted(encoding.toUpperCase(Locale.ROOT), sequence));
   }
 }

@@ -236,19 +236,24 @@ final class NumberFormat {
   static Numeric read(String text, String format) {
     NumberFormat parsed = new NumberFormat(format);
     StringBuilder digits = new StringBuilder();
-    boolean negative = text.indexOf('-') >= 0 || (parsed.brackets && text.indexOf('<') >= 0);
+    boolean negative = parsed.brackets && text.indexOf('<') >= 0;
     int wholeDigits = 0;
     int fractionDigits = 0;
     boolean point = false;
-    for (int i = 0; i < text.length(); i++) {
+    int quoted = format.startsWith("\"") ? Math.max(0, format.indexOf('"', 1) - 1) : 0;
+    for (int i = quoted; i < text.length(); i++) {
       char c = text.charAt(i);
       if (Spaces.isDigit(c)) {
-        boolean room = point ? fractionDigits < parsed.fraction : wholeDigits < parsed.whole;
+        boolean room =
+            point ? fractionDigits < parsed.fraction : (parsed.point || wholeDigits < parsed.whole);
         if (room) {
           digits.append(c);
         }
         wholeDigits += point ? 0 : 1;
         fractionDigits += point ? 1 : 0;
+      } else if (c == '-') {
+        // Behind a digit it is a hyphen, unless the format has a sign.
+        negative |= digits.isEmpty() || parsed.sign != ' ';
       } else if (c == '.' && parsed.point && !point) {
         point = true;
         digits.append('.');
@@ -259,6 +264,13 @@ final class NumberFormat {
           SqlState.INVALID_TEXT_REPRESENTATION, "invalid input syntax for type numeric: \" \"");
     }
     Numeric value = NumericText.read(digits.toString());
+    int scale = value.decimal().scale();
+    if (value.decimal().compareTo(BigDecimal.ONE.scaleByPowerOfTen(parsed.whole)) >= 0) {
+      throw new SqlError(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "numeric field overflow")
+          .withDetail(
+              "A field with precision %d, scale %d must round to an absolute value less than 10^%d."
+                  .formatted(parsed.whole + scale, scale, parsed.whole));
+    }
     return negative ? value.negate() : value;
   }
 }

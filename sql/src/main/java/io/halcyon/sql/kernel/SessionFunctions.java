@@ -179,7 +179,7 @@ final class SessionFunctions {
   /// Returns the schemas of the search path that there are.
   private static List<String> existing(SessionContext session) {
     return new ArrayList<>(
-        session.searchPath().stream().filter(session.services()::schemaExists).toList());
+        session.searchPath().stream().filter(session.services()::searches).toList());
   }
 
   /// The functions are strict: none of their arguments is NULL.

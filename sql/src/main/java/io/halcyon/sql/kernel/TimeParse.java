@@ -33,33 +33,41 @@ final class TimeParse {
   private int month = 1;
   private int day = 1;
   private int dayOfYear;
+  private int week = 1;
   private int julian = -1;
   private long hour;
   private long minute;
   private long second;
   private long micros;
+  private int precision = 6;
+  private boolean twelveHours;
   private @Nullable Boolean pm;
   private boolean bc;
   private @Nullable Integer offsetHours;
   private int offsetMinutes;
+  private boolean west;
 
   private TimeParse(String text) {
     this.text = text;
   }
 
   /// A local time, and the offset in seconds east of Greenwich if one was written.
-  record Parsed(long local, @Nullable Integer offset) {}
+  ///
+  /// @param precision to how many digits the seconds of a timestamp are to be rounded
+  record Parsed(long local, @Nullable Integer offset, int precision) {}
 
   static Parsed parse(String text, String format) {
     TimeParse parse = new TimeParse(text);
     List<FormatField> fields = FormatField.parse(format);
-    for (int i = 0; i < fields.size(); i++) {
+    // The text may end before the format does.
+    for (int i = 0; i < fields.size() && Spaces.skip(text, parse.at) < text.length(); i++) {
       FormatField field = fields.get(i);
+      String next = i + 1 < fields.size() ? fields.get(i + 1).keyword() : "";
       if (field.keyword().isEmpty()) {
-        parse.literal(field.text());
+        parse.literal(field.text(), next.equalsIgnoreCase("TZH"));
         continue;
       }
-      boolean bounded = i + 1 < fields.size() && startsWithDigits(fields.get(i + 1).keyword());
+      boolean bounded = startsWithDigits(next);
       parse.at = Spaces.skip(text, parse.at);
       parse.field(field, bounded);
       if (field.ordinal()) {
@@ -71,7 +79,7 @@ final class TimeParse {
 
   private static boolean startsWithDigits(String keyword) {
     return switch (keyword) {
-      case "" -> false;
+      case "WW", "W", "TZM", "tzm", "FF1", "FF2", "FF3", "FF4", "FF5", "FF6" -> true;
       case "Y,YYY",
           "YYYY",
           "YYY",
@@ -97,7 +105,7 @@ final class TimeParse {
   }
 
   /// Separators in the format stand for separators or spaces in the text.
-  private void literal(String literal) {
+  private void literal(String literal, boolean beforeOffset) {
     for (int i = 0; i < literal.length(); i++) {
       char c = literal.charAt(i);
       if (Character.isLetterOrDigit(c)) {
@@ -107,7 +115,7 @@ final class TimeParse {
       at = Spaces.skip(text, at);
       boolean separator = at < text.length() && !Character.isLetterOrDigit(text.charAt(at));
       boolean sign = separator && (text.charAt(at) == '-' || text.charAt(at) == '+');
-      if (separator && (!sign || c != ' ')) {
+      if (separator && !(sign && beforeOffset && c == ' ')) {
         at++;
       }
     }
@@ -128,7 +136,12 @@ final class TimeParse {
       case "DD" -> day = (int) number(field, 2, bounded);
       case "DDD" -> dayOfYear = (int) number(field, 3, bounded);
       case "J" -> julian = (int) number(field, 10, bounded);
-      case "HH24", "HH", "HH12" -> hour = number(field, 2, bounded);
+      case "WW" -> week = (int) number(field, 2, bounded);
+      case "W" -> day = ((int) number(field, 1, bounded) - 1) * 7 + 1;
+      case "HH24", "HH", "HH12" -> {
+        hour = number(field, 2, bounded);
+        twelveHours = !field.keyword().equals("HH24");
+      }
       case "MI" -> minute = number(field, 2, bounded);
       case "SS" -> second = number(field, 2, bounded);
       case "SSSS", "SSSSS" -> {
@@ -137,20 +150,20 @@ final class TimeParse {
         minute = seconds / 60 % 60;
         second = seconds % 60;
       }
-      case "MS" -> micros = fraction(field, 3) * 1000;
-      case "US" -> micros = fraction(field, 6);
+      case "MS" -> micros += fraction(field, 3, bounded) * 1000;
+      case "US" -> micros += fraction(field, 6, bounded);
       case "FF1", "FF2", "FF3", "FF4", "FF5", "FF6" -> {
-        int digits = field.keyword().charAt(2) - '0';
-        micros = fraction(field, digits) * (long) Math.pow(10, 6 - digits);
+        precision = field.keyword().charAt(2) - '0';
+        int digits = bounded ? precision : 6;
+        micros += fraction(field, digits, bounded) * (long) Math.pow(10, 6 - digits);
       }
-      case "TZH" -> {
-        boolean negative = at < text.length() && text.charAt(at) == '-';
-        boolean signed = negative || (at < text.length() && text.charAt(at) == '+');
+      case "TZH", "tzh" -> {
+        west = at < text.length() && text.charAt(at) == '-';
+        boolean signed = west || (at < text.length() && text.charAt(at) == '+');
         at += signed ? 1 : 0;
-        int hours = (int) number(field, 2, bounded);
-        offsetHours = negative ? -hours : hours;
+        offsetHours = (int) number(field, 2, bounded);
       }
-      case "TZM" -> offsetMinutes = (int) number(field, 2, bounded);
+      case "TZM", "tzm" -> offsetMinutes = (int) number(field, 2, bounded);
       default -> word(field);
     }
   }
@@ -164,7 +177,7 @@ final class TimeParse {
         pm = choice(field, "P", "A");
       }
       case "AD", "BC", "A.D.", "B.C." -> bc = choice(field, "B", "A");
-      case "Q", "D", "ID", "W", "WW" -> {
+      case "Q", "D", "ID" -> {
         var _ = number(field, 2, false);
       }
       default -> throw SqlError.unsupported("format \"" + field.text() + "\" of to_timestamp()");
@@ -217,7 +230,7 @@ final class TimeParse {
     int start = at;
     boolean negative = at < text.length() && text.charAt(at) == '-';
     at += negative ? 1 : 0;
-    int max = bounded || field.fill() ? width : 10;
+    int max = bounded ? width : 10;
     int digits = at;
     while (at < text.length() && at - digits < max && Spaces.isDigit(text.charAt(at))) {
       at++;
@@ -230,9 +243,9 @@ final class TimeParse {
     return negative ? -value : value;
   }
 
-  private long fraction(FormatField field, int width) {
+  private long fraction(FormatField field, int width, boolean bounded) {
     int start = at;
-    var _ = number(field, width, true);
+    var _ = number(field, width, bounded);
     String digits = text.substring(start, at);
     return Long.parseLong(digits + "0".repeat(Math.max(0, width - digits.length())));
   }
@@ -250,16 +263,16 @@ final class TimeParse {
   }
 
   private Parsed result() {
-    if (pm != null) {
+    if (pm != null || twelveHours) {
       if (hour < 1 || hour > 12) {
         throw new SqlError(
                 SqlState.INVALID_DATETIME_FORMAT,
                 "hour \"" + hour + "\" is invalid for the 12-hour clock")
             .withHint("Use the 24-hour clock, or give an hour between 1 and 12.");
       }
-      hour = hour % 12 + (pm ? 12 : 0);
+      hour = hour % 12 + (Boolean.TRUE.equals(pm) ? 12 : 0);
     }
-    boolean clock = hour < 24 && minute < 60 && second < 60;
+    boolean clock = hour < 24 && minute < 60 && second < 60 && micros < Calendar.MICROS_PER_SECOND;
     if (!clock || hour < 0 || minute < 0 || second < 0) {
       throw outOfRange();
     }
@@ -274,16 +287,22 @@ final class TimeParse {
       throw Timestamps.outOfRange();
     }
     @Nullable Integer hours = offsetHours;
+    if (hours != null && (hours > 15 || offsetMinutes > 59)) {
+      throw new SqlError(
+          SqlState.INVALID_TIME_ZONE_DISPLACEMENT,
+          "time zone displacement out of range: \"" + text + "\"");
+    }
     @Nullable Integer offset =
-        hours == null
-            ? null
-            : (Integer) (hours * 3600 + (hours < 0 ? -offsetMinutes : offsetMinutes) * 60);
-    return new Parsed(days * Calendar.MICROS_PER_DAY + time, offset);
+        hours == null ? null : (Integer) ((hours * 3600 + offsetMinutes * 60) * (west ? -1 : 1));
+    return new Parsed(days * Calendar.MICROS_PER_DAY + time, offset, precision);
   }
 
   private long days() {
     if (julian >= 0) {
       return julian - 2_451_545L;
+    }
+    if (week > 1 && dayOfYear == 0 && day == 1) {
+      dayOfYear = (week - 1) * 7 + 1;
     }
     int astronomical = year;
     if (year == 0) {

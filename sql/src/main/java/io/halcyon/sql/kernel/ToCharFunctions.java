@@ -2,6 +2,7 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.Calendar;
+import io.halcyon.sql.text.IntervalCut;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Numeric;
 import java.math.BigDecimal;
@@ -36,9 +37,10 @@ final class ToCharFunctions {
   private static long timestamp(String text, String format, SessionContext session) {
     TimeParse.Parsed parsed = TimeParse.parse(text, format);
     @Nullable Integer offset = parsed.offset();
+    long local = IntervalCut.rounded(parsed.local(), parsed.precision());
     return offset != null
-        ? parsed.local() - offset * Calendar.MICROS_PER_SECOND
-        : Timestamps.toUtc(parsed.local(), session.zone());
+        ? local - offset * Calendar.MICROS_PER_SECOND
+        : Timestamps.toUtc(local, session.zone());
   }
 
   private static Numeric ofDouble(double value) {

@@ -106,11 +106,12 @@ final class BracketParser {
     }
     parser.skip(2);
     return switch (name.toString()) {
-      case "alpha" -> Character::isLetter;
+      case "alpha" -> CharacterSet.ALPHA;
       case "digit" -> CharacterSet.DIGIT;
-      case "alnum" -> Character::isLetterOrDigit;
-      case "upper" -> parser.flags().ignoreCase() ? Character::isLetter : Character::isUpperCase;
-      case "lower" -> parser.flags().ignoreCase() ? Character::isLetter : Character::isLowerCase;
+      case "alnum" -> CharacterSet.ALPHANUMERIC;
+      case "ascii" -> CharacterSet.range(0, 127);
+      case "upper" -> parser.flags().ignoreCase() ? CharacterSet.ALPHA : Character::isUpperCase;
+      case "lower" -> parser.flags().ignoreCase() ? CharacterSet.ALPHA : Character::isLowerCase;
       case "space" -> CharacterSet.SPACE;
       case "blank" -> c -> c == ' ' || c == '\t';
       case "punct" -> BracketParser::isPunctuation;
@@ -130,6 +131,6 @@ final class BracketParser {
   private static boolean isPunctuation(int c) {
     boolean visible =
         !Character.isISOControl(c) && Character.isDefined(c) && !CharacterSet.SPACE.contains(c);
-    return visible && !Character.isLetterOrDigit(c);
+    return visible && !CharacterSet.ALPHANUMERIC.contains(c);
   }
 }

@@ -31,8 +31,15 @@ interface CharacterSet {
         contains(c) || contains(Character.toLowerCase(c)) || contains(Character.toUpperCase(c));
   }
 
-  CharacterSet DIGIT = Character::isDigit;
+  /// Only those that numbers are read from.
+  CharacterSet DIGIT = range('0', '9');
+
+  /// As in `C.UTF-8`: with the vowel signs that words of many scripts need, and their digits.
+  CharacterSet ALPHANUMERIC = c -> Character.isAlphabetic(c) || Character.isDigit(c);
+
+  CharacterSet ALPHA = c -> ALPHANUMERIC.contains(c) && !DIGIT.contains(c);
+
   CharacterSet SPACE =
       c -> c == ' ' || (c >= '\t' && c <= '\r') || (c > 127 && Character.isWhitespace(c));
-  CharacterSet WORD = c -> Character.isLetterOrDigit(c) || c == '_';
+  CharacterSet WORD = c -> ALPHANUMERIC.contains(c) || c == '_';
 }

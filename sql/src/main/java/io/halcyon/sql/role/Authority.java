@@ -211,4 +211,15 @@ public final class Authority {
       case RoleDescriptor other -> "role " + other.name();
     };
   }
+
+  /// Returns a session's search path without the schemas that its user may not look into.
+  public static List<String> searchPath(CatalogSnapshot catalog, SessionContext session) {
+    Authority user = of(catalog, session.user(), session.services().authenticated());
+    return Lists.filter(
+        session.searchPath(),
+        name -> {
+          SchemaDescriptor schema = catalog.schema(name);
+          return schema == null || user.may(Privilege.USAGE, schema.id());
+        });
+  }
 }

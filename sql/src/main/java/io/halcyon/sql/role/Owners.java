@@ -47,6 +47,13 @@ public final class Owners {
 
   /// Makes objects a role's, whoever has owned them.
   public static void transfer(CatalogEdit edit, Set<Integer> given, RoleDescriptor owner) {
+    // What an owner was granted is part of owning, and ends with it.
+    for (int object : given) {
+      RoleDescriptor former = edit.snapshot().owner(object);
+      if (former.privileges().containsKey(object)) {
+        edit.put(former.with(object, Set.of()));
+      }
+    }
     for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
       if (role.owns().stream().anyMatch(given::contains)) {
         edit.put(role.disowning(given));

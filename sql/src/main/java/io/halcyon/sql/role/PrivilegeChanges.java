@@ -59,6 +59,9 @@ final class PrivilegeChanges {
       Set<Privilege> privileges = privileges(grant, Objects.requireNonNull(Kind.of(object)));
       for (RoleSpec grantee : grant.grantees()) {
         RoleDescriptor role = RoleChanges.role(transaction.snapshot(), session, grantee);
+        if (!grant.grant()) {
+          warnIfOwner(role, object);
+        }
         if (role.id() == RoleDescriptor.PUBLIC.id()
             && transaction.snapshot().find(object.id()) instanceof DatabaseDescriptor database) {
           change(database.ofEverybody(), privileges, grant, database::grantingEverybody);
@@ -207,5 +210,17 @@ final class PrivilegeChanges {
       case FUNCTIONS -> "function";
       case TABLES -> "relation";
     };
+  }
+
+  /// Owners may do everything. It is no error, as dumps revoke from them before they grant.
+  private void warnIfOwner(RoleDescriptor role, Descriptor object) {
+    if (role.owns().contains(object.id())) {
+      String message = "no privileges could be revoked from the owner of \"%s\"";
+      session
+          .services()
+          .notice(
+              new SqlError("01006", message.formatted(object.name()))
+                  .withHint("Give it to another role first."));
+    }
   }
 }

@@ -328,4 +328,10 @@ public final class ReadingGuard implements Catalog {
   public boolean hasSchema(String name) {
     return catalog.hasSchema(name);
   }
+
+  @Override
+  public List<io.halcyon.sql.function.Function> functionsOfView(List<String> name) {
+    catalog.ownFunctions(name).stream().findFirst().ifPresent(this::called);
+    return catalog.functions(name);
+  }
 }

@@ -179,8 +179,11 @@ public final class Materializer {
   ///
   /// @param source opens the rows of its query, if they are wanted
   public Rows refresh(
-      TableStatement.RefreshView refresh, Supplier<BatchSource> source, EvaluationContext context) {
-    TableDescriptor old = refreshed(schema.view(), refresh);
+      TableStatement.RefreshView refresh,
+      int id,
+      Supplier<BatchSource> source,
+      EvaluationContext context) {
+    TableDescriptor old = transaction.snapshot().table(id);
     Materialized view = Objects.requireNonNull(old.materialized());
     TableDescriptor table =
         old.stored(schema.newId()).materializing(view.holding(refresh.withData())).next();

@@ -153,4 +153,10 @@ final class OwnServices implements SessionServices {
   public int processId() {
     return identity.processId();
   }
+
+  @Override
+  public SessionContext asDefiner(String role) {
+    return settings.as(
+        new Acting(role, identity.user(), Acting.Reason.DEFINER), () -> session.context(null));
+  }
 }

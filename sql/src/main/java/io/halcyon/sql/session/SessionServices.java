@@ -31,6 +31,12 @@ public interface SessionServices {
     return null;
   }
 
+  /// Returns the statement's context as it is in a `SECURITY DEFINER` function of a role; null
+  /// without a session, where no function can run.
+  default @Nullable SessionContext asDefiner(String role) {
+    return null;
+  }
+
   /// Returns whether the session's user may do everything.
   default boolean superuser() {
     return false;
@@ -101,8 +107,8 @@ public interface SessionServices {
     throw SqlError.unsupported("a name of type regclass");
   }
 
-  /// Returns whether there is a schema; without a catalog there is any.
-  default boolean schemaExists(String name) {
+  /// Returns whether a schema of the path is there and may be used; without a catalog any is.
+  default boolean searches(String name) {
     return true;
   }
 

@@ -82,4 +82,9 @@ public final class ChangeLocks {
             access.rowsMax(),
             all ? WITHOUT_BOUND : null);
   }
+
+  /// Returns whether keys are locked that are looked for in a unique index, if they are few.
+  public boolean locksKeys() {
+    return ofKeys(1) != null;
+  }
 }

@@ -70,7 +70,10 @@ final class Children {
   /// @param checks as of {@link #together}
   List<Batch> of(List<Check> checks) {
     RelationDescriptor relation = changes.stored(checks.getFirst().child());
-    return read(TableAccess.whole(relation, referring(checks, relation), Long.MAX_VALUE));
+    TableAccess all = TableAccess.whole(relation, referring(checks, relation), Long.MAX_VALUE);
+    // Else a later snapshot could show entries that others have made for a child which is gone.
+    TableAccess.RowLock lock = changes.tables().locks().ofKeys(1);
+    return read(new TableAccess(relation, all.columns(), all.conditions(), all.rowsMax(), lock));
   }
 
   /// Returns whether any rows refer to parents.

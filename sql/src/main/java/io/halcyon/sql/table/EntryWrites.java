@@ -35,4 +35,7 @@ interface EntryWrites {
   default boolean maySkipReads() {
     return false;
   }
+
+  /// Rows give up keys of a unique index: who wants one should wait for the outcome.
+  default void givingUp(List<byte[]> keys) {}
 }

@@ -153,4 +153,11 @@ final class HeldWrites implements EntryWrites {
   public boolean mayHaveValuesApart() {
     return transaction.hasValuesApart();
   }
+
+  @Override
+  public void givingUp(List<byte[]> keys) {
+    if (!keys.isEmpty() && tables.locks().ofKeys(keys.size()) != null) {
+      var _ = get(keys);
+    }
+  }
 }

@@ -191,11 +191,17 @@ final class TableWriter {
   }
 
   private void removeMoved(Keys old, @Nullable Keys now, Batch before) {
+    List<byte[]> keys = new ArrayList<>();
     for (int row = 0; row < old.keys().size(); row++) {
       byte[] key = old.keys().get(row);
       if (key != null && (now == null || !Arrays.equals(key, now.keys().get(row)))) {
         remove(old.entries(), key, before, row);
+        keys.add(key);
       }
+    }
+    IndexDescriptor index = old.entries().layout().index();
+    if (index.unique() && !index.primary()) {
+      writes.givingUp(keys);
     }
   }
 

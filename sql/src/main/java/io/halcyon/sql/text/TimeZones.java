@@ -16,43 +16,53 @@ import org.jspecify.annotations.Nullable;
 public final class TimeZones {
   private static final int HOURS_MAX = 15;
 
-  /// The usual ones of PostgreSQL's default set: hours east of Greenwich, in quarters.
+  /// PostgreSQL's default set, as each is meant today: hours east of Greenwich, in quarters.
   private static final Map<String, Integer> ABBREVIATIONS = new HashMap<>();
 
   private static final Map<String, ZoneId> NAMES = new HashMap<>();
 
   static {
-    abbreviations(0, "utc", "gmt", "z", "zulu", "ut", "wet", "uct");
-    abbreviations(4, "cet", "bst", "west", "met", "mez");
-    abbreviations(8, "cest", "eet", "cetdst", "sast", "cat", "mest", "mesz", "metdst", "wetdst");
-    abbreviations(12, "eest", "eat", "msk", "eetdst");
-    abbreviations(14, "irst");
-    abbreviations(16, "gst", "msd", "azt", "sct");
-    abbreviations(20, "uzt", "pkt", "yekt");
-    abbreviations(22, "slst");
-    abbreviations(23, "npt");
-    abbreviations(24, "almt", "btt", "novt", "omst");
-    abbreviations(26, "mmt");
-    abbreviations(28, "ict", "wib", "krat", "wast");
-    abbreviations(32, "sgt", "hkt", "pht", "irkt", "awst");
-    abbreviations(36, "jst", "kst", "yakt", "awsst");
-    abbreviations(38, "acst");
-    abbreviations(40, "aest", "vlat", "chst");
-    abbreviations(42, "acdt");
-    abbreviations(44, "aedt", "magt");
-    abbreviations(48, "nzst", "pett", "fjt", "idle");
-    abbreviations(52, "nzdt");
-    abbreviations(-8, "uyst", "brst");
+    abbreviations(-44, "nut");
+    abbreviations(-40, "ckt hst taht");
+    abbreviations(-38, "mart");
+    abbreviations(-36, "akst gamt");
+    abbreviations(-32, "akdt pst");
+    abbreviations(-28, "mst pdt");
+    abbreviations(-24, "cst galt mdt");
+    abbreviations(-20, "act cdt cot easst east est pet");
+    abbreviations(-16, "amt ast bot edt gyt vet");
+    abbreviations(-14, "nft nst");
+    abbreviations(-12, "adt arst art bra brt clst clt fkst fkt gft pmst pyst");
+    abbreviations(-12, "pyt uyt wgt");
     abbreviations(-10, "ndt");
-    abbreviations(-12, "brt", "adt", "art", "clst", "gft");
-    abbreviations(-14, "nst", "nft");
-    abbreviations(-16, "edt", "ast", "clt", "bot", "pyt", "gyt", "vet");
-    abbreviations(-20, "est", "cdt", "cot", "pet", "act", "east");
-    abbreviations(-24, "cst", "mdt", "galt");
-    abbreviations(-28, "mst", "pdt");
-    abbreviations(-32, "pst", "akdt");
-    abbreviations(-36, "akst", "gamt");
-    abbreviations(-40, "hst", "tkt", "ckt", "taht");
+    abbreviations(-8, "brst fnt pmdt uyst wgst");
+    abbreviations(-4, "azot egt fnst");
+    abbreviations(0, "azost egst gmt uct ut utc wet z zulu");
+    abbreviations(4, "bst cet met mez wat west wetdst");
+    abbreviations(8, "bdst cat cest cetdst eet ist mest mesz metdst sast");
+    abbreviations(12, "eat eest eetdst fet idt msk volt");
+    abbreviations(14, "irst irt");
+    abbreviations(16, "amst azst azt gest get gst msd mut ret sct");
+    abbreviations(18, "aft");
+    abbreviations(20, "mawt must mvt pkt tft tjt tmt uzt yekt");
+    abbreviations(22, "lkt slst");
+    abbreviations(23, "npt");
+    abbreviations(24, "almt bdt btt iot kgst kgt omsst omst pkst uzst xjt yekst");
+    abbreviations(26, "mmt");
+    abbreviations(28, "almst cxt davt ict krast krat novst novt wast wib");
+    abbreviations(32, "awst bnt bort cct hkt irkst irkt myt pht sgt ulat wadt");
+    abbreviations(35, "acwst");
+    abbreviations(36, "awsst jayt jst kst pwt ulast wdt yakst yakt");
+    abbreviations(38, "acst cast");
+    abbreviations(40, "aest chst chut ddut kdt ligt mpt pgt trut vlast vlat yapt");
+    abbreviations(42, "acdt acsst cadt lhst sadt");
+    abbreviations(44, "aedt aesst kost lhdt magst magt pont vut");
+    abbreviations(48, "anast anat fjt gilt idle mht nzst nzt petst pett tvt wakt");
+    abbreviations(48, "wft");
+    abbreviations(51, "chast");
+    abbreviations(52, "fjst nzdt tkt tot");
+    abbreviations(55, "chadt");
+    abbreviations(56, "lint");
     for (String id : ZoneId.getAvailableZoneIds()) {
       if (!id.startsWith("SystemV/")) {
         NAMES.put(id.toLowerCase(Locale.ROOT), ZoneId.of(id));
@@ -62,8 +72,8 @@ public final class TimeZones {
 
   private TimeZones() {}
 
-  private static void abbreviations(int quarters, String... names) {
-    for (String name : names) {
+  private static void abbreviations(int quarters, String names) {
+    for (String name : names.split(" ", -1)) {
       ABBREVIATIONS.put(name, quarters * 900);
     }
   }
@@ -98,6 +108,17 @@ public final class TimeZones {
       return posix;
     }
     throw unknown(name);
+  }
+
+  /// Returns the zone that `make_timestamptz` is given. As in a timestamp's text, and unlike in `AT
+  /// TIME ZONE`, `+02` is east of Greenwich.
+  public static ZoneId ofTimestamp(String name) {
+    if (!name.isEmpty() && Spaces.isDigit(name.charAt(0))) {
+      throw unknown(name)
+          .withHint("Numeric time zones must have \"-\" or \"+\" as first character.");
+    }
+    Integer east = name.startsWith("+") || name.startsWith("-") ? offset(name, name) : null;
+    return east == null ? find(name) : ZoneOffset.ofTotalSeconds(east);
   }
 
   static SqlError unknown(String name) {

@@ -70,6 +70,8 @@ final class AnswerCorpus {
           "renames",
           "triggers",
           "procedures",
+          "inputs",
+          "privileges",
           "bodies",
           "definitions",
           "inverted",

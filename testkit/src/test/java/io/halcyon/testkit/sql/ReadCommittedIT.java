@@ -216,4 +216,56 @@ class ReadCommittedIT {
     after(List.of("UPDATE keyed SET n = 5 WHERE id = 1"), second -> second.update(upsert));
     assertThat(sql.query("SELECT max(n) FROM keyed").getFirst().getInt(0)).isEqualTo(6);
   }
+
+  @Test
+  void aCascadeLocksItsChildren() throws Exception {
+    sql.update(
+        """
+        CREATE TABLE shelves (id int PRIMARY KEY);
+        CREATE TABLE books (id int PRIMARY KEY, shelf int REFERENCES shelves ON DELETE CASCADE);
+        CREATE INDEX ON books (shelf);
+        INSERT INTO shelves VALUES (1), (2);
+        INSERT INTO books VALUES (1, 1)
+        """);
+    long moved =
+        after(
+            List.of("DELETE FROM shelves WHERE id = 1"),
+            second -> second.update("UPDATE books SET shelf = 2"));
+    assertThat(moved).isZero();
+  }
+
+  @Test
+  void statementsOfOneMessageLockAsABlockDoes() {
+    try (SqlSession first = sql.open()) {
+      first.update("SET default_transaction_isolation = 'read committed'");
+      first.update("DELETE FROM counters WHERE id = 17; BEGIN");
+      assertThat(sql.query("SELECT id FROM counters WHERE id = 17 FOR UPDATE SKIP LOCKED"))
+          .isEmpty();
+      first.update("ROLLBACK");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "ON CONFLICT (name) DO UPDATE SET id = 3"})
+  void aUniqueKeyThatIsGivenUpIsWaitedFor(String conflict) throws Exception {
+    sql.update("CREATE TABLE IF NOT EXISTS freed (id int PRIMARY KEY, name text UNIQUE)");
+    for (String removal : List.of("DELETE FROM freed", "UPDATE freed SET name = 'b'")) {
+      sql.update("DELETE FROM freed; INSERT INTO freed VALUES (1, 'a')");
+      after(
+          List.of(removal),
+          second -> second.update("INSERT INTO freed VALUES (2, 'a') " + conflict));
+      assertThat(sql.query("SELECT id FROM freed WHERE id = 2")).hasSize(1);
+    }
+  }
+
+  @Test
+  void doingNothingLocksNoRow() {
+    try (SqlSession first = sql.open()) {
+      first.update("BEGIN ISOLATION LEVEL READ COMMITTED");
+      first.update("INSERT INTO counters VALUES (18, 0) ON CONFLICT DO NOTHING");
+      assertThat(sql.query("SELECT id FROM counters WHERE id = 18 FOR UPDATE SKIP LOCKED"))
+          .hasSize(1);
+      first.update("ROLLBACK");
+    }
+  }
 }
