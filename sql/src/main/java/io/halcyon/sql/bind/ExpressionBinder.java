@@ -125,7 +125,7 @@ final class ExpressionBinder {
           field instanceof Expression.ColumnRef reference
                   && reference.star()
                   && reference.parts().size() == 1
-              ? scope.star(reference.parts().getFirst(), reference.at())
+              ? star(reference)
               : null;
       if (columns == null) {
         bound.add(bind(field));
@@ -134,6 +134,14 @@ final class ExpressionBinder {
       }
     }
     return bound;
+  }
+
+  /// Returns the columns of an item, or else the fields of a variable; null if it is neither.
+  private @Nullable List<Scope.Named> star(Expression.ColumnRef reference) {
+    List<Scope.Named> columns = scope.star(reference.parts().getFirst(), reference.at());
+    BoundExpression row =
+        columns == null ? context.variable(reference.parts(), true, reference.at()) : null;
+    return row == null ? columns : RowFields.all(row);
   }
 
   BoundExpression bind(Expression expression) {

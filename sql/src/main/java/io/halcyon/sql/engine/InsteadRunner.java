@@ -107,7 +107,8 @@ final class InsteadRunner {
     @Nullable Object[] now = first;
     for (TriggerDescriptor trigger : triggers) {
       var firing =
-          new Firing(trigger, event, view, columns, schema, old, now, Firing.Transitions.NONE);
+          new Firing(
+              trigger, event, view, columns, schema, old, now, Firing.Transitions.NONE, null);
       Object given =
           context
               .session()

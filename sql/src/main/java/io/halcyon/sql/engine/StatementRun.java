@@ -17,6 +17,7 @@ import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,27 +38,26 @@ record StatementRun(
       @Nullable Object[] parameters,
       MemoryBudget budget,
       SessionContext above) {
-    SessionContext owner =
-        statement.meaning() instanceof PreparedStatement.OfRefresh refresh
-            ? asOwner(refresh, above)
-            : null;
-    if (owner == null) {
+    if (!(statement.meaning() instanceof PreparedStatement.OfRefresh refresh)) {
       return start(statement, parameters, budget, above);
     }
-    try {
-      return new StatementRun(engine, session, now, session.served(owner, now), implicit, alone)
-          .start(statement, parameters, budget, owner);
-    } finally {
-      var _ = session.served(above, now);
-    }
+    return asOwner(
+        refresh.view(),
+        above,
+        owner ->
+            new StatementRun(engine, session, now, session.served(owner, now), implicit, alone)
+                .start(statement, parameters, budget, owner));
   }
 
   /// A materialized view's query is its owner's code, and must not get the rights of whoever
   /// refreshes it.
-  private @Nullable SessionContext asOwner(
-      PreparedStatement.OfRefresh refresh, SessionContext above) {
-    Authority.of(now.snapshot(), context).requireOwner(refresh.view());
-    return above.services().asDefiner(now.snapshot().owner(refresh.view()).name());
+  private Rows asOwner(int view, SessionContext above, Function<SessionContext, Rows> work) {
+    Authority.of(now.snapshot(), context).requireOwner(view);
+    try {
+      return above.services().confinedTo(now.snapshot().owner(view).name(), above, work);
+    } finally {
+      var _ = session.served(above, now);
+    }
   }
 
   private Rows start(

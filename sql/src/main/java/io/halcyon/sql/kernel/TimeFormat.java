@@ -238,11 +238,10 @@ final class TimeFormat {
   }
 
   private String month(TextStyle style) {
-    return months == 0
-        ? ""
-        : java.time.Month.of(months)
-            .getDisplayName(style, Locale.ENGLISH)
-            .replace("Sept", style == TextStyle.SHORT ? "Sep" : "Sept");
+    return day()
+        .getMonth()
+        .getDisplayName(style, Locale.ENGLISH)
+        .replace("Sept", style == TextStyle.SHORT ? "Sep" : "Sept");
   }
 
   private String weekday(TextStyle style) {
@@ -250,7 +249,11 @@ final class TimeFormat {
   }
 
   private String roman(FormatField field) {
-    return months == 0 ? "" : name(field, ROMAN[months - 1], 4);
+    if (months == 0) {
+      return years == 0 ? "" : name(field, years > 0 ? "XII" : "I", 4);
+    }
+    // Those of a negative interval count back from December.
+    return name(field, ROMAN[months > 0 ? months - 1 : ROMAN.length + months], 4);
   }
 
   private String zoneValue(FormatField field) {

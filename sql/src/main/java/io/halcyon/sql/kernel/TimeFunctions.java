@@ -6,7 +6,6 @@ import io.halcyon.sql.text.IntervalCut;
 import io.halcyon.sql.text.TimeZones;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.TimeWithZone;
-import java.time.ZoneId;
 
 /// Functions of `time` and `time with time zone`, and `AT TIME ZONE`.
 final class TimeFunctions {
@@ -112,8 +111,8 @@ final class TimeFunctions {
     table.two("timestamp_zone", (String zone, Long a) -> Timestamps.toUtc(a, TimeZones.find(zone)));
     table.two(
         "timestamptz_zone", (String zone, Long a) -> Timestamps.toLocal(a, TimeZones.find(zone)));
-    table.two("timestamp_izone", (Interval zone, Long a) -> Timestamps.toUtc(a, offset(zone)));
-    table.two("timestamptz_izone", (Interval zone, Long a) -> Timestamps.toLocal(a, offset(zone)));
+    table.two("timestamp_izone", (Interval zone, Long a) -> shifted(a, -seconds(zone)));
+    table.two("timestamptz_izone", (Interval zone, Long a) -> shifted(a, seconds(zone)));
     table.twoIn(
         "timetz_zone",
         (String zone, TimeWithZone a, SessionContext session) -> {
@@ -138,7 +137,14 @@ final class TimeFunctions {
     return zone.micros() / Calendar.MICROS_PER_SECOND;
   }
 
-  private static ZoneId offset(Interval zone) {
-    return java.time.ZoneOffset.ofTotalSeconds((int) seconds(zone));
+  /// Needs no zone, as Java's end at 18 hours.
+  private static long shifted(long time, long seconds) {
+    try {
+      return Calendar.isFinite(time)
+          ? Timestamps.checked(Math.addExact(time, seconds * Calendar.MICROS_PER_SECOND))
+          : time;
+    } catch (ArithmeticException _) {
+      throw Timestamps.outOfRange();
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.text.Spaces;
 import java.time.DateTimeException;
 import java.time.LocalDate;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -59,12 +60,13 @@ final class TimeParse {
   static Parsed parse(String text, String format) {
     TimeParse parse = new TimeParse(text);
     List<FormatField> fields = FormatField.parse(format);
+    BitSet beforeOffset = beforeOffset(fields);
     // The text may end before the format does.
     for (int i = 0; i < fields.size() && Spaces.skip(text, parse.at) < text.length(); i++) {
       FormatField field = fields.get(i);
       String next = i + 1 < fields.size() ? fields.get(i + 1).keyword() : "";
       if (field.keyword().isEmpty()) {
-        parse.literal(field.text(), next.equalsIgnoreCase("TZH"));
+        parse.literal(field.text(), beforeOffset.get(i));
         continue;
       }
       boolean bounded = startsWithDigits(next);
@@ -75,6 +77,18 @@ final class TimeParse {
       }
     }
     return parse.result();
+  }
+
+  /// Returns the fields that at most spaces part from `TZH`, whose sign they must leave to it.
+  private static BitSet beforeOffset(List<FormatField> fields) {
+    BitSet before = new BitSet();
+    for (int i = fields.size() - 1; i > 0; i--) {
+      FormatField next = fields.get(i);
+      before.set(
+          i - 1,
+          next.keyword().equalsIgnoreCase("TZH") || (next.text().isBlank() && before.get(i)));
+    }
+    return before;
   }
 
   private static boolean startsWithDigits(String keyword) {

@@ -144,32 +144,53 @@ final class Texts {
 
     void note(String written, BoundExpression.Constant value) {
       if (isTime(value.type())) {
-        meant.put(
+        // Before BETWEEN or IN it may be read as several types, and no one value stands for all.
+        meant.merge(
             new Literal(value.at().offset(), written),
-            write(value.type(), Objects.requireNonNull(value.value())));
+            write(value.type(), Objects.requireNonNull(value.value())),
+            (one, other) -> one.equals(other) ? one : written);
       }
     }
   }
 
   /// Returns the text of a view's query.
   static String of(Query written, Times times, CatalogView view) {
-    return Printer.print(
-        written,
-        new Spelling() {
-          @Override
-          public String literal(Position at, String value) {
-            return times.meant.getOrDefault(new Times.Literal(at.offset(), value), value);
-          }
+    String text =
+        Printer.print(
+            written,
+            new Spelling() {
+              @Override
+              public String literal(Position at, String value) {
+                return times.meant.getOrDefault(new Times.Literal(at.offset(), value), value);
+              }
 
-          @Override
-          public QualifiedName type(QualifiedName name) {
-            return withSchema(name, view);
-          }
+              @Override
+              public QualifiedName type(QualifiedName name) {
+                return withSchema(name, view);
+              }
 
-          @Override
-          public QualifiedName function(QualifiedName name) {
-            return functionWithSchema(name, view);
+              @Override
+              public QualifiedName function(QualifiedName name) {
+                return functionWithSchema(name, view);
+              }
+            });
+    return sequencesWithSchemas(text, view);
+  }
+
+  /// A reader's search path may lead to another sequence, or to none.
+  private static String sequencesWithSchemas(String text, CatalogView view) {
+    return NAMED_SEQUENCE
+        .matcher(text)
+        .replaceAll(found -> {
+          boolean whole = text.startsWith(")", found.end()) || text.startsWith(",", found.end());
+          Relation named =
+              whole ? view.find(QuotedName.parts(found.group(1).replace("''", "'"))) : null;
+          if (named == null) {
+            return Matcher.quoteReplacement(found.group());
           }
+          String name =
+              QuotedName.joined(List.of(view.snapshot().schemaName(named.schema()), named.name()));
+          return Matcher.quoteReplacement("'" + name.replace("'", "''") + "'");
         });
   }
 

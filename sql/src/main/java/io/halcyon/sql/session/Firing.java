@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param old the row as it was, with the columns that can be named; null if there is none
 /// @param now the row as it is to be, likewise
 /// @param transitions none unless the trigger reads them
+/// @param role whose rights the function has; null for the statement's
 public record Firing(
     TriggerDescriptor trigger,
     Event event,
@@ -23,7 +24,8 @@ public record Firing(
     String schema,
     @Nullable Object @Nullable [] old,
     @Nullable Object @Nullable [] now,
-    Transitions transitions) {
+    Transitions transitions,
+    @Nullable String role) {
   /// All rows that a statement has changed by one event, with the columns that can be named.
   ///
   /// @param old as they were; none of an insertion

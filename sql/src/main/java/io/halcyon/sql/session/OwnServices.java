@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,10 +54,12 @@ final class OwnServices implements SessionServices {
       Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
     Supplier<@Nullable Object> body =
         () -> FunctionRunner.run(BlockHost.of(session, notices), routine, arguments, firing);
+    String role = firing == null ? null : firing.role();
+    Acting wanted = role == null ? acting : definer(role);
     // A statement may be read on in the midst of a later one, which has other rights.
-    return acting.equals(settings.parsed().acting())
+    return wanted.equals(settings.parsed().acting())
         ? body.get()
-        : settings.<@Nullable Object>as(acting, body);
+        : settings.<@Nullable Object>as(wanted, body);
   }
 
   @Override
@@ -155,8 +158,12 @@ final class OwnServices implements SessionServices {
   }
 
   @Override
-  public SessionContext asDefiner(String role) {
+  public <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
     return settings.as(
-        new Acting(role, identity.user(), Acting.Reason.DEFINER), () -> session.context(null));
+        definer(role), () -> settings.undoneAfter(() -> work.apply(session.context(null))));
+  }
+
+  private Acting definer(String role) {
+    return new Acting(role, identity.user(), Acting.Reason.DEFINER);
   }
 }

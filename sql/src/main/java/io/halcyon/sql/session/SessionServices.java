@@ -14,6 +14,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What functions ask of the session they are called in. Owned by the session's thread.
@@ -31,10 +32,11 @@ public interface SessionServices {
     return null;
   }
 
-  /// Returns the statement's context as it is in a `SECURITY DEFINER` function of a role; null
-  /// without a session, where no function can run.
-  default @Nullable SessionContext asDefiner(String role) {
-    return null;
+  /// Runs a role's code with its rights, and undoes what that sets.
+  ///
+  /// @param own the statement's context, which stays if there is no session: no function runs then
+  default <R> R confinedTo(String role, SessionContext own, Function<SessionContext, R> work) {
+    return work.apply(own);
   }
 
   /// Returns whether the session's user may do everything.

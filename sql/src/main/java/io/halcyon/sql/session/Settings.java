@@ -237,6 +237,24 @@ public final class Settings {
     }
   }
 
+  /// Does another's work, which must not choose the search path, say, of what the session does
+  /// next.
+  <R> R undoneAfter(Supplier<R> work) {
+    Map<String, String> outer = Map.copyOf(values);
+    Map<String, String> outerLocal = Map.copyOf(beforeLocal);
+    try {
+      return work.get();
+    } finally {
+      restore(outer, outerLocal);
+    }
+  }
+
+  private void restore(Map<String, String> earlier, Map<String, String> earlierLocal) {
+    changing().replaceAll((setting, _) -> earlier.getOrDefault(setting, ""));
+    beforeLocal.clear();
+    beforeLocal.putAll(earlierLocal);
+  }
+
   /// Sets a setting back to what the session began with.
   void reset(String name) {
     put(name, initial(name));
@@ -304,9 +322,7 @@ public final class Settings {
   /// Undoes what was set since a savepoint that there is.
   void rollbackTo(String name) {
     Savepoint then = savepoints.backTo(name);
-    changing().replaceAll((setting, _) -> then.values().getOrDefault(setting, ""));
-    beforeLocal.clear();
-    beforeLocal.putAll(then.beforeLocal());
+    restore(then.values(), then.beforeLocal());
     mode = then.mode();
   }
 

@@ -364,7 +364,7 @@ public final class Changes {
       return;
     }
     // Not at once: the statement may have read rows that this changes, and be yet to write them.
-    now.consequences.add(() -> foreignKeys.parentsWent(table, before, after));
+    now.consequences.add(() -> now.cascade(() -> foreignKeys.parentsWent(table, before, after)));
   }
 
   /// Removes rows.

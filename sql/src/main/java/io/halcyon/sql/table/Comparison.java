@@ -153,4 +153,16 @@ record Comparison(
       default -> BoundTrees.replaceChildren(expression, Comparison::subject);
     };
   }
+
+  /// Returns what is equal for conditions that say the same: to a comparison 1.0 is as good as
+  /// 1.00.
+  static Object meaning(BoundExpression condition) {
+    BoundExpression plain = subject(condition);
+    return plain instanceof BoundExpression.Call call
+            && BY_FUNCTION.containsKey(call.function().id())
+            && call.arguments().getLast() instanceof BoundExpression.Constant constant
+            && constant.value() != null
+        ? List.of(call.function().id(), call.arguments().getFirst(), constant.value())
+        : plain;
+  }
 }

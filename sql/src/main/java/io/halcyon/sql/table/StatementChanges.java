@@ -45,6 +45,20 @@ final class StatementChanges {
   /// While a function runs: is told each table before that writes to it.
   IntConsumer beforeWrite = _ -> {};
 
+  /// Whether a foreign key is changing rows at the moment.
+  boolean cascading;
+
+  /// Has a foreign key change rows. The triggers before that run as their table's owner, as the
+  /// statement's user need neither have rights on that table nor trust it.
+  void cascade(Runnable change) {
+    cascading = true;
+    try {
+      change.run();
+    } finally {
+      cascading = false;
+    }
+  }
+
   /// Runs what is due, also if it comes to be meanwhile.
   static void drain(Deque<Runnable> due) {
     for (Runnable next = due.poll(); next != null; next = due.poll()) {

@@ -244,11 +244,11 @@ public final class StoredTables implements Tables {
     if (predicate == null) {
       return true;
     }
-    Set<BoundExpression> known = new HashSet<>();
-    conditions.forEach(condition -> known.add(Comparison.subject(condition)));
+    Set<Object> known = new HashSet<>();
+    conditions.forEach(condition -> known.add(Comparison.meaning(condition)));
     List<BoundExpression> wanted =
         predicate instanceof BoundExpression.And(_, var operands) ? operands : List.of(predicate);
-    return wanted.stream().map(Comparison::subject).allMatch(known::contains);
+    return wanted.stream().map(Comparison::meaning).allMatch(known::contains);
   }
 
   /// Returns the columns that are returned, or that conditions look at.

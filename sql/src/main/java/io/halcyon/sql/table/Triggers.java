@@ -325,7 +325,8 @@ public final class Triggers {
                   changes.schemaOf(table),
                   was.old(),
                   was.now(),
-                  was.transitions()));
+                  was.transitions(),
+                  was.role()));
     }
   }
 
@@ -379,7 +380,8 @@ public final class Triggers {
         changes.schemaOf(table),
         pick(old, shown),
         pick(now, shown),
-        transitions);
+        transitions,
+        changes.now().cascading ? changes.catalog().owner(table.id()).name() : null);
   }
 
   private @Nullable Object call(Firing firing) {

@@ -70,6 +70,7 @@ final class AnswerCorpus {
           "renames",
           "triggers",
           "procedures",
+          "meanings",
           "inputs",
           "privileges",
           "bodies",
