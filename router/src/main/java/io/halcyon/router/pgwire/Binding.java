@@ -56,8 +56,12 @@ final class Binding {
   }
 
   private static Object parameter(SqlType type, byte[] bytes, int format, SqlSession session) {
-    return format == 1
-        ? BinaryFormats.read(type, bytes)
-        : ClientParameters.value(type, ClientText.of(bytes), session);
+    return ClientParameters.byCurrentLabels(
+        type,
+        session,
+        current ->
+            format == 1
+                ? BinaryFormats.read(current, bytes)
+                : ClientParameters.value(current, ClientText.of(bytes), session));
   }
 }

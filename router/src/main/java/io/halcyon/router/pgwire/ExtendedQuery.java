@@ -141,7 +141,7 @@ final class ExtendedQuery {
     return parsed;
   }
 
-  void bind(Message message) {
+  void bind(Message message) throws IOException {
     String portal = message.text();
     String name = message.text();
     Parsed parsed = statement(name);
@@ -157,7 +157,15 @@ final class ExtendedQuery {
     }
     close(portals.remove(portal));
     long bytes = portal.isEmpty() ? 0 : PORTAL_BYTES + 2L * message.size();
-    portals.put(portal, new Portal(parsed, parameters, results), bytes);
+    Portal made = new Portal(parsed, parameters, results);
+    portals.put(portal, made, bytes);
+    boolean lasts = !portal.isEmpty() && session.state() == SqlSession.State.BLOCK;
+    if (lasts && prepared != null && prepared.onlyReads() && reader.isNext('S')) {
+      // It is a driver's cursor, which must not show what is written before its first Execute.
+      try (var _ = session.watch()) {
+        var _ = opened(made, prepared, true);
+      }
+    }
     client.plain('2');
   }
 

@@ -464,4 +464,11 @@ public final class CatalogSnapshot {
       case SequenceDescriptor sequence -> sequence.relation(this);
     };
   }
+
+  /// Returns a type of an earlier catalog with the labels that it has in this one, if any. Values
+  /// that are held stay what they are, since places never change.
+  public SqlType relabelled(SqlType type) {
+    SqlType now = type.hasLabels() ? findType(type.oid()) : null;
+    return now == null ? type : now.declaredAs(type.domain());
+  }
 }

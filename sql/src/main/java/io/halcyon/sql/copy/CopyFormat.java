@@ -3,8 +3,10 @@ package io.halcyon.sql.copy;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// How rows are written by `COPY`.
@@ -76,12 +78,42 @@ public record CopyFormat(
         default -> throw SqlError.unsupported("COPY option " + option.name());
       }
     }
+    requireHeeded(options, csv);
+    return new CopyFormat(
+            binary, csv, delimiter, nullText, header, quote, escape == null ? quote : escape)
+        .unambiguous();
+  }
+
+  private static void requireHeeded(List<Option> options, boolean csv) {
+    Set<String> seen = new HashSet<>();
+    for (Option option : options) {
+      if (!seen.add(option.name())) {
+        throw new SqlError(SqlState.SYNTAX_ERROR, "conflicting or redundant options", option.at());
+      }
+      if (!csv && List.of("quote", "escape").contains(option.name())) {
+        throw new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "COPY %s available only in CSV mode".formatted(option.name()));
+      }
+    }
+  }
+
+  /// Returns this, unless what is written so would be read as something else.
+  private CopyFormat unambiguous() {
     if (delimiter == '\n' || delimiter == '\r' || (csv && delimiter == quote)) {
       throw new SqlError(
           SqlState.INVALID_PARAMETER_VALUE, "COPY delimiter cannot be newline or the quote");
     }
-    return new CopyFormat(
-        binary, csv, delimiter, nullText, header, quote, escape == null ? quote : escape);
+    if (!csv && String.valueOf(delimiter).matches("[\\\\.a-z0-9]")) {
+      throw new SqlError(
+          SqlState.INVALID_PARAMETER_VALUE, "COPY delimiter cannot be \"%s\"".formatted(delimiter));
+    }
+    if (nullText.indexOf(delimiter) >= 0) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "COPY delimiter must not appear in the NULL specification");
+    }
+    return this;
   }
 
   private static String text(Option option) {

@@ -1,12 +1,14 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Rows whose failures are errors of SQL.
-record GuardedRows(StoredSession session, Callers callers, Callers.Caller statement, Rows rows)
+record GuardedRows(
+    StoredSession session, EngineTransaction now, Callers.Caller statement, Rows rows)
     implements Rows {
   @Override
   public List<OutputColumn> columns() {
@@ -21,7 +23,7 @@ record GuardedRows(StoredSession session, Callers callers, Callers.Caller statem
     return session
         .guarded(() -> {
           session.resumes(statement.context());
-          return new Next(callers.<@Nullable Batch>run(statement, rows::next));
+          return new Next(now.callers().<@Nullable Batch>run(statement, rows::next));
         })
         .batch();
   }
@@ -34,5 +36,11 @@ record GuardedRows(StoredSession session, Callers callers, Callers.Caller statem
   @Override
   public void close() {
     rows.close();
+  }
+
+  @Override
+  public void takeSnapshot() {
+    // Any read will do: the first one gives a statement its snapshot.
+    var _ = session.guarded(() -> CatalogStore.peekVersion(now.storage()));
   }
 }

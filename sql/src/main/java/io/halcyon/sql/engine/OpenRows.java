@@ -143,4 +143,9 @@ final class OpenRows implements Rows {
       budget.close();
     }
   }
+
+  @Override
+  public void takeSnapshot() {
+    rows.takeSnapshot();
+  }
 }

@@ -23,6 +23,7 @@ import io.halcyon.sql.role.TableUse;
 import io.halcyon.sql.schema.Uses;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -232,5 +233,24 @@ record PreparedStatement(
     return meaning instanceof OfSchema
         || meaning instanceof OfAnalyze
         || (catalog.equals(now) && reader.equals(Reader.of(context)));
+  }
+
+  /// Returns whether volatile functions or triggers may look at tables when it has changed rows.
+  boolean hasOnlookers() {
+    return !catalog.routines().isEmpty()
+        && changesRows()
+        && (anyPart(
+                query -> look(UserCalls.in(query)),
+                change ->
+                    look(UserCalls.in(change.source())) || look(UserCalls.in(change.computed())))
+            || Lists.any(
+                tables,
+                id ->
+                    catalog.find(id) instanceof TableDescriptor table
+                        && look(Lists.map(table.triggers(), TriggerDescriptor::function))));
+  }
+
+  private boolean look(Collection<Integer> functions) {
+    return Onlookers.among(catalog, () -> functions).ofEarlierRows();
   }
 }

@@ -19,6 +19,9 @@ public interface Rows extends AutoCloseable {
   /// @param returned how many rows were handed to the client, for `SELECT`
   String tag(long returned);
 
+  /// Makes them the rows of this moment, however late the first is asked for.
+  default void takeSnapshot() {}
+
   /// Lets the rows outlast the commit of their transaction; they must be closed then.
   default void hold() {
     throw new IllegalStateException("these are not the rows of a whole statement");

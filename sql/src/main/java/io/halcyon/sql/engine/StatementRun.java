@@ -73,7 +73,7 @@ record StatementRun(
             now.mode().readOnly() || (implicit && statement.isQuery() && allowed != Reach.WRITES));
     boolean call = statement.statement() instanceof RoutineStatement.CallProcedure;
     // Later snapshots must not show what others have done to the rows that this one changes.
-    boolean amongOthers = !alone && now.readsAnew();
+    boolean amongOthers = now.readsAnew() && (!alone || statement.hasOnlookers());
     if (amongOthers || (implicit && (call || statement.writesInSteps()))) {
       now.writesInSteps();
     }
@@ -117,7 +117,7 @@ record StatementRun(
       case PreparedStatement.OfQuery(var query, _) ->
           new GuardedRows(
               session,
-              now.callers(),
+              now,
               caller,
               new QueryRows(statement.columns(), executor.open(query, evaluation)));
       case PreparedStatement.OfChange(var change, var beside) -> {

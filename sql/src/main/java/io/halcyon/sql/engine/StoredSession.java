@@ -99,7 +99,8 @@ final class StoredSession implements EngineSession {
 
   private PreparedStatement prepare(
       Statement statement, List<SqlType> declared, SessionContext above, EngineTransaction within) {
-    return new Preparation(declared, served(above, within), within).of(statement);
+    List<SqlType> types = declared.stream().map(within.snapshot()::relabelled).toList();
+    return new Preparation(types, served(above, within), within).of(statement);
   }
 
   /// Returns a session's context with what functions may ask of this engine.

@@ -287,7 +287,10 @@ final class Upsert {
     if (update != null || !transaction.readsAnew() || !transaction.tables().locks().locksKeys()) {
       return transaction.changes().entries(keys);
     }
+    // Not by the statement's snapshot: it may have waited since for one that has freed a key.
+    long snapshot = transaction.storage().swapSnapshot(0);
     List<byte @Nullable []> found = new ArrayList<>(transaction.storage().get(keys));
+    var _ = transaction.storage().swapSnapshot(snapshot);
     List<Integer> open = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
       if (found.get(i) == null || transaction.changes().changedByStatement(keys.get(i))) {

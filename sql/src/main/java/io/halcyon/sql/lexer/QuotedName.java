@@ -48,4 +48,28 @@ public final class QuotedName {
     parts.add(part.toString());
     return parts;
   }
+
+  /// Takes a list of names apart as the lexer would: `Shop, "A,b"` are `shop` and `A,b`.
+  public static List<String> list(String text) {
+    List<String> names = new ArrayList<>();
+    StringBuilder name = new StringBuilder();
+    boolean quoted = false;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (quoted && text.startsWith("\"\"", i)) {
+        name.append(text.charAt(++i));
+      } else if (c == '"') {
+        quoted = !quoted;
+      } else if (quoted) {
+        name.append(c);
+      } else if (c == ',') {
+        names.add(name.toString());
+        name.setLength(0);
+      } else if (!Character.isWhitespace(c)) {
+        name.append(Characters.lower(c));
+      }
+    }
+    names.add(name.toString());
+    return names;
+  }
 }

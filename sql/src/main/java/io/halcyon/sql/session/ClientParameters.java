@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.function.Function;
 
 /// Parameters as clients send them: types by their OIDs, values as texts. Stateless.
 public final class ClientParameters {
@@ -35,5 +36,13 @@ public final class ClientParameters {
     return Types.namesObjects(type.isArray() ? Types.elementOf(type) : type)
         ? session.consult(context -> TextFormats.read(type, -1, text, context))
         : TextFormats.read(type, -1, text, session.context());
+  }
+
+  /// Reads a value for a statement that may have been prepared before its enum got other labels.
+  public static Object byCurrentLabels(
+      SqlType type, SqlSession session, Function<SqlType, Object> reader) {
+    return type.hasLabels()
+        ? session.consult(context -> reader.apply(own(type.oid(), context)))
+        : reader.apply(type);
   }
 }

@@ -28,8 +28,10 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Runs `COPY` between a table, or a query, and the client.
@@ -49,6 +51,13 @@ final class Copying {
           .withHint("Use COPY ... STDIN or STDOUT, or psql's \\copy.");
     }
     CopyFormat format = CopyFormat.of(copy.options());
+    Set<String> seen = new HashSet<>();
+    for (String column : copy.columns()) {
+      if (!seen.add(column)) {
+        throw new SqlError(
+            SqlState.DUPLICATE_COLUMN, "column \"%s\" specified more than once".formatted(column));
+      }
+    }
     return copy.from() ? in(copy, format) : out(copy, format);
   }
 

@@ -95,6 +95,7 @@ final class CursorStatements {
     session.beginImplicit();
     Prepared prepared = session.engine().prepare(declare.query(), types, session.context());
     Rows rows = session.open(new Runs.Filled(prepared, parameters, false));
+    rows.takeSnapshot();
     if (declare.hold()) {
       rows.hold();
     }

@@ -12,9 +12,12 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.session.SessionServices.NamedStatement;
+import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
+import io.halcyon.sql.type.Types;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -149,9 +152,20 @@ public final class NamedStatements {
 
   /// Works out an argument, by asking for it as a query would.
   private @Nullable Object argument(Expression expression, SqlType type) {
-    String sql =
-        "SELECT CAST((" + Printer.print(expression) + ") AS " + TypeNames.display(type, -1) + ")";
+    String sql = "SELECT CAST((" + Printer.print(expression) + ") AS " + fullName(type) + ")";
     return OwnQuery.run(session, sql).value();
+  }
+
+  /// The bare name of a user's type may mean another one along the search path, or none.
+  private String fullName(SqlType type) {
+    if (Types.find(type.oid()) != null) {
+      return TypeNames.display(type, -1);
+    }
+    return session.consult(context ->
+        SystemTexts.typeName(
+            type.declaredAs(null),
+            List.of(),
+            Objects.requireNonNull(context.services().seen()).snapshot()));
   }
 
   /// @param name null for all

@@ -2,6 +2,7 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.engine.TransactionMode;
+import io.halcyon.sql.lexer.QuotedName;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,11 +31,8 @@ record ParsedSettings(
 
   private static List<String> path(String text, Acting acting) {
     List<String> path = new ArrayList<>();
-    for (String part : text.split(",")) {
-      String name = part.strip();
-      boolean quoted = name.length() > 1 && name.startsWith("\"") && name.endsWith("\"");
-      String plain = quoted ? name.substring(1, name.length() - 1) : name;
-      String meant = plain.equals("$user") ? acting.user() : plain;
+    for (String name : QuotedName.list(text)) {
+      String meant = name.equals("$user") ? acting.user() : name;
       if (!meant.isEmpty()) {
         path.add(meant);
       }

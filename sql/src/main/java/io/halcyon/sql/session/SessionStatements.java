@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.notify.SessionNotifications;
 import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.role.SetRole;
@@ -214,10 +215,7 @@ final class SessionStatements {
             case Option.IntervalValue(var interval) -> offset(interval);
             default -> throw SqlError.unsupported("this value of a setting");
           };
-      parts.add(
-          list && !part.matches("[a-z_][a-z0-9_]*|\"[^\"]*\"|\\s*") && values.size() > 1
-              ? "\"" + part + "\""
-              : part);
+      parts.add(list ? QuotedName.of(part) : part);
     }
     return String.join(", ", parts);
   }

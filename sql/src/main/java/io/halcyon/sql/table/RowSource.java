@@ -15,6 +15,7 @@ import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -301,16 +302,28 @@ final class RowSource implements BatchSource {
   private EntrySource.Page fetched(EntrySource.Page page) {
     List<byte[]> keys = primaryKeys(decoder.keyColumns(index, page));
     List<byte[]> values = new ArrayList<>(keys.size());
+    List<byte[]> present = new ArrayList<>(keys.size());
+    int read = 0;
     for (byte[] value : entries.readFirst(keys, page.lock())) {
-      if (value == null) {
+      byte[] key = keys.get(read++);
+      if (value != null) {
+        present.add(key);
+        values.add(value);
+      } else if (!isOwnRemoval(key)) {
         throw new SqlError(
             SqlState.DATA_CORRUPTED,
             "index \"%s\" has an entry without a row".formatted(index.index().name()));
       }
-      values.add(value);
     }
-    unfetched = page.after(values.size());
-    return new EntrySource.Page(keys.subList(0, values.size()), values, page.lock());
+    unfetched = page.after(read);
+    return new EntrySource.Page(present, values, page.lock());
+  }
+
+  /// Returns whether a row is missing because the transaction has removed it. Under READ COMMITTED
+  /// that may have been another version than the snapshot's, with other entries.
+  private boolean isOwnRemoval(byte[] key) {
+    byte[] behind = Arrays.copyOf(key, key.length + 1);
+    return Arrays.equals(transaction.knownToShardsUpTo(key, behind), key);
   }
 
   private List<byte[]> primaryKeys(Batch rows) {

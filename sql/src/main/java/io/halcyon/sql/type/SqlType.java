@@ -84,6 +84,11 @@ public record SqlType(
     return details instanceof TypeDetails.Fields(var fields) ? fields : List.of();
   }
 
+  /// Returns whether it is an enum, or an array of one.
+  public boolean hasLabels() {
+    return (isArray() ? Types.elementOf(this) : this).kind() == Kind.ENUM;
+  }
+
   /// Returns the values of an enum.
   public TypeDetails.Labels labels() {
     if (details instanceof TypeDetails.Labels labels) {

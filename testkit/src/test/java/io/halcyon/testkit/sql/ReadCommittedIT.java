@@ -268,4 +268,74 @@ class ReadCommittedIT {
       first.update("ROLLBACK");
     }
   }
+
+  @Test
+  void doingNothingSeesARemovalThatItsStatementHasWaitedFor() throws Exception {
+    sql.update(
+        """
+        CREATE TABLE teams (id int PRIMARY KEY);
+        CREATE TABLE todo (team int PRIMARY KEY);
+        INSERT INTO teams VALUES (1);
+        INSERT INTO todo VALUES (1)
+        """);
+    after(
+        List.of("UPDATE teams SET id = id", "DELETE FROM todo"),
+        second ->
+            second.update(
+                "INSERT INTO todo SELECT id FROM teams FOR UPDATE ON CONFLICT DO NOTHING"));
+    assertThat(sql.query("SELECT * FROM todo")).hasSize(1);
+  }
+
+  @Test
+  void aTriggerThatOnlyReadsSeesItsRowOnce() throws Exception {
+    sql.update(
+        """
+        CREATE TABLE seats (id int PRIMARY KEY, hall int);
+        CREATE INDEX ON seats (hall);
+        INSERT INTO seats VALUES (1, 1);
+        CREATE FUNCTION one_seat() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          PERFORM pg_sleep(1);
+          ASSERT (SELECT count(*) FROM seats WHERE hall IN (7, 8)) = 1;
+          RETURN NULL;
+        END $$;
+        CREATE TRIGGER one AFTER UPDATE ON seats FOR EACH ROW WHEN (new.hall = 8) EXECUTE FUNCTION one_seat()
+        """);
+    try (SqlSession first = sql.open()) {
+      first.update("SET default_transaction_isolation = 'read committed'");
+      Future<Long> checked = others.submit(() -> first.update("UPDATE seats SET hall = 8"));
+      sql.query("SELECT 1 FROM pg_sleep(0.4)");
+      sql.update("UPDATE seats SET hall = 7");
+      assertThat(checked.get()).isOne();
+    }
+  }
+
+  @Test
+  void anOlderEntryOfARemovedRowIsNoDamage() throws Exception {
+    sql.update(
+        """
+        CREATE TABLE crates (id int PRIMARY KEY, bay int, n int);
+        CREATE INDEX ON crates (bay);
+        INSERT INTO crates VALUES (1, 1, 1);
+        CREATE FUNCTION in_bay() RETURNS bigint STABLE LANGUAGE sql AS 'SELECT sum(n) FROM crates WHERE bay = 1';
+        CREATE FUNCTION in_all() RETURNS bigint LANGUAGE sql AS 'SELECT sum(n) FROM crates'
+        """);
+    var removed =
+        after(
+            List.of("UPDATE crates SET bay = 2"),
+            second -> second.query("DELETE FROM crates RETURNING in_bay(), in_all()"));
+    assertThat(removed).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"READ COMMITTED", "REPEATABLE READ"})
+  void aCursorShowsWhatThereWasWhenItWasDeclared(String isolation) {
+    int before = n(19);
+    try (SqlSession first = sql.open()) {
+      first.update("BEGIN ISOLATION LEVEL " + isolation);
+      first.update("DECLARE early CURSOR FOR SELECT n FROM counters WHERE id = 19");
+      sql.update("UPDATE counters SET n = n + 1 WHERE id = 19");
+      assertThat(first.query("FETCH early").getFirst().getInt(0)).isEqualTo(before);
+      first.update("COMMIT");
+    }
+  }
 }

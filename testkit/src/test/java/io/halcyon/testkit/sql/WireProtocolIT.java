@@ -306,4 +306,32 @@ class WireProtocolIT {
       }
     }
   }
+
+  @Test
+  void parametersGoByTheLabelsThatTheirEnumHasNow() throws SQLException {
+    try (Connection connection = connect();
+        Connection other = connect();
+        PreparedStatement statement =
+            connection.prepareStatement("insert into staged values (?) returning s::text")) {
+      run(other, "create type stage as enum ('new')", "create table staged (s stage)");
+      statement.setObject(1, "new", Types.OTHER);
+      assertThat(first(statement)).containsExactly("new");
+      run(other, "alter type stage rename value 'new' to 'old'");
+      run(other, "alter type stage add value 'new'", "alter type stage add value 'sent'");
+      assertThat(first(statement)).containsExactly("new");
+      statement.setObject(1, "sent", Types.OTHER);
+      assertThat(first(statement)).containsExactly("sent");
+    }
+  }
+
+  @Test
+  void aPortalShowsWhatThereWasWhenItWasBound() throws IOException {
+    try (RawSession session = raw()) {
+      session.ask(query("create table bound_early (a int)"));
+      session.ask(query("begin"));
+      session.ask(parse("select count(*) from bound_early"), bind("p", false), SYNC);
+      session.ask(query("insert into bound_early values (1)"));
+      assertThat(session.ask(execute("p", 0), SYNC)).containsExactly("D 0", "C", "Z");
+    }
+  }
 }
