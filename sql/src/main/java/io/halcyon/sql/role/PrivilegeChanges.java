@@ -215,12 +215,11 @@ final class PrivilegeChanges {
   /// Owners may do everything. It is no error, as dumps revoke from them before they grant.
   private void warnIfOwner(RoleDescriptor role, Descriptor object) {
     if (role.owns().contains(object.id())) {
-      String message = "no privileges could be revoked from the owner of \"%s\"";
+      String message =
+          "no privileges could be revoked from the owner of \"%s\"".formatted(object.name());
       session
           .services()
-          .notice(
-              new SqlError("01006", message.formatted(object.name()))
-                  .withHint("Give it to another role first."));
+          .notice(new SqlError("01006", message).withHint("Give it to another role first."));
     }
   }
 }
