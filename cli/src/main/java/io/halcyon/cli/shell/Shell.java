@@ -90,7 +90,8 @@ public final class Shell {
 
   /// Runs until the input ends.
   ///
-  /// @return 0, or when commands were piped in 1 if one of them failed
+  /// @return 0, or when commands were piped in 1 if one of them failed; nothing is read after one
+  ///   that fails in a transaction
   public int run() throws IOException {
     // Null where neither end is a terminal.
     boolean person = Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);

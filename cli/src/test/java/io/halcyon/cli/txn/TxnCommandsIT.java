@@ -210,7 +210,7 @@ class TxnCommandsIT {
     try (HalcyonClient client = HalcyonClient.connect(address())) {
       Run run =
           run(
-              "begin\nput b 2\nget b\nincrement n\ncommit\ncommit\n",
+              "begin\nput b 2\nget b\ncommit\ncommit\nbegin\nput b 3\nincrement n\ncommit\n",
               terminal -> new Shell(terminal, client, Endpoints.plain(List.of(address()))).run());
 
       assertThat(run.out()).contains("begun, request ", "b    2", "committed at 1000.0");
