@@ -163,7 +163,6 @@ public final class AsyncTransaction {
                   .setKey(TxnMessages.key(key))
                   .setValue(ByteString.copyFrom(Limits.value(value)))
                   .setTtlMillis(Limits.ttlMillis(ttl));
-
           return TxnRequest.newBuilder().setPut(put);
         });
   }
@@ -177,7 +176,6 @@ public final class AsyncTransaction {
         key,
         () -> {
           TxnDelete.Builder delete = TxnDelete.newBuilder().setKey(TxnMessages.key(key));
-
           return TxnRequest.newBuilder().setDelete(delete);
         });
   }

@@ -53,12 +53,7 @@ final class ChangingStatement implements Executor.ChangedRows {
 
   /// Runs a statement that changes rows itself.
   Rows run(BoundChange change) {
-    begin(
-        change instanceof BoundChange.Merge
-            || !beside.isEmpty()
-            || OwnRows.areReadBy(change)
-            || (Onlookers.withTriggers(transaction.snapshot(), change).wantWritesHeld()
-                && !new RowByRow(transaction.snapshot(), executor, context).isNeededBy(change)));
+    begin(mustHoldWrites(change));
     ChangeRunner runner = new ChangeRunner(transaction, executor, context);
     String tag = transaction.confirmation().after(() -> toItsEnd(() -> runner.run(change)));
     return Outcome.of(tag, change.returning().columns(), runner.returned());
@@ -79,6 +74,14 @@ final class ChangingStatement implements Executor.ChangedRows {
   /// asked for.
   BatchSource open(BoundQuery query) {
     return beside.isEmpty() ? executor.open(query, context) : BatchSource.ofAll(() -> rows(query));
+  }
+
+  private boolean mustHoldWrites(BoundChange change) {
+    return change instanceof BoundChange.Merge
+        || !beside.isEmpty()
+        || OwnRows.areReadBy(change)
+        || (Onlookers.withTriggers(transaction.snapshot(), change).wantWritesHeld()
+            && !new RowByRow(transaction.snapshot(), executor, context).isNeededBy(change));
   }
 
   /// Returns whether functions are to see the one change of a query, and nothing else can.

@@ -45,7 +45,8 @@ record Onlookers(boolean ofEarlierRows, boolean ofNoRows) {
     return of(catalog, change).and(among(catalog, () -> triggers(catalog, change)));
   }
 
-  private static List<Integer> triggers(CatalogSnapshot catalog, BoundChange change) {
+  /// Returns the functions of the triggers that may come before its rows.
+  static List<Integer> triggers(CatalogSnapshot catalog, BoundChange change) {
     return catalog.find((int) change.target().relation().id()) instanceof TableDescriptor table
         ? table.triggers().stream()
             .filter(each -> each.before() && each.eachRow())

@@ -167,7 +167,7 @@ record PreparedStatement(
         query -> ScanSearch.any(query, wanted), change -> ScanSearch.any(change, wanted));
   }
 
-  /// Returns whether it calls functions that may change or lock rows.
+  /// Returns whether it calls functions that may change or lock rows before it writes its own.
   boolean callsWriters() {
     Routines routines = catalog.routines();
     Predicate<BoundQuery> calls = query -> routines.mayWrite(UserCalls.in(query));
@@ -175,7 +175,9 @@ record PreparedStatement(
         && anyPart(
             calls,
             change ->
-                calls.test(change.source()) || routines.mayWrite(UserCalls.in(change.computed())));
+                calls.test(change.source())
+                    || routines.mayWrite(UserCalls.in(change.computed()))
+                    || routines.mayWrite(Onlookers.triggers(catalog, change)));
   }
 
   private boolean changesViews() {

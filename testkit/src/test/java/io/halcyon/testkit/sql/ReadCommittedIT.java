@@ -82,7 +82,7 @@ class ReadCommittedIT {
       ListTransactionsRequest waiting =
           ListTransactionsRequest.newBuilder().setOnlyBlockedOrBlocking(true).build();
       for (int tries = 0; stub.listTransactions(waiting).getTransactionsCount() == 0; tries++) {
-        assertThat(tries).as("looks for a transaction that waits").isLessThan(500);
+        assertThat(tries).as("looks for a transaction that waits").isLessThan(5_000);
         assertThat(new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS)).isFalse();
       }
     } finally {
@@ -337,5 +337,23 @@ class ReadCommittedIT {
       assertThat(first.query("FETCH early").getFirst().getInt(0)).isEqualTo(before);
       first.update("COMMIT");
     }
+  }
+
+  @Test
+  void aTriggersLockHidesNoUpdateHoweverManyRowsCameBefore() throws Exception {
+    sql.update(
+        """
+        CREATE TABLE many (id int PRIMARY KEY, n int);
+        INSERT INTO many SELECT generate_series(1, 13000), 0;
+        CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          PERFORM FROM many WHERE id = new.id FOR UPDATE;
+          RETURN new;
+        END $$;
+        CREATE TRIGGER held BEFORE UPDATE ON many FOR EACH ROW WHEN (new.id = 13000) EXECUTE FUNCTION hold()
+        """);
+    after(
+        List.of("UPDATE many SET n = 5 WHERE id = 13000"),
+        second -> second.update("UPDATE many SET n = n + 10"));
+    assertThat(sql.query("SELECT max(n) FROM many").getFirst().getInt(0)).isEqualTo(15);
   }
 }
