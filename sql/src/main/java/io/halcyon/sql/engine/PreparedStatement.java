@@ -151,14 +151,7 @@ record PreparedStatement(
     if (routines.isEmpty() || onlyReads()) {
       return false;
     }
-    return isQuery()
-        || changesViews()
-        || callsWriters()
-        || Lists.any(
-            tables,
-            id ->
-                catalog.find(id) instanceof TableDescriptor table
-                    && routines.mayWrite(Lists.map(table.triggers(), TriggerDescriptor::function)));
+    return isQuery() || changesViews() || callsWriters() || fires(routines::mayWrite);
   }
 
   /// Returns whether it has a scan of some kind, itself and not in a function.
@@ -169,15 +162,27 @@ record PreparedStatement(
 
   /// Returns whether it calls functions that may change or lock rows before it writes its own.
   boolean callsWriters() {
-    Routines routines = catalog.routines();
-    Predicate<BoundQuery> calls = query -> routines.mayWrite(UserCalls.in(query));
-    return !routines.isEmpty()
-        && anyPart(
-            calls,
-            change ->
-                calls.test(change.source())
-                    || routines.mayWrite(UserCalls.in(change.computed()))
-                    || routines.mayWrite(Onlookers.triggers(catalog, change)));
+    return !catalog.routines().isEmpty() && calls(catalog.routines()::mayWrite);
+  }
+
+  /// Tests the ids of the functions that its parts call, those of triggers before their rows
+  /// included.
+  private boolean calls(Predicate<Collection<Integer>> test) {
+    return anyPart(
+        query -> test.test(UserCalls.in(query)),
+        change ->
+            test.test(UserCalls.in(change.source()))
+                || test.test(UserCalls.in(change.computed()))
+                || test.test(Onlookers.triggers(catalog, change)));
+  }
+
+  /// Tests the ids of the triggers' functions of each table that it may touch.
+  private boolean fires(Predicate<Collection<Integer>> test) {
+    return Lists.any(
+        tables,
+        id ->
+            catalog.find(id) instanceof TableDescriptor table
+                && test.test(Lists.map(table.triggers(), TriggerDescriptor::function)));
   }
 
   private boolean changesViews() {
@@ -241,15 +246,7 @@ record PreparedStatement(
   boolean hasOnlookers() {
     return !catalog.routines().isEmpty()
         && changesRows()
-        && (anyPart(
-                query -> look(UserCalls.in(query)),
-                change ->
-                    look(UserCalls.in(change.source())) || look(UserCalls.in(change.computed())))
-            || Lists.any(
-                tables,
-                id ->
-                    catalog.find(id) instanceof TableDescriptor table
-                        && look(Lists.map(table.triggers(), TriggerDescriptor::function))));
+        && (calls(this::look) || fires(this::look));
   }
 
   private boolean look(Collection<Integer> functions) {

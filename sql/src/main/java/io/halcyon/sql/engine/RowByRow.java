@@ -59,9 +59,7 @@ record RowByRow(CatalogSnapshot catalog, Executor executor, EvaluationContext co
 
   private void forEach(BoundQuery query, Consumer<Batch> taker) {
     for (Batch rows : executor.all(query, context)) {
-      for (int row = 0; row < rows.size(); row++) {
-        taker.accept(rows.between(row, row + 1));
-      }
+      rows.forEachRow(taker);
     }
   }
 

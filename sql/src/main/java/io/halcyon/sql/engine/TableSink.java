@@ -127,9 +127,7 @@ final class TableSink implements RowSink {
   @Override
   public void add(Batch rows) {
     if (rowByRow) {
-      for (int row = 0; row < rows.size(); row++) {
-        insert(rows.between(row, row + 1));
-      }
+      rows.forEachRow(this::insert);
     } else {
       insert(rows);
     }

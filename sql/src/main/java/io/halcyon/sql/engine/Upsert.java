@@ -135,13 +135,12 @@ final class Upsert {
 
   /// Whether a row is excluded depends on which of those before it were.
   private void placeOneByOne(Batch rows, Consumer<Batch> changed) {
-    for (int i = 0; i < rows.size(); i++) {
-      Batch row = rows.between(i, i + 1);
+    rows.forEachRow(row -> {
       if (!Lists.any(
           exclusions, each -> transaction.changes().exclusions().exclude(table, each, row))) {
         place(row, changed);
       }
-    }
+    });
   }
 
   private void place(Batch rows, Consumer<Batch> changed) {

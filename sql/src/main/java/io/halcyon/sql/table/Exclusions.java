@@ -103,7 +103,7 @@ public final class Exclusions {
     ExclusionIndex entries = entries(table, index);
     // Who would wait for a unique key waits for the others that write to a group, and does not
     // lose.
-    if (changes.tables().locks().ofKeys(1) != null) {
+    if (changes.tables().locks().locksKeys()) {
       List<byte[]> tokens = entries.tokens(keys);
       var _ =
           EntrySource.read(

@@ -3,6 +3,7 @@ package io.halcyon.sql.value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,5 +59,12 @@ public record Batch(int size, List<Vector> columns) {
       values[column] = columns.get(column).get(row);
     }
     return values;
+  }
+
+  /// Hands out each row as a batch of its own.
+  public void forEachRow(Consumer<Batch> taker) {
+    for (int row = 0; row < size(); row++) {
+      taker.accept(between(row, row + 1));
+    }
   }
 }

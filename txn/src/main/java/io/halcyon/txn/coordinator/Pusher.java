@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /// What a transaction does about others that are in its way: asks their anchors, cleans up after
 /// those that are over, and looks for cycles of waiting.
@@ -101,28 +103,11 @@ final class Pusher {
   /// Clears a key of another transaction if that is over, without waiting for it. Else what a dead
   /// router has left would be in the way of `NOWAIT` and `SKIP LOCKED` for ever.
   void cleanIfOver(Turn turn, TxnRef other, Key key) {
-    Calls.Reaction reaction =
-        new Calls.Reaction() {
-          @Override
-          public void answered(Turn next, Response response) {
-            if (response instanceof Response.Ended ended) {
-              clean(next, other, List.of(key), ended.outcome());
-            }
-          }
-
-          @Override
-          public boolean again(Turn next) {
-            // The next one who meets it asks again.
-            return false;
-          }
-        };
-    desk.calls()
-        .send(
-            turn,
-            Calls.Scope.BACKGROUND,
-            () -> desk.routing().shardOf(other.anchor()),
-            new Request.Push(other, 0, 0),
-            reaction);
+    sendOnce(
+        turn,
+        () -> desk.routing().shardOf(other.anchor()),
+        new Request.Push(other, 0, 0),
+        (next, ended) -> clean(next, other, List.of(key), ended.outcome()));
   }
 
   /// What comes of looking at those one waits for.
@@ -244,26 +229,42 @@ final class Pusher {
   }
 
   private void beat(Turn turn, ShardId shard, Request request) {
+    sendOnce(
+        turn,
+        () -> shard,
+        request,
+        (_, ended) -> {
+          if (ended.txn().id().equals(desk.attempt().id())
+              && ended.outcome() instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
+            if (cause == TxnOutcome.Cause.SUPERSEDED) {
+              desk.attempt().supersede();
+            }
+            desk.attempt().doom(Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
+          }
+        });
+  }
+
+  /// Sends in the background what is not repeated if it is lost: the next occasion comes soon
+  /// enough.
+  private void sendOnce(
+      Turn turn,
+      Supplier<ShardId> route,
+      Request request,
+      BiConsumer<Turn, Response.Ended> ifEnded) {
     Calls.Reaction reaction =
         new Calls.Reaction() {
           @Override
           public void answered(Turn next, Response response) {
-            if (response instanceof Response.Ended ended
-                && ended.txn().id().equals(desk.attempt().id())
-                && ended.outcome() instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
-              if (cause == TxnOutcome.Cause.SUPERSEDED) {
-                desk.attempt().supersede();
-              }
-              desk.attempt().doom(Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
+            if (response instanceof Response.Ended ended) {
+              ifEnded.accept(next, ended);
             }
           }
 
           @Override
           public boolean again(Turn next) {
-            // The next beat comes soon enough.
             return false;
           }
         };
-    desk.calls().send(turn, Calls.Scope.BACKGROUND, () -> shard, request, reaction);
+    desk.calls().send(turn, Calls.Scope.BACKGROUND, route, request, reaction);
   }
 }
