@@ -1,6 +1,7 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.id.RequestId;
+import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.participant.ShardState;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// and every read and write asks.
 ///
 /// Owned by the proposer's turn.
-record IndexedShardState(ShardState stored, IntentIndex index) implements ShardState {
+record IndexedShardState(StoredShardState stored, IntentIndex index) implements ShardState {
   @Override
   public @Nullable Intent intent(Key key) {
     return index.mayHold(key) ? stored.intent(key) : null;
@@ -25,12 +26,12 @@ record IndexedShardState(ShardState stored, IntentIndex index) implements ShardS
 
   @Override
   public Stream<Intent> intents(Span span, boolean reverse) {
-    return index.isEmpty() ? Stream.empty() : stored.intents(span, reverse);
+    return index.mayHold(span) ? stored.intents(span, reverse) : Stream.empty();
   }
 
   @Override
   public Version at(Key key, long readAt) {
-    return stored.at(key, readAt);
+    return stored.at(key, readAt, index.mayHold(key));
   }
 
   @Override

@@ -3,9 +3,8 @@ package io.halcyon.node.replica;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
-import java.util.HashMap;
+import io.halcyon.txn.record.Span;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /// When the intents of a shard were prepared: those in its store, and those in flight. Nothing at
@@ -16,7 +15,7 @@ final class IntentIndex {
   /// What it takes of the heap for a key besides its bytes, about.
   private static final int INTENT_BYTES = 110;
 
-  private final Map<Key, Long> preparedAt = new HashMap<>();
+  private final TreeMap<Key, Long> preparedAt = new TreeMap<>();
   private final TreeMap<Long, Integer> counts = new TreeMap<>();
   private long bytes;
 
@@ -65,6 +64,12 @@ final class IntentIndex {
   /// Returns whether the key has an intent, or may have one soon or have had one just now.
   boolean mayHold(Key key) {
     return preparedAt.containsKey(key);
+  }
+
+  /// Returns the same of any key in a span.
+  boolean mayHold(Span span) {
+    Key first = preparedAt.ceilingKey(span.start());
+    return first != null && span.contains(first);
   }
 
   long bytes() {

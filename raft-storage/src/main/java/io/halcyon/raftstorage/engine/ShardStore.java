@@ -66,7 +66,7 @@ public final class ShardStore implements AutoCloseable {
     this.writer = new StoreWriter(database, rows, outcomes, attempts);
     this.points =
         new PointReader(database, rows, horizon, writer::maxTimestamp, writer::maxDeletion);
-    this.ranges = new RangeScanner(database, horizon, writer::maxTimestamp, writer::maxDeletion);
+    this.ranges = new RangeScanner(database, horizon, writer);
     this.walker = new RangeWalker(database, rows, horizon, writer::maxDeletion);
     this.changes = new ChangeScanner(database, horizon, writer);
     this.exports = new ExportScanner(database, horizon);

@@ -61,8 +61,14 @@ public final class StoredShardState implements ShardState {
 
   @Override
   public Version at(Key key, long readAt) {
+    return at(key, readAt, true);
+  }
+
+  /// The same for a caller that may know that the key has no intent, which spares a native call.
+  public Version at(Key key, long readAt, boolean mayHaveIntent) {
     KeyState state = store.state(key.bytes(), readAt, KeyState.NEVER_EXACT);
-    Intent intent = state.version() == null && state.timestamp() > 0 ? intent(key) : null;
+    Intent intent =
+        mayHaveIntent && state.version() == null && state.timestamp() > 0 ? intent(key) : null;
     if (intent != null) {
       // A reader compares it with the timestamp at which the intent has committed.
       state = store.state(key.bytes(), readAt, intent.preparedAt());

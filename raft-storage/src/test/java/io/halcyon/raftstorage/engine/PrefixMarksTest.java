@@ -52,6 +52,25 @@ class PrefixMarksTest {
     }
   }
 
+  @SeededTest(runs = 5)
+  void aScanOfThePastFindsWhatOneFoundThen(RandomGenerator random) throws IOException {
+    try (StoreFixture fixture = new StoreFixture(Files.createTempDirectory(directory, "run"))) {
+      List<String> found = new ArrayList<>();
+      for (int now = 1; now < 200; now++) {
+        String key = prefix(random) + random.nextInt(4);
+        if (random.nextInt(3) == 0) {
+          fixture.delete(key, now);
+        } else {
+          fixture.put(key, now, "v" + now);
+        }
+        found.add(fixture.scan("table-a", "table-b", false, now, 3));
+        int past = Math.max(1, now - random.nextInt(6));
+        assertThat(fixture.scan("table-a", "table-b", false, past, 3))
+            .isEqualTo(found.get(past - 1));
+      }
+    }
+  }
+
   private static String prefix(RandomGenerator random) {
     return PREFIXES.get(random.nextInt(PREFIXES.size()));
   }
