@@ -18,7 +18,7 @@ class ConfigurationDocumentTest {
 
       A setting comes from the strongest of four layers: its default, the YAML file (`--config FILE` or
       `HALCYON_CONFIG`), the environment, a flag. `node.data` is `data:` below `node:` in the file,
-      `HALCYON_NODE_DATA` in the environment, and `--node.data=…` as a flag. Unknown names are errors.
+      `HALCYON_NODE_DATA` in the environment, and `--node.data=…` as a flag. Unknown names are errors. Bytes may have a unit: `64MiB`.
       `halcyon config node` and `halcyon config router` print the effective settings and where each
       comes from. Durations are written like `500ms`, `9s`, `10m`.
 

@@ -114,10 +114,11 @@ final class ConfigSchema {
     if (value == null && !optional) {
       throw new IllegalArgumentException("key " + name + " needs a default or @Nullable");
     }
+    ValueType type = ValueType.of(component.getGenericType());
     return new Member.Leaf(
         new ConfigKey(
             name,
-            ValueType.of(component.getGenericType()),
+            own.contains("bytes") && value instanceof Number ? type.withUnits() : type,
             optional,
             component.isAnnotationPresent(Secret.class),
             value,

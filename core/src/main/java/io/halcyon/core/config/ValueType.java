@@ -79,6 +79,18 @@ record ValueType(String name, Function<RawValue, Object> read, Function<Object, 
     throw new IllegalArgumentException("no configuration type for " + type.getTypeName());
   }
 
+  /// Returns this type of numbers for one that counts bytes, and so may be written as `64MiB`.
+  ValueType withUnits() {
+    return new ValueType(
+        name,
+        raw ->
+            read.apply(
+                text(raw).matches("-?\\d+")
+                    ? raw
+                    : new RawValue.Text(Long.toString(ByteSize.parse(text(raw)).bytes()))),
+        print);
+  }
+
   private static Map.Entry<Type, ValueType> scalar(
       String name, Class<?> type, Function<String, Object> parse) {
     return Map.entry(

@@ -335,4 +335,19 @@ class ConfigLoaderTest {
         .contains("not its contents")
         .doesNotContain("sesame");
   }
+
+  record Sizes(long cacheBytes, int entryBytesMax, int entries) {}
+
+  @Test
+  void bytesMayHaveAUnitAndOtherNumbersNot() {
+    Sizes none = new Sizes(0, 0, 0);
+    String right = "node: {cache-bytes: 4GiB, entry-bytes-max: 512}";
+    String wrong = "node: {cache-bytes: 4GB, entry-bytes-max: 4GiB, entries: 1KiB}";
+
+    assertThat(ConfigLoader.of("node", none).file("h.yaml", right).load().value())
+        .isEqualTo(new Sizes(4L << 30, 512, 0));
+    assertThat(problemsOf(ConfigLoader.of("node", none).file("h.yaml", wrong)))
+        .hasSize(3)
+        .anyMatch(problem -> problem.contains("such as 64MiB"));
+  }
 }
