@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# differential.sh [--seed N] [--queries N] [--router PORT] [--plans|--triggers [--record]] - sends random statements to a PostgreSQL 15 and to
+# differential.sh [--seed N] [--queries N] [--router PORT] [--plans|--triggers|--interleavings [--record]] - sends random statements to a PostgreSQL 15 and to
 # Halcyon's SQL engine, and prints what is not answered alike. Exits with 1 if that has no known reason.
 #
 #   bench/differential.sh --seed 1 --queries 100000    # an engine in the test's process: 300 statements a second
 #   bench/differential.sh --router 7432                # a running cluster, by way of a router's SQL port
 #   bench/differential.sh --plans                      # queries over thousands of rows, for all plans: 30 a second
 #   bench/differential.sh --triggers                   # changes of tables with random triggers
+#   bench/differential.sh --interleavings --queries 500  # so many seeds of transactions that take turns; no --router
 #
 # Starts a PostgreSQL of its own on loopback, with nothing durable, and ends it. Needs Debian's postgresql-15,
 # or PGBIN=directory of initdb and pg_ctl, and what a build needs. As root, the server runs as user postgres.
@@ -13,6 +14,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 bin=${PGBIN:-/usr/lib/postgresql/15/bin}
 port=${PGPORT:-23941}
+module=sql
 test=DifferentialTest
 flags=()
 while [ $# -gt 0 ]; do
@@ -20,8 +22,9 @@ while [ $# -gt 0 ]; do
     --seed | --queries | --router) flags+=("-Dhalcyon.differential.${1#--}=${2:?$1 needs a number}"); shift 2 ;;
     --plans) test=PlansTest; shift ;;
     --triggers) test=TriggeredChangesTest; shift ;;
+    --interleavings) module=testkit test=InterleavingsIT; shift ;;
     --record) flags+=(-Dhalcyon.differential.record=true -Dhalcyon.differential.queries=0); shift ;;
-    *) sed -n '2,11s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+    *) sed -n '2,12s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
   esac
 done
 [ -x "$bin/initdb" ] || { echo "PostgreSQL 15 not found; on Debian: apt-get install postgresql-15" >&2; exit 1; }
@@ -49,7 +52,11 @@ as_postgres "$bin/pg_ctl" -s -w -D "$work/data" -l "$work/log" \
 JAVA_HOME=$(./halcyon jdk)
 export JAVA_HOME
 failed=0
-mvn -q -B -Dquick -pl sql -am test -Dtest="$test" -Dsurefire.failIfNoSpecifiedTests=false \
+mvn -q -B -Dquick -pl "$module" -am test -Dtest="$test" -Dsurefire.failIfNoSpecifiedTests=false \
   -Dhalcyon.differential.postgres="$port" "${flags[@]}" || failed=1
-cat sql/target/surefire-reports/io.halcyon.sql.*."$test"-output.txt
+if [ "$module" = sql ]; then
+  cat sql/target/surefire-reports/io.halcyon.sql.*."$test"-output.txt
+else
+  grep -h '^Tests run' testkit/target/surefire-reports/*."$test".txt
+fi
 exit $failed

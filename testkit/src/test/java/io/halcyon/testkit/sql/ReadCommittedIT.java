@@ -356,4 +356,25 @@ class ReadCommittedIT {
         second -> second.update("UPDATE many SET n = n + 10"));
     assertThat(sql.query("SELECT max(n) FROM many").getFirst().getInt(0)).isEqualTo(15);
   }
+
+  @Test
+  void aCascadeWithTooManyChildrenToLockLosesRatherThanHideAnUpdate() {
+    sql.update(
+        """
+        CREATE TABLE hives (id int PRIMARY KEY);
+        CREATE TABLE bees (id int PRIMARY KEY, hive int REFERENCES hives ON DELETE SET NULL, n int);
+        CREATE INDEX ON bees (hive);
+        INSERT INTO hives VALUES (1);
+        INSERT INTO bees SELECT generate_series(1, 13000), 1, 0;
+        CREATE FUNCTION hold_bee() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          PERFORM FROM bees WHERE id = new.id FOR UPDATE;
+          RETURN new;
+        END $$;
+        CREATE TRIGGER held BEFORE UPDATE ON bees FOR EACH ROW WHEN (new.id = 13000) EXECUTE FUNCTION hold_bee()
+        """);
+    assertThatThrownBy(() -> after(
+        List.of("UPDATE bees SET n = 5 WHERE id = 13000"),
+        second -> second.update("DELETE FROM hives"))).hasMessageContaining("40001");
+    assertThat(sql.query("SELECT max(n) FROM bees").getFirst().getInt(0)).isEqualTo(5);
+  }
 }
