@@ -93,6 +93,14 @@ class RecordedFormatIT {
           "CREATE DOMAIN term AS tstzrange",
           "CREATE FUNCTION extent(anyrange) RETURNS anyelement LANGUAGE sql AS 'SELECT upper($1) - lower($1)'");
 
+  private static final List<String> OF_LEVEL_TEN =
+      List.of(
+          "CREATE TABLE lines (n int, bill int, PRIMARY KEY (n, bill)) DISTRIBUTE BY (bill)",
+          """
+          CREATE ROLE scribe; CREATE TABLE ledger (n int); ALTER TABLE ledger OWNER TO scribe;
+          REVOKE DELETE ON ledger FROM scribe
+          """);
+
   @TempDir Path directory;
 
   private EmbeddedCluster cluster() throws IOException {
@@ -108,7 +116,8 @@ class RecordedFormatIT {
         Levels.VALUES_APART,
         Levels.DEFERRALS,
         Levels.VIEW_TRIGGERS,
-        Levels.RANGES
+        Levels.RANGES,
+        Levels.OWNERS_PRIVILEGES
       })
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
@@ -164,8 +173,15 @@ class RecordedFormatIT {
       }
       if (level < Levels.RANGES) {
         refusedUntilFinalized(sql, OF_LEVEL_NINE.toArray(String[]::new));
+      }
+      if (level < Levels.OWNERS_PRIVILEGES) {
+        refusedUntilFinalized(sql, OF_LEVEL_TEN.toArray(String[]::new));
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        OF_LEVEL_TEN.forEach(sql::update);
+      }
+      readLevelTen(sql);
+      if (level < Levels.RANGES) {
         OF_LEVEL_NINE.forEach(sql::update);
       }
       if (level < Levels.VIEW_TRIGGERS) {
@@ -205,6 +221,15 @@ class RecordedFormatIT {
           .extracting(row -> row.getString(0))
           .containsExactly("3sx!");
     }
+  }
+
+  private static void readLevelTen(SqlClient sql) {
+    assertThat(
+            sql.query(
+                "SELECT FROM pg_constraint WHERE pg_get_constraintdef(oid) = 'PRIMARY KEY (n, bill)'"))
+        .hasSize(1);
+    assertThat(sql.query("SELECT WHERE has_table_privilege('scribe', 'ledger', 'DELETE')"))
+        .isEmpty();
   }
 
   private static void readLevelNine(SqlClient sql) {
@@ -358,6 +383,7 @@ class RecordedFormatIT {
     writeLevelSeven(sql);
     OF_LEVEL_EIGHT.forEach(sql::update);
     OF_LEVEL_NINE.forEach(sql::update);
+    OF_LEVEL_TEN.forEach(sql::update);
   }
 
   private void pack(Path archive) throws IOException {

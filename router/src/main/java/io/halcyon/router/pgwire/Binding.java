@@ -56,7 +56,7 @@ final class Binding {
   }
 
   private static Object parameter(SqlType type, byte[] bytes, int format, SqlSession session) {
-    return ClientParameters.byCurrentLabels(
+    return ClientParameters.byCurrentType(
         type,
         session,
         current ->

@@ -16,6 +16,7 @@ import io.halcyon.sql.session.OwnStatements;
 import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.session.SqlSession;
+import io.halcyon.sql.session.UnsentRows;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.io.IOException;
@@ -72,6 +73,8 @@ final class ExtendedQuery {
     final @Nullable Object[] parameters;
     final int[] formats;
     @Nullable Cursor cursor;
+    // Of what the session itself runs, once that has begun.
+    @Nullable UnsentRows unsent;
     boolean over;
 
     Portal(Parsed parsed, @Nullable Object[] parameters, int[] formats) {
@@ -87,7 +90,7 @@ final class ExtendedQuery {
     this.reader = reader;
     this.open = open;
     this.statements = session.named().ofProtocol(Parsed::named);
-    this.portals = session.named().portals();
+    this.portals = session.named().portals(portal -> close(portal));
     this.runs = new BatchRuns(session, reader);
     session.own().fetchAlsoFrom(this::rowsOf);
   }
@@ -283,17 +286,14 @@ final class ExtendedQuery {
     Prepared prepared = portal.parsed.prepared();
     if (prepared == null) {
       runs.end();
-      session
-          .own()
-          .run(
-              statement, portal.parsed.parameters(), portal.parameters, client, reader.isNext('S'));
+      runOwn(portal, statement, most);
     } else if (portal.cursor == null
         && !portal.over
         && (most <= 0 || !prepared.onlyReads())
         && session.state() == SqlSession.State.IDLE
         && reader.isNext('S')) {
       // Nothing else belongs to its transaction, so that it may be run again.
-      client.suspendAfter(most);
+      client.suspendAfter(most, null);
       session.runAlone(prepared, portal.parameters, described, client);
     } else {
       try (var _ = session.watch()) {
@@ -302,12 +302,35 @@ final class ExtendedQuery {
     }
   }
 
+  private void runOwn(Portal portal, Statement statement, int most) throws IOException {
+    UnsentRows unsent = portal.unsent;
+    if (unsent == null) {
+      portal.unsent = new UnsentRows(session);
+      client.suspendAfter(most, portal.unsent);
+      List<SqlType> types = portal.parsed.parameters();
+      session.own().run(statement, types, portal.parameters, client, reader.isNext('S'));
+      return;
+    }
+    session.requireSound();
+    if (!unsent.isResumable()) {
+      throw spent();
+    }
+    try (var _ = session.watch()) {
+      if (!unsent.send(most <= 0 ? Long.MAX_VALUE : most, client)) {
+        client.plain('s');
+      }
+    }
+  }
+
+  private static SqlError spent() {
+    return new SqlError(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "portal cannot be run anymore");
+  }
+
   private void run(Portal portal, Prepared prepared, long most, boolean described) {
     session.requireSound();
     if (portal.over) {
       if (!prepared.returnsRows()) {
-        throw new SqlError(
-            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "portal cannot be run anymore");
+        throw spent();
       }
       client.done("SELECT 0");
       return;
@@ -355,6 +378,9 @@ final class ExtendedQuery {
   private static void close(@Nullable Portal portal) {
     if (portal != null) {
       portal.over = true;
+      if (portal.unsent != null) {
+        portal.unsent.close();
+      }
       Cursor cursor = portal.cursor;
       portal.cursor = null;
       if (cursor != null) {

@@ -7,6 +7,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.notify.Notification;
 import io.halcyon.sql.session.Client;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.UnsentRows;
 import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -27,6 +28,7 @@ final class WireClient implements Client {
   private boolean describes = true;
   private int[] formats = new int[0];
   private long rowsLeft = Long.MAX_VALUE;
+  private @Nullable UnsentRows unsent;
   private boolean skipsToSync;
 
   WireClient(MessageReader reader, MessageWriter writer, Supplier<SessionContext> context) {
@@ -41,19 +43,24 @@ final class WireClient implements Client {
   void use(int[] columnFormats, boolean describesRows) {
     formats = columnFormats;
     describes = describesRows;
+    unsent = null;
     rowsLeft = Long.MAX_VALUE;
   }
 
-  /// Has no more than so many rows of the next statement sent, whose portal nobody can ask for the
-  /// rest.
+  /// Has no more than so many rows of the next statement sent.
   ///
   /// @param rows 0 or less for all
-  void suspendAfter(int rows) {
+  /// @param rest takes the others; null if nobody can ask the portal for them
+  void suspendAfter(int rows, @Nullable UnsentRows rest) {
+    unsent = rest;
     rowsLeft = rows > 0 ? rows : Long.MAX_VALUE;
   }
 
   @Override
   public void columns(List<OutputColumn> columns) {
+    if (unsent != null) {
+      unsent.columns(columns);
+    }
     if (describes) {
       describe(columns, formats);
     }
@@ -87,6 +94,9 @@ final class WireClient implements Client {
 
   @Override
   public void rows(List<OutputColumn> columns, Batch rows) {
+    if (unsent != null && rows.size() > rowsLeft) {
+      unsent.add(rows, (int) rowsLeft);
+    }
     SessionContext session = context.get();
     for (int row = 0; row < rows.size() && rowsLeft > 0; row++, rowsLeft--) {
       writer.begin('D').int16(columns.size());
@@ -110,6 +120,9 @@ final class WireClient implements Client {
 
   @Override
   public void done(String tag) {
+    if (unsent != null) {
+      unsent.done(tag);
+    }
     if (rowsLeft == 0) {
       plain('s');
     } else {

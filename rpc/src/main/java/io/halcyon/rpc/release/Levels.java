@@ -54,8 +54,11 @@ public record Levels(int oldest, int newest) {
   /// From this level on columns may have ranges, and tables exclusion constraints.
   public static final int RANGES = 9;
 
+  /// From this level on owners may lack privileges, and a primary key keeps its declared order.
+  public static final int OWNERS_PRIVILEGES = 10;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, RANGES);
+  public static final Levels BUILD = new Levels(1, OWNERS_PRIVILEGES);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {

@@ -206,6 +206,15 @@ final class CallBinder {
 
   private Choice choose(
       String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
+    Choice choice = best(kind, name, given, at, call);
+    if (context.view == 0 && choice.function().isOfUsers()) {
+      catalog.chosen(choice.function(), name.at());
+    }
+    return choice;
+  }
+
+  private Choice best(
+      String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
     List<SqlType> actual = given.types();
     List<Candidate<Choice>> candidates = candidates(functions(name), given);
     for (Candidate<Choice> candidate : candidates) {
@@ -225,15 +234,18 @@ final class CallBinder {
     return best.target();
   }
 
-  private static List<Candidate<Choice>> candidates(List<Function> functions, Given given) {
+  /// Of two that take the same arguments the earlier schema's counts, then what is not variadic.
+  private Choice preferred(Choice known, Choice next) {
+    boolean together = catalog.schemaOf(known.function()) == catalog.schemaOf(next.function());
+    return together && known.expanded() && !next.expanded() ? next : known;
+  }
+
+  private List<Candidate<Choice>> candidates(List<Function> functions, Given given) {
     Map<List<SqlType>, Choice> bySignature = new LinkedHashMap<>();
     for (Function function : functions) {
       @Nullable Choice choice = applied(function, given);
       if (choice != null) {
-        bySignature.merge(
-            effective(choice, given),
-            choice,
-            (known, next) -> known.expanded() && !next.expanded() ? next : known);
+        bySignature.merge(effective(choice, given), choice, this::preferred);
       }
     }
     List<Candidate<Choice>> candidates = new ArrayList<>();

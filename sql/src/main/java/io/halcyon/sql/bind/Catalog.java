@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.function.Extension;
@@ -69,6 +70,14 @@ public interface Catalog {
   default List<Function> functionsOfView(List<String> name) {
     return functions(name);
   }
+
+  /// Returns what is the same for those functions of a name that are in one schema.
+  default int schemaOf(Function function) {
+    return 0;
+  }
+
+  /// Is told which of the users' functions the name at a place of the statement's own text means.
+  default void chosen(Function function, Position at) {}
 
   /// Returns all operators that a symbol may mean.
   List<Operator> operators(List<String> schema, String symbol, boolean prefix);

@@ -272,7 +272,7 @@ public final class ChangeBinder {
       List<OutputColumn> columns,
       List<BoundExpression> bound) {
     String table = reference.parts().isEmpty() ? null : reference.parts().getLast();
-    List<Scope.Named> found = scope.star(table, reference.at());
+    List<Scope.Named> found = scope.star(reference.parts(), reference.at());
     if (found == null) {
       throw new SqlError(
           SqlState.UNDEFINED_TABLE,

@@ -124,7 +124,7 @@ final class ExpressionBinder {
       List<Scope.Named> columns =
           field instanceof Expression.ColumnRef reference
                   && reference.star()
-                  && reference.parts().size() == 1
+                  && !reference.parts().isEmpty()
               ? star(reference)
               : null;
       if (columns == null) {
@@ -138,7 +138,7 @@ final class ExpressionBinder {
 
   /// Returns the columns of an item, or else the fields of a variable; null if it is neither.
   private @Nullable List<Scope.Named> star(Expression.ColumnRef reference) {
-    List<Scope.Named> columns = scope.star(reference.parts().getFirst(), reference.at());
+    List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
     BoundExpression row =
         columns == null ? context.variable(reference.parts(), true, reference.at()) : null;
     return row == null ? columns : RowFields.all(row);

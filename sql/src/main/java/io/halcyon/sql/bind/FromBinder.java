@@ -134,7 +134,7 @@ final class FromBinder {
   }
 
   private static List<Scope.Named> shown(Scope scope) {
-    return new ArrayList<>(Objects.requireNonNull(scope.star(null, new Position(0))));
+    return new ArrayList<>(Objects.requireNonNull(scope.star(List.of(), new Position(0))));
   }
 
   private @Nullable BoundExpression using(

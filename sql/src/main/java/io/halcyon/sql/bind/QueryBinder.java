@@ -154,7 +154,7 @@ public final class QueryBinder {
         new FromBinder(context, this, scope, query.locking()).bind(List.of(table.relation()));
     List<OutputColumn> columns = new ArrayList<>();
     List<BoundExpression> expressions = new ArrayList<>();
-    for (Scope.Named named : Objects.requireNonNull(scope.star(null, table.at()))) {
+    for (Scope.Named named : Objects.requireNonNull(scope.star(List.of(), table.at()))) {
       BoundExpression value = named.expression();
       columns.add(new OutputColumn(named.name(), value.type(), value.modifier()));
       expressions.add(value);

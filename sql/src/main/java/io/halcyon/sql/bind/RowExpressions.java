@@ -13,6 +13,7 @@ import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Binds expressions over the columns of one table that stand in no query: defaults, checks,
@@ -79,6 +80,11 @@ public final class RowExpressions {
   public @Nullable BoundExpression convertible(Expression expression, SqlType type, int modifier) {
     BoundExpression bound = new ExpressionBinder(context, scope, clause, queries).bind(expression);
     return context.coercion.toTarget(bound, type, modifier, Cast.Context.ASSIGNMENT, bound.at());
+  }
+
+  /// Has somebody told of each literal what it is read as.
+  public void onLiteral(BiConsumer<String, BoundExpression.Constant> listener) {
+    context.coercion.onLiteral(listener);
   }
 
   /// Binds an expression.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
@@ -132,7 +133,7 @@ public final class Scope {
   private void add(Source source, int added) {
     String name = source.name();
     List<OutputColumn> columns = source.columns();
-    requireNew(name);
+    requireNew(name, source.schema());
     sources.add(source);
     for (int i = 0; i < columns.size(); i++) {
       if (!columns.get(i).name().isEmpty()) {
@@ -142,9 +143,11 @@ public final class Scope {
     width += added;
   }
 
-  private void requireNew(String name) {
+  /// Tables without aliases may have one name if their schemas tell them apart.
+  private void requireNew(String name, @Nullable String schema) {
     for (Source source : sources) {
-      if (!name.isEmpty() && source.name().equals(name)) {
+      boolean apart = schema != null && source.schema() != null && !schema.equals(source.schema());
+      if (!name.isEmpty() && source.name().equals(name) && !apart) {
         throw new SqlError(
             SqlState.DUPLICATE_ALIAS, "table name \"" + name + "\" specified more than once");
       }
@@ -154,7 +157,7 @@ public final class Scope {
   /// Adds all items of a join, which was bound in a scope of its own.
   void addAll(Scope join) {
     for (Source source : join.sources) {
-      requireNew(source.name());
+      requireNew(source.name(), source.schema());
       sources.add(source.shifted(width));
     }
     for (Named named : join.shown) {
@@ -166,7 +169,7 @@ public final class Scope {
 
   /// Adds a join that has a name: its items are not known any more, only its columns.
   void addNamed(Scope join, String name, List<String> columns) {
-    requireNew(name);
+    requireNew(name, null);
     List<OutputColumn> whole = new ArrayList<>();
     for (int i = 0; i < join.width; i++) {
       whole.add(UNSHOWN);
@@ -267,21 +270,35 @@ public final class Scope {
 
   private @Nullable BoundExpression findQualified(List<String> parts, int levels, Position at) {
     String name = parts.getLast();
+    Source source = item(parts.subList(0, parts.size() - 1), at);
+    if (source == null || !qualifies(source, parts) || name.isEmpty()) {
+      return null;
+    }
     @Nullable BoundExpression found = null;
-    for (Source source : sources) {
-      if (!qualifies(source, parts) || name.isEmpty()) {
-        continue;
-      }
-      for (int i = 0; i < source.columns().size(); i++) {
-        if (source.columns().get(i).name().equals(name)) {
-          if (found != null) {
-            throw ambiguous(name, at);
-          }
-          found = reference(source, i, levels, at);
+    for (int i = 0; i < source.columns().size(); i++) {
+      if (source.columns().get(i).name().equals(name)) {
+        if (found != null) {
+          throw ambiguous(name, at);
         }
+        found = reference(source, i, levels, at);
       }
     }
     return found;
+  }
+
+  /// Returns this query's item of a name, whose schema chooses among several; null for none.
+  ///
+  /// @throws SqlError 42P09 if there are several, and the name has no schema
+  private @Nullable Source item(List<String> name, Position at) {
+    List<Source> named = Lists.filter(sources, each -> each.name().equals(name.getLast()));
+    if (named.size() > 1 && name.size() > 1) {
+      named = Lists.filter(named, each -> name.get(name.size() - 2).equals(each.schema()));
+    }
+    if (named.size() > 1) {
+      throw new SqlError(
+          SqlState.AMBIGUOUS_ALIAS, "table reference \"" + name.getLast() + "\" is ambiguous", at);
+    }
+    return named.isEmpty() ? null : named.getFirst();
   }
 
   private static SqlError ambiguous(String name, Position at) {
@@ -317,10 +334,9 @@ public final class Scope {
   @Nullable BoundExpression wholeRow(String name, Position at) {
     int levels = 0;
     for (@Nullable Scope scope = this; scope != null; scope = scope.outer) {
-      for (Source source : scope.sources) {
-        if (source.name().equals(name)) {
-          return BoundTrees.raise(row(source, at), levels);
-        }
+      Source source = scope.item(List.of(name), at);
+      if (source != null) {
+        return BoundTrees.raise(row(source, at), levels);
       }
       levels++;
     }
@@ -372,30 +388,23 @@ public final class Scope {
   }
 
   /// Returns all columns of all items, or of the named one; null if there is none of that name.
-  public @Nullable List<Named> star(@Nullable String name, Position at) {
-    if (name == null) {
+  public @Nullable List<Named> star(List<String> parts, Position at) {
+    if (parts.isEmpty()) {
       return shown.stream()
           .map(named ->
               new Named(named.name(), BoundTrees.placed(named.expression(), at), named.source()))
           .toList();
     }
-    List<Named> columns = new ArrayList<>();
-    boolean found = false;
-    for (Source source : sources) {
-      if (source.name().equals(name)) {
-        found = true;
-        for (int i = 0; i < source.columns().size(); i++) {
-          if (!source.columns().get(i).name().isEmpty()) {
-            columns.add(
-                new Named(source.columns().get(i).name(), reference(source, i, 0, at), name));
-          }
-        }
-      }
+    String name = parts.getLast();
+    Source source = item(parts, at);
+    if (source != null) {
+      return IntStream.range(0, source.columns().size())
+          .filter(i -> !source.columns().get(i).name().isEmpty())
+          .mapToObj(
+              i -> new Named(source.columns().get(i).name(), reference(source, i, 0, at), name))
+          .toList();
     }
-    if (found) {
-      return columns;
-    }
-    List<Named> around = outer == null ? null : outer.star(name, at);
+    List<Named> around = outer == null ? null : outer.star(parts, at);
     return around == null
         ? null
         : around.stream()

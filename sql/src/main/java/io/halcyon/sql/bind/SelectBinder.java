@@ -249,7 +249,7 @@ final class SelectBinder {
           SqlState.SYNTAX_ERROR, "SELECT * with no tables specified is not valid", reference.at());
     }
     @Nullable String table = reference.parts().isEmpty() ? null : reference.parts().getLast();
-    @Nullable List<Scope.Named> columns = scope.star(table, reference.at());
+    @Nullable List<Scope.Named> columns = scope.star(reference.parts(), reference.at());
     if (columns == null) {
       BoundExpression row = context.variable(reference.parts(), true, reference.at());
       columns = row == null ? null : RowFields.all(row);

@@ -36,7 +36,8 @@ public final class UserCalls {
     QueryParts.inputs(query).forEach(input -> visit(input.query(), visitor));
   }
 
-  private static void visit(
+  /// Hands out an expression, if there is one, and all that it is made of.
+  public static void visit(
       @Nullable BoundExpression expression, Consumer<BoundExpression> visitor) {
     if (expression == null) {
       return;

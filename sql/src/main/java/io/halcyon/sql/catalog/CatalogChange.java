@@ -67,12 +67,14 @@ final class CatalogChange {
 
   /// Returns those that one of two roles owns and the other does not, or may use otherwise.
   private static List<Integer> objectsBetween(RoleDescriptor one, RoleDescriptor other) {
-    return Stream.of(
-            one.owns(), other.owns(), one.privileges().keySet(), other.privileges().keySet())
+    return Stream.of(one, other)
+        .flatMap(
+            role -> Stream.of(role.owns(), role.privileges().keySet(), role.forgone().keySet()))
         .flatMap(Set::stream)
         .distinct()
         .filter(id ->
             one.owns().contains(id) != other.owns().contains(id)
+                || !one.forgoneOn(id).equals(other.forgoneOn(id))
                 || !allowed(one, id).equals(allowed(other, id)))
         .toList();
   }
@@ -167,7 +169,7 @@ final class CatalogChange {
     }
     RoleDescriptor merged = mine;
     for (int id : objectsBetween(old, theirs)) {
-      merged = merged.with(id, allowed(theirs, id));
+      merged = merged.with(id, allowed(theirs, id)).forgoing(id, theirs.forgoneOn(id));
       merged =
           theirs.owns().contains(id) ? merged.owning(Set.of(id)) : merged.disowning(Set.of(id));
     }

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
-  static final int NEWEST = 9;
+  static final int NEWEST = 10;
 
+  private static final int RANGES = 9;
   private static final int VIEW_TRIGGERS = 8;
   private static final int DEFERRALS = 7;
   private static final int POLICIES = 6;
@@ -88,16 +89,20 @@ public final class CatalogLevel {
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
+      case RoleDescriptor role when !role.forgone().isEmpty() -> NEWEST;
+      case TableDescriptor table
+          when Lists.any(table.indexes(), index -> !index.declared().isEmpty()) ->
+          NEWEST;
       case TableDescriptor table
           when Lists.any(table.indexes(), IndexDescriptor::excludes)
               || types(table).anyMatch(CatalogLevel::hasRanges) ->
-          NEWEST;
-      case DomainDescriptor domain when hasRanges(domain.type()) -> NEWEST;
+          RANGES;
+      case DomainDescriptor domain when hasRanges(domain.type()) -> RANGES;
       case FunctionDescriptor function
           when Lists.any(
               function.argumentTypes(),
               type -> type == Types.ANYRANGE.oid() || type == Types.ANYMULTIRANGE.oid()) ->
-          NEWEST;
+          RANGES;
       case ViewDescriptor view when !view.triggers().isEmpty() -> VIEW_TRIGGERS;
       case FunctionDescriptor function
           when Lists.any(function.argumentTypes(), CatalogLevel::isPolymorphic) ->

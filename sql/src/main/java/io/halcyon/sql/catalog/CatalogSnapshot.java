@@ -465,10 +465,10 @@ public final class CatalogSnapshot {
     };
   }
 
-  /// Returns a type of an earlier catalog with the labels that it has in this one, if any. Values
-  /// that are held stay what they are, since places never change.
-  public SqlType relabelled(SqlType type) {
-    SqlType now = type.hasLabels() ? findType(type.oid()) : null;
+  /// Returns a type of an earlier catalog with the labels or fields that it has in this one, if
+  /// any. Values of enums that are held stay what they are, since places never change.
+  public SqlType current(SqlType type) {
+    SqlType now = type.isAlterable() ? findType(type.oid()) : null;
     return now == null ? type : now.declaredAs(type.domain());
   }
 }

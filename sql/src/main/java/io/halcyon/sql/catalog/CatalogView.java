@@ -11,6 +11,7 @@ import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -256,27 +257,38 @@ public final class CatalogView implements Catalog {
         : own.stream().map(each -> snapshot.routines().of(each.id()).signature()).toList();
   }
 
-  /// Returns the users' functions that a name means: those of the first schema that has any, and
-  /// none if it is a built-in one's. Else whoever may make functions could change what stored texts
-  /// mean, and be handed what a view hides.
+  @Override
+  public int schemaOf(Function function) {
+    return function.isOfUsers() ? snapshot.routines().of(function.id()).descriptor().schema() : 0;
+  }
+
+  /// Returns the users' functions that a call may mean, in the order of the path; none if the name
+  /// is a built-in one's. Else whoever may make functions could change what stored texts mean, and
+  /// be handed what a view hides.
   public List<FunctionDescriptor> ownFunctions(List<String> name) {
     boolean none =
         snapshot.routines().isEmpty()
             || (name.size() == 1 && !Catalog.BUILT_IN.functions(name).isEmpty());
-    return none ? List.of() : madeFunctions(name);
+    return none ? List.of() : alongPath(name);
   }
 
-  /// Returns the users' functions of a name, be it a built-in one's or not.
+  /// Returns the users' functions of a name, be it a built-in one's or not. Each hides those with
+  /// the same arguments that come later in the path.
   public List<FunctionDescriptor> madeFunctions(List<String> name) {
+    Map<List<Integer>, FunctionDescriptor> visible = new LinkedHashMap<>();
+    alongPath(name).forEach(each -> visible.putIfAbsent(each.argumentTypes(), each));
+    return List.copyOf(visible.values());
+  }
+
+  private List<FunctionDescriptor> alongPath(List<String> name) {
+    List<FunctionDescriptor> found = new ArrayList<>();
     for (String schemaName : schemas(name)) {
       SchemaDescriptor schema = snapshot.schema(schemaName);
-      List<FunctionDescriptor> found =
-          schema == null ? List.of() : snapshot.routines().named(schema.id(), name.getLast());
-      if (!found.isEmpty()) {
-        return found;
+      if (schema != null) {
+        found.addAll(snapshot.routines().named(schema.id(), name.getLast()));
       }
     }
-    return List.of();
+    return found;
   }
 
   @Override

@@ -55,6 +55,9 @@ public final class Concerned {
     }
     List<Integer> lost = new ArrayList<>(old.owns());
     lost.removeAll(now.owns());
+    now.forgone().keySet().stream()
+        .filter(object -> !old.forgoneOn(object).containsAll(now.forgoneOn(object)))
+        .forEach(lost::add);
     old.privileges()
         .forEach((object, had) -> {
           if (!now.privileges().getOrDefault(object, Set.of()).containsAll(had)) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What objects of a catalog rest on. Expressions and queries are kept as text, so where one only
@@ -20,6 +21,10 @@ public final class Dependencies {
   private static final Pattern SEQUENCE =
       Pattern.compile("(\\d{1,10})" + Pattern.quote(AS_SEQUENCE));
 
+  /// A string, in which nothing is meant, or a {@link #mention}.
+  private static final Pattern MENTION =
+      Pattern.compile("'[^']*'|\"[^\"]*\"|CAST\\((\\d{1,9}) AS pg_catalog\\.regclass\\)");
+
   private final CatalogSnapshot catalog;
   private final List<OwnType> types;
   private final List<FunctionDescriptor> functions;
@@ -29,6 +34,27 @@ public final class Dependencies {
     this.functions = catalog.routines().all();
     this.types =
         catalog.all().stream().filter(OwnType.class::isInstance).map(OwnType.class::cast).toList();
+  }
+
+  /// Returns how the query of a view has a relation as a value, whatever that is called by now.
+  public static String mention(int relation) {
+    return "CAST(" + relation + " AS pg_catalog.regclass)";
+  }
+
+  /// Returns the ids of the relations that a view reads, and of the others that it mentions.
+  public static List<Integer> needs(Relation view) {
+    String query = view.query();
+    if (query == null || !query.contains("regclass")) {
+      return view.uses();
+    }
+    Stream<Integer> mentioned =
+        MENTION
+            .matcher(query)
+            .results()
+            .filter(found -> found.group(1) != null)
+            .map(found -> Integer.valueOf(found.group(1)))
+            .filter(id -> id != view.id());
+    return Stream.concat(view.uses().stream(), mentioned).distinct().toList();
   }
 
   /// Returns whether an expression or the query of an object seems to name a type.
@@ -59,10 +85,15 @@ public final class Dependencies {
       return false;
     }
     String schema = catalog.schemaName(function.schema()).replace("\"", "\"\"");
-    String call =
-        "(?<![\\w$'\"])\"?%s\"?\\.\"?%s\"?\\("
-            .formatted(Pattern.quote(schema), Pattern.quote(name));
+    String call = "(?<![\\w$'\"])%s\\.%s\\(".formatted(written(schema), written(name));
     return Pattern.compile(call).matcher(text).find();
+  }
+
+  /// Returns the pattern of a name. Without quotes one like `t WHERE ` would match what is no call.
+  private static String written(String name) {
+    String bare = Pattern.quote(name);
+    String quoted = '"' + bare + '"';
+    return name.matches("[\\w$\\P{ASCII}]+") ? "(?:%s|%s)".formatted(quoted, bare) : quoted;
   }
 
   /// Returns ids with those of all that they rest on, directly or not, and of the tables that their
@@ -88,7 +119,7 @@ public final class Dependencies {
     List<Integer> ids = new ArrayList<>();
     if (object instanceof Relation relation) {
       ids.add(relation.schema());
-      ids.addAll(relation.uses());
+      ids.addAll(needs(relation));
       relation.triggers().forEach(trigger -> ids.add(trigger.function()));
     }
     if (object instanceof SchemaDescriptor schema && !SchemaDescriptor.isTemporary(schema)) {

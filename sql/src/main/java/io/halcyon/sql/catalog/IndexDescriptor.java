@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///   distributed, entries are where their rows are (the index is *local*), else it is *global*
 /// @param storage the number of the keys of its entries; 0 for that of its table
 /// @param deferrable whether rows of one transaction may violate its constraint for a while
+/// @param declared the columns of a primary key as they were written, if `DISTRIBUTE BY` has given
+///   its parts another order; else none
 public record IndexDescriptor(
     int id,
     int number,
@@ -43,13 +45,15 @@ public record IndexDescriptor(
     @Nullable String comment,
     int storage,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean deferrable,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean initiallyDeferred)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean initiallyDeferred,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> declared)
     implements Deferrable {
   public static final int PRIMARY = 1;
 
   public IndexDescriptor {
     parts = List.copyOf(parts);
     include = List.copyOf(include);
+    declared = List.copyOf(Objects.requireNonNullElse(declared, List.of()));
   }
 
   /// An index whose entries are under its table's number.
@@ -83,7 +87,8 @@ public record IndexDescriptor(
         comment,
         0,
         false,
-        false);
+        false,
+        List.of());
   }
 
   /// How far a schema change has come with it.
@@ -178,9 +183,16 @@ public record IndexDescriptor(
   public List<Part> written() {
     return parts.stream()
         .sorted(
-            Comparator.comparingInt(
-                part -> part.exclusion() == null ? 0 : part.exclusion().place()))
+            Comparator.comparingInt(part ->
+                part.exclusion() == null
+                    ? declared.indexOf(part.column())
+                    : part.exclusion().place()))
         .toList();
+  }
+
+  /// Returns {@link #columns} in the order in which they were written.
+  public List<Integer> writtenColumns() {
+    return written().stream().map(Part::column).toList();
   }
 
   public boolean isPublic() {
@@ -266,7 +278,8 @@ public record IndexDescriptor(
         newComment,
         newStorage,
         deferrable,
-        initiallyDeferred);
+        initiallyDeferred,
+        declared);
   }
 
   /// Returns the same index as a constraint's.
@@ -287,7 +300,8 @@ public record IndexDescriptor(
         comment,
         storage,
         mayWait,
-        waits);
+        waits,
+        declared);
   }
 
   /// Returns whether no two rows have the same key at any time.

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///   hexadecimal digits
 /// @param defaults privileges that it gets on objects that others make from now on
 /// @param settings that its sessions begin with, in any database
+/// @param forgone privileges that have been revoked from it on objects that it owns
 public record RoleDescriptor(
     int id,
     String name,
@@ -39,6 +39,7 @@ public record RoleDescriptor(
     Map<String, Set<KeyRight>> keys,
     Set<DefaultPrivilege> defaults,
     Map<String, String> settings,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, Set<Privilege>> forgone,
     @Nullable String comment)
     implements Descriptor {
   public static final int UNLIMITED = -1;
@@ -62,6 +63,7 @@ public record RoleDescriptor(
           Map.of(),
           Set.of(),
           Map.of(),
+          Map.of(),
           null);
 
   /// Who may do everything in a new cluster, with the OID of PostgreSQL's first role.
@@ -80,6 +82,7 @@ public record RoleDescriptor(
           Map.of(),
           Set.of(),
           Map.of(),
+          Map.of(),
           null);
 
   /// Whose members may read and write all keys of the key-value interface.
@@ -97,6 +100,7 @@ public record RoleDescriptor(
           Set.of(),
           ALL_KEYS,
           Set.of(),
+          Map.of(),
           Map.of(),
           null);
 
@@ -156,6 +160,7 @@ public record RoleDescriptor(
     keys = keys == null ? (id == KEY_VALUE_ID ? ALL_KEYS : Map.of()) : Map.copyOf(keys);
     defaults = defaults == null ? Set.of() : Set.copyOf(defaults);
     settings = settings == null ? Map.of() : Map.copyOf(settings);
+    forgone = forgone == null ? Map.of() : Map.copyOf(forgone);
   }
 
   /// Returns whether it is there without being made, and stays.
@@ -224,27 +229,43 @@ public record RoleDescriptor(
 
   /// Returns it with other privileges on an object.
   public RoleDescriptor with(int object, Set<Privilege> allowed) {
-    Map<Integer, Set<Privilege>> all = new TreeMap<>(privileges);
-    if (allowed.isEmpty()) {
-      all.remove(object);
-    } else {
-      all.put(object, Set.copyOf(allowed));
-    }
     Draft draft = new Draft(this);
-    draft.privileges = all;
+    draft.privileges = replacing(privileges, object, allowed);
     return draft.done();
+  }
+
+  /// Returns what it may not do with an object though it owns it.
+  public Set<Privilege> forgoneOn(int object) {
+    return forgone.getOrDefault(object, Set.of());
+  }
+
+  /// Returns it with all privileges on an object of its own but some.
+  public RoleDescriptor forgoing(int object, Set<Privilege> revoked) {
+    Draft draft = new Draft(this);
+    draft.forgone = replacing(forgone, object, revoked);
+    return draft.done();
+  }
+
+  /// Returns whether it has a privilege itself, by owning an object or by a grant.
+  public boolean has(Privilege privilege, int object) {
+    return (owns.contains(object) && !forgoneOn(object).contains(privilege))
+        || privileges.getOrDefault(object, Set.of()).contains(privilege);
+  }
+
+  private static <K, V> Map<K, Set<V>> replacing(Map<K, Set<V>> sets, K key, Set<V> values) {
+    Map<K, Set<V>> all = new HashMap<>(sets);
+    if (values.isEmpty()) {
+      all.remove(key);
+    } else {
+      all.put(key, Set.copyOf(values));
+    }
+    return all;
   }
 
   /// Returns it with other rights on the keys that begin alike.
   public RoleDescriptor withKeys(String prefix, Set<KeyRight> allowed) {
-    Map<String, Set<KeyRight>> all = new TreeMap<>(keys);
-    if (allowed.isEmpty()) {
-      all.remove(prefix);
-    } else {
-      all.put(prefix, Set.copyOf(allowed));
-    }
     Draft draft = new Draft(this);
-    draft.keys = all;
+    draft.keys = replacing(keys, prefix, allowed);
     return draft.done();
   }
 
@@ -265,6 +286,7 @@ public record RoleDescriptor(
     Draft draft = new Draft(this);
     draft.privileges = Map.of();
     draft.owns = Set.of();
+    draft.forgone = Map.of();
     return draft.done();
   }
 
@@ -301,6 +323,7 @@ public record RoleDescriptor(
     private Map<String, Set<KeyRight>> keys;
     private Set<DefaultPrivilege> defaults;
     private Map<String, String> settings;
+    private Map<Integer, Set<Privilege>> forgone;
     private @Nullable String comment;
 
     Draft(RoleDescriptor from) {
@@ -317,6 +340,7 @@ public record RoleDescriptor(
       keys = from.keys;
       defaults = from.defaults;
       settings = from.settings;
+      forgone = from.forgone;
       comment = from.comment;
     }
 
@@ -335,6 +359,7 @@ public record RoleDescriptor(
           keys,
           defaults,
           settings,
+          forgone,
           comment);
     }
   }

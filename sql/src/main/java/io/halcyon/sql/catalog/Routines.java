@@ -29,6 +29,7 @@ public final class Routines {
   private final CatalogSnapshot catalog;
   private final Map<String, List<FunctionDescriptor>> byName = new HashMap<>();
   private final Map<Integer, Routine> resolved = new ConcurrentHashMap<>();
+  private final Map<String, List<Integer>> inConditions = new ConcurrentHashMap<>();
 
   Routines(CatalogSnapshot catalog, Collection<Descriptor> objects) {
     this.catalog = catalog;
@@ -78,6 +79,29 @@ public final class Routines {
   /// Returns whether a call of one of some may change tables.
   public boolean mayWrite(Collection<Integer> ids) {
     return ids.stream().anyMatch(id -> of(id).reach() == Reach.WRITES);
+  }
+
+  /// Returns the ids of those that a table's triggers may call between the changes of its rows:
+  /// before each row, or in a `WHEN`.
+  public List<Integer> betweenRows(TableDescriptor table) {
+    List<Integer> ids = new ArrayList<>();
+    for (TriggerDescriptor trigger : Lists.filter(table.triggers(), TriggerDescriptor::eachRow)) {
+      if (trigger.before()) {
+        ids.add(trigger.function());
+      }
+      String condition = trigger.condition();
+      if (condition != null) {
+        ids.addAll(inConditions.computeIfAbsent(condition, this::calledIn));
+      }
+    }
+    return ids;
+  }
+
+  private List<Integer> calledIn(String text) {
+    return all().stream()
+        .filter(each -> Dependencies.calls(text, each, catalog))
+        .map(FunctionDescriptor::id)
+        .toList();
   }
 
   /// Returns how messages name one: `add(integer,integer)`.

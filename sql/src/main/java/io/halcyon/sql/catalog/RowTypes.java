@@ -51,7 +51,14 @@ public final class RowTypes {
                 view.columns().get(i), catalog.type(view.types().get(i)), view.modifiers().get(i)));
       }
     }
-    return Types.compositeOf(oid(object), object.name(), ARRAYS_FROM + object.id(), fields);
+    return withoutFields(object).withFields(fields);
+  }
+
+  /// Returns that type for who knows the fields himself; `record` if there is none.
+  public static SqlType withoutFields(@Nullable Descriptor object) {
+    return object == null || oid(object) == 0
+        ? Types.RECORD
+        : Types.compositeOf(oid(object), object.name(), ARRAYS_FROM + object.id(), List.of());
   }
 
   /// Nothing would check a domain there.

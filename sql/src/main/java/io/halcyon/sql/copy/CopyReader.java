@@ -68,7 +68,8 @@ public final class CopyReader {
       throw malformed("unterminated CSV quoted field");
     }
     if (length > 0) {
-      row(0, length);
+      // A backslash with nothing behind it means nothing.
+      row(0, isEscaped(0, length) ? length - 1 : length);
       length = 0;
     }
   }
@@ -113,7 +114,7 @@ public final class CopyReader {
 
   private void row(int from, int to) {
     line++;
-    int end = to > from && buffer[to - 1] == '\r' ? to - 1 : to;
+    int end = to > from && buffer[to - 1] == '\r' && !isEscaped(from, to - 1) ? to - 1 : to;
     if (ended) {
       return;
     }
@@ -127,6 +128,15 @@ public final class CopyReader {
       return;
     }
     rows.accept(format.csv() ? csv(text) : plain(text));
+  }
+
+  /// Returns whether a place in a line follows a backslash that is not itself escaped.
+  private boolean isEscaped(int lineStart, int at) {
+    int first = at;
+    while (first > lineStart && buffer[first - 1] == '\\') {
+      first--;
+    }
+    return !format.csv() && (at - first) % 2 == 1;
   }
 
   private List<@Nullable String> plain(String text) {

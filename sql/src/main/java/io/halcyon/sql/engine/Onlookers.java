@@ -6,7 +6,6 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.TableDescriptor;
-import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.function.Function.Volatility;
 import java.util.Collection;
 import java.util.List;
@@ -40,18 +39,15 @@ record Onlookers(boolean ofEarlierRows, boolean ofNoRows) {
     return among(catalog, () -> UserCalls.in(change.computed()));
   }
 
-  /// Returns those, and the triggers that may come before its rows.
+  /// Returns those, and what triggers may call between its rows.
   static Onlookers withTriggers(CatalogSnapshot catalog, BoundChange change) {
     return of(catalog, change).and(among(catalog, () -> triggers(catalog, change)));
   }
 
-  /// Returns the functions of the triggers that may come before its rows.
+  /// Returns the functions that triggers may call between its rows.
   static List<Integer> triggers(CatalogSnapshot catalog, BoundChange change) {
     return catalog.find((int) change.target().relation().id()) instanceof TableDescriptor table
-        ? table.triggers().stream()
-            .filter(each -> each.before() && each.eachRow())
-            .map(TriggerDescriptor::function)
-            .toList()
+        ? catalog.routines().betweenRows(table)
         : List.of();
   }
 

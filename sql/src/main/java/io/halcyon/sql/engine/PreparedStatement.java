@@ -23,9 +23,13 @@ import io.halcyon.sql.role.TableUse;
 import io.halcyon.sql.schema.Uses;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Row;
+import io.halcyon.sql.value.SqlArray;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A statement whose meaning is decided for one version of the catalog.
 ///
@@ -119,14 +123,36 @@ record PreparedStatement(
         tables);
   }
 
-  /// @throws SqlError 08P01 if it has more parameters than are given
-  void requireParameters(int given) {
-    if (given < parameters.size()) {
+  /// @throws SqlError 08P01 if it has more parameters than are given; 42804 if one was made before
+  ///   its type lost a field, so that the others are not in their places
+  void requireParameters(@Nullable Object[] given) {
+    if (given.length < parameters.size()) {
       throw new SqlError(
           SqlState.PROTOCOL_VIOLATION,
           "bind message supplies %d parameters, but prepared statement requires %d"
-              .formatted(given, parameters.size()));
+              .formatted(given.length, parameters.size()));
     }
+    for (int i = 0; i < parameters.size(); i++) {
+      if (hasMoreFields(given[i], parameters.get(i))) {
+        throw new SqlError(
+            SqlState.DATATYPE_MISMATCH,
+            "type %s has changed since parameter $%d got its value"
+                .formatted(parameters.get(i), i + 1));
+      }
+    }
+  }
+
+  private static boolean hasMoreFields(@Nullable Object value, SqlType type) {
+    if (value instanceof SqlArray array && type.isArray() && type.isAlterable()) {
+      for (@Nullable Object element : array.elements()) {
+        if (hasMoreFields(element, Types.elementOf(type))) {
+          return true;
+        }
+      }
+    }
+    return value instanceof Row row
+        && type.isComposite()
+        && row.types().size() > type.fields().size();
   }
 
   /// Returns whether it reads and changes no table.

@@ -130,7 +130,7 @@ final class SealedEngine implements EngineSession {
         || Lists.any(guard.uses(), use -> use.privilege() != Privilege.EXECUTE)) {
       throw refusal("read tables or views");
     }
-    UserCalls.visit(bound.query(), SealedEngine::requireRepeatable);
+    UserCalls.visit(bound.query(), each -> requireRepeatable(each, guard));
     return new CachedStatement(
         new PreparedStatement(
             statement,
@@ -146,11 +146,12 @@ final class SealedEngine implements EngineSession {
   }
 
   /// What users' functions are declared as does not matter: they are run here, too.
-  private static void requireRepeatable(BoundExpression expression) {
+  private static void requireRepeatable(BoundExpression expression, ReadingGuard guard) {
     if (expression instanceof BoundExpression.ContextValue) {
       throw refusal("ask for the time or the session");
     }
-    if (RowTypes.relation(expression.type().oid()) != 0) {
+    // An argument may be of such a type.
+    if (guard.namesRowType() && RowTypes.relation(expression.type().oid()) != 0) {
       throw refusal("name the type of a table's rows");
     }
     // Those of text search are built in, and so never renamed.

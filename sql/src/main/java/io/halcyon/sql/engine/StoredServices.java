@@ -11,6 +11,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -382,6 +383,11 @@ final class StoredServices extends CatalogServices {
   @Override
   public SequencePosition sequencePosition(long oid) {
     return sequences.position(view().snapshot(), oid);
+  }
+
+  @Override
+  public void placeSequence(SequenceDescriptor sequence, SequencePosition position) {
+    engine.sequences().set(sequence, position.last(), position.called());
   }
 
   @Override

@@ -99,7 +99,7 @@ final class StoredSession implements EngineSession {
 
   private PreparedStatement prepare(
       Statement statement, List<SqlType> declared, SessionContext above, EngineTransaction within) {
-    List<SqlType> types = declared.stream().map(within.snapshot()::relabelled).toList();
+    List<SqlType> types = declared.stream().map(within.snapshot()::current).toList();
     return new Preparation(types, served(above, within), within).of(statement);
   }
 
@@ -161,7 +161,7 @@ final class StoredSession implements EngineSession {
       }
       PreparedStatement statement = claimed(cached, now, above);
       SessionContext context = served(above, now);
-      statement.requireParameters(parameters.length);
+      statement.requireParameters(parameters);
       if (alone && !losses.again()) {
         presumptions.begins(statement, now);
       }

@@ -41,6 +41,7 @@ public final class SqlState {
   public static final String UNTRANSLATABLE_CHARACTER = "22P05";
   public static final String SYNTAX_ERROR = "42601";
   public static final String UNDEFINED_COLUMN = "42703";
+  public static final String AMBIGUOUS_ALIAS = "42P09";
   public static final String AMBIGUOUS_COLUMN = "42702";
   public static final String DUPLICATE_ALIAS = "42712";
   public static final String AMBIGUOUS_FUNCTION = "42725";

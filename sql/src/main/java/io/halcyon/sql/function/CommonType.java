@@ -50,6 +50,11 @@ public final class CommonType {
       }
       if (chosen.equals(Types.UNKNOWN)) {
         chosen = next;
+      } else if (!chosen.fields().isEmpty()
+          && !next.fields().isEmpty()
+          && chosen.isComposite() != next.isComposite()) {
+        // The row of a table in FROM, or from a function, is a record, unlike in PostgreSQL.
+        chosen = chosen.isComposite() ? chosen : next;
       } else if (chosen.category() != next.category()) {
         return new Choice(null, i, chosen);
       } else if (!chosen.preferred()

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class PathEvaluation {
   private final JsonPath path;
   private final Json root;
-  private final Json variables;
+  private final @Nullable Json variables;
   private final PathMethods methods;
   private final ArrayDepth arrays = new ArrayDepth();
 
@@ -29,7 +29,7 @@ public final class PathEvaluation {
     final List<Integer> lengths = new ArrayList<>();
   }
 
-  private PathEvaluation(JsonPath path, Json root, Json variables) {
+  private PathEvaluation(JsonPath path, Json root, @Nullable Json variables) {
     this.path = path;
     this.root = root;
     this.variables = variables;
@@ -38,8 +38,9 @@ public final class PathEvaluation {
 
   /// Returns all items that a path leads to.
   ///
+  /// @param variables null for `@?` and `@@`, to which every variable is a JSON null
   /// @throws SqlError if it leads to an error
-  public static List<Json> items(JsonPath path, Json document, Json variables) {
+  public static List<Json> items(JsonPath path, Json document, @Nullable Json variables) {
     PathEvaluation evaluation = new PathEvaluation(path, document, variables);
     return evaluation.items(path.root(), document);
   }
@@ -127,6 +128,9 @@ public final class PathEvaluation {
   }
 
   private Json variable(String name) {
+    if (variables == null) {
+      return new Json.Null();
+    }
     @Nullable Json value =
         variables instanceof Json.Members(var members) ? members.get(name) : null;
     if (value != null) {
@@ -326,15 +330,18 @@ public final class PathEvaluation {
       List<Json> found = items(node, current);
       return unwrap ? unwrapped(found) : found;
     } catch (SqlError failed) {
-      // within a predicate an error is unknown
-      return null;
+      if (failed.isOfValue()) {
+        // Within a predicate that is unknown.
+        return null;
+      }
+      throw failed;
     }
   }
 
   private @Nullable Boolean anyPair(
       PathNode.Items left, PathNode.Items right, Json current, Test test) {
     @Nullable List<Json> lefts = operand(left, current, true);
-    @Nullable List<Json> rights = operand(right, current, true);
+    @Nullable List<Json> rights = lefts == null ? null : operand(right, current, true);
     if (lefts == null || rights == null) {
       return null;
     }

@@ -7,13 +7,10 @@ import io.halcyon.sql.jsonpath.PathEvaluation;
 import io.halcyon.sql.value.Json;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// `jsonb_path_…`, `@?` and `@@`.
 final class JsonPathFunctions {
-  private static final Json NO_VARIABLES = new Json.Members(new TreeMap<>());
-
   private JsonPathFunctions() {}
 
   static void define(KernelTable table) {
@@ -29,10 +26,10 @@ final class JsonPathFunctions {
     table.rows("jsonb_path_query", (a, _) -> items(a));
     table.two(
         "jsonb_path_exists_opr",
-        (Json a, JsonPath path) -> exists(new @Nullable Object[] {a, path, NO_VARIABLES, true}));
+        (Json a, JsonPath path) -> exists(new @Nullable Object[] {a, path, null, true}));
     table.two(
         "jsonb_path_match_opr",
-        (Json a, JsonPath path) -> match(new @Nullable Object[] {a, path, NO_VARIABLES, true}));
+        (Json a, JsonPath path) -> match(new @Nullable Object[] {a, path, null, true}));
   }
 
   /// Returns the items; none where an error is silent.
@@ -43,9 +40,9 @@ final class JsonPathFunctions {
 
   /// Returns the items; null where an error is silent.
   private static @Nullable List<Json> found(@Nullable Object[] a) {
-    Json variables = (Json) Objects.requireNonNull(a[2]);
+    Json variables = (Json) a[2];
     boolean silent = Boolean.TRUE.equals(a[3]);
-    if (!(variables instanceof Json.Members)) {
+    if (variables != null && !(variables instanceof Json.Members)) {
       throw Failures.invalidParameter("\"vars\" argument is not an object")
           .withDetail(
               "Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.");
@@ -54,10 +51,7 @@ final class JsonPathFunctions {
       return PathEvaluation.items(
           (JsonPath) Objects.requireNonNull(a[1]), (Json) Objects.requireNonNull(a[0]), variables);
     } catch (SqlError error) {
-      boolean mayBeSilent =
-          !error.sqlState().equals(SqlState.UNDEFINED_OBJECT)
-              && !error.sqlState().equals(SqlState.FEATURE_NOT_SUPPORTED);
-      if (silent && mayBeSilent) {
+      if (silent && error.isOfValue()) {
         return null;
       }
       throw error;

@@ -11,11 +11,13 @@ import java.math.RoundingMode;
 import java.util.Locale;
 
 /// `to_char` of numbers, and `to_number`: the number half of PostgreSQL's `formatting.c`, with the
-/// locale `C`. Formats with `RN`, `V`, `EEEE` and `TH` are refused. Used once.
+/// locale `C`. Formats with `RN`, `V` and `EEEE` are refused. Used once.
 final class NumberFormat {
   private final String format;
   private int whole;
   private int fraction;
+  // The digits behind the point up to the format's last zero, which `FM` leaves.
+  private int fractionMin;
   private boolean point;
   private boolean fill;
   private boolean brackets;
@@ -77,6 +79,7 @@ final class NumberFormat {
   private void digit(boolean zero) {
     if (point) {
       fraction++;
+      fractionMin = zero ? fraction : fractionMin;
     } else {
       if (zero && firstZero < 0) {
         firstZero = whole;
@@ -112,22 +115,22 @@ final class NumberFormat {
     }
     return wholeDigits.length() > whole
         ? overflow(negative)
-        : filled(wholeDigits, fractionDigits, negative, rounded);
+        : filled(wholeDigits, trimmed(fractionDigits), negative);
   }
 
   /// Writes `#` for each digit.
   private String overflow(boolean negative) {
-    return filled("#".repeat(whole), "#".repeat(fraction), negative, BigDecimal.ZERO);
+    return filled("#".repeat(whole), "#".repeat(fraction), negative);
   }
 
-  private String filled(
-      String wholeDigits, String fractionDigits, boolean negative, BigDecimal value) {
+  private String filled(String wholeDigits, String fractionDigits, boolean negative) {
     StringBuilder result = new StringBuilder();
     int missing = whole - wholeDigits.length();
     int zerosFrom = firstZero < 0 ? missing : Math.min(missing, firstZero);
     boolean ownSign = sign == ' ' && !brackets;
     int seen = 0;
     int seenFraction = 0;
+    int numberEnd = 0;
     boolean afterPoint = false;
     boolean signWritten = !ownSign && !(sign == 'S' && !signAfter) && !brackets;
     String lead =
@@ -152,7 +155,9 @@ final class NumberFormat {
         }
         seen++;
       } else if (digit) {
-        result.append(fractionDigits.charAt(seenFraction++));
+        if (seenFraction < fractionDigits.length()) {
+          result.append(fractionDigits.charAt(seenFraction++));
+        }
       } else if (c == '.' || c == 'D') {
         if (!signWritten) {
           result.append(lead);
@@ -163,39 +168,35 @@ final class NumberFormat {
       } else if (c == ',' || c == 'G') {
         result.append(seen > zerosFrom ? "," : fill ? "" : " ");
       } else {
-        i = other(result, i, negative);
+        i = other(result, i, wholeDigits, negative);
       }
+      numberEnd = digit || c == '.' || c == 'D' ? result.length() : numberEnd;
     }
     if (!signWritten && whole + fraction > 0) {
       result.append(lead);
     }
     if (brackets) {
-      result.append(negative ? ">" : fill ? "" : " ");
+      result.insert(numberEnd, negative ? ">" : fill ? "" : " ");
     }
-    return fill && point ? trimmed(result, value) : result.toString();
+    return result.toString();
   }
 
   /// With `FM` the zeros at the end go, as far as the format has nines.
-  private String trimmed(StringBuilder result, BigDecimal value) {
-    int keep = 0;
-    int at = format.length() - 1;
-    String digits = format.toUpperCase(Locale.ROOT);
-    int pointAt = Math.max(digits.indexOf('.'), digits.indexOf('D'));
-    for (int i = pointAt + 1; i < digits.length(); i++) {
-      if (digits.charAt(i) == '0') {
-        keep = i - pointAt;
-      }
-    }
-    int start = result.indexOf(".");
-    int end = result.length();
-    boolean number = at >= 0 && start >= 0 && value.scale() > 0;
-    while (number && end > start + 1 + keep && result.charAt(end - 1) == '0') {
+  private String trimmed(String fractionDigits) {
+    int end = fractionDigits.length();
+    while (fill && end > fractionMin && fractionDigits.charAt(end - 1) == '0') {
       end--;
     }
-    return result.substring(0, end);
+    return fractionDigits.substring(0, end);
   }
 
-  private int other(StringBuilder result, int i, boolean negative) {
+  private int other(StringBuilder result, int i, String wholeDigits, boolean negative) {
+    if (format.startsWith("th", i) || format.startsWith("TH", i)) {
+      if (!negative && !point && !wholeDigits.startsWith("#")) {
+        result.append(TimeFormat.ordinalEnding("0" + wholeDigits, format.charAt(i) == 'T'));
+      }
+      return i + 1;
+    }
     String upper = format.toUpperCase(Locale.ROOT);
     if (upper.startsWith("FM", i) || upper.startsWith("PR", i)) {
       return i + 1;

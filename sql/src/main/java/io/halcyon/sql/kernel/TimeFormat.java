@@ -91,6 +91,11 @@ final class TimeFormat {
     if (digits.isEmpty() || !Character.isDigit(digits.charAt(digits.length() - 1))) {
       return "";
     }
+    return ordinalEnding(digits, field.ordinalUpper());
+  }
+
+  /// Returns what `TH` puts behind a number of at least one digit.
+  static String ordinalEnding(String digits, boolean upper) {
     boolean teen = digits.length() > 1 && digits.charAt(digits.length() - 2) == '1';
     String ending =
         teen
@@ -101,7 +106,7 @@ final class TimeFormat {
               case '3' -> "rd";
               default -> "th";
             };
-    return field.ordinalUpper() ? ending.toUpperCase(Locale.ROOT) : ending;
+    return upper ? ending.toUpperCase(Locale.ROOT) : ending;
   }
 
   private static String padded(FormatField field, long value, int width) {

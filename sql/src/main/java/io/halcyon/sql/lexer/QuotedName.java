@@ -31,27 +31,30 @@ public final class QuotedName {
 
   /// Takes a name apart as the lexer would: `shop."Order"` are two.
   public static List<String> parts(String name) {
-    List<String> parts = new ArrayList<>();
-    StringBuilder part = new StringBuilder();
-    boolean quoted = false;
-    for (int i = 0; i < name.length(); i++) {
-      char c = name.charAt(i);
-      if (c == '"') {
-        quoted = !quoted;
-      } else if (c == '.' && !quoted) {
-        parts.add(part.toString());
-        part.setLength(0);
-      } else {
-        part.append(quoted ? c : Character.toLowerCase(c));
-      }
-    }
-    parts.add(part.toString());
-    return parts;
+    return split(name, '.');
   }
 
   /// Takes a list of names apart as the lexer would: `Shop, "A,b"` are `shop` and `A,b`.
   public static List<String> list(String text) {
+    return split(text, ',');
+  }
+
+  private static List<String> split(String text, char separator) {
     List<String> names = new ArrayList<>();
+    int start = 0;
+    boolean quoted = false;
+    for (int i = 0; i <= text.length(); i++) {
+      if (i == text.length() || (!quoted && text.charAt(i) == separator)) {
+        names.add(unquoted(text.substring(start, i).trim()));
+        start = i + 1;
+      } else if (text.charAt(i) == '"') {
+        quoted = !quoted;
+      }
+    }
+    return names;
+  }
+
+  private static String unquoted(String text) {
     StringBuilder name = new StringBuilder();
     boolean quoted = false;
     for (int i = 0; i < text.length(); i++) {
@@ -60,16 +63,10 @@ public final class QuotedName {
         name.append(text.charAt(++i));
       } else if (c == '"') {
         quoted = !quoted;
-      } else if (quoted) {
-        name.append(c);
-      } else if (c == ',') {
-        names.add(name.toString());
-        name.setLength(0);
-      } else if (!Character.isWhitespace(c)) {
-        name.append(Characters.lower(c));
+      } else {
+        name.append(quoted ? c : Characters.lower(c));
       }
     }
-    names.add(name.toString());
-    return names;
+    return name.toString();
   }
 }

@@ -60,6 +60,11 @@ final class ExpressionPrinter {
   }
 
   void print(Expression expression) {
+    String other = out.spelling().insteadOf(expression);
+    if (other != null) {
+      out.raw(other);
+      return;
+    }
     switch (expression) {
       case Expression.Constant constant -> constant(constant);
       case Expression.Operation operation -> operation(operation);

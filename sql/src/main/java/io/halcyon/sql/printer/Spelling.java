@@ -1,5 +1,6 @@
 package io.halcyon.sql.printer;
 
+import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
@@ -14,6 +15,11 @@ public interface Spelling {
   /// Returns the value of the string literal at a place.
   default String literal(Position at, String value) {
     return value;
+  }
+
+  /// Returns SQL to stand for an expression, which binds no less tightly; null if it is to stay.
+  default @Nullable String insteadOf(Expression expression) {
+    return null;
   }
 
   default QualifiedName type(QualifiedName name) {

@@ -182,7 +182,8 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
         old.comment(),
         old.storage() == 0 ? 0 : number(old.storage()),
         old.deferrable(),
-        old.initiallyDeferred());
+        old.initiallyDeferred(),
+        old.declared());
   }
 
   private CheckDescriptor check(CheckDescriptor old) {

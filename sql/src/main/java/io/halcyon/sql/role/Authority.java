@@ -63,7 +63,7 @@ public final class Authority {
   }
 
   /// Returns the authority of an object's owner. What nobody owns is the first role's.
-  static Authority ofOwner(CatalogSnapshot catalog, int object) {
+  public static Authority ofOwner(CatalogSnapshot catalog, int object) {
     RoleDescriptor owner = catalog.owner(object);
     boolean first = owner.id() == RoleDescriptor.FIRST.id();
     return new Authority(catalog, owner, first || owner.is(Attribute.SUPERUSER));
@@ -165,10 +165,9 @@ public final class Authority {
   }
 
   public boolean may(Privilege privilege, int object) {
-    return owns(object)
-        || rights.stream()
-            .anyMatch(each ->
-                each.privileges().getOrDefault(object, java.util.Set.of()).contains(privilege))
+    return everything
+        || SchemaDescriptor.isTemporary(catalog.find(object))
+        || Lists.any(rights, each -> each.has(privilege, object))
         || (catalog.find(object) instanceof DatabaseDescriptor database
             && database.ofEverybody().contains(privilege))
         || (privilege == Privilege.EXECUTE

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Judges a change of the schema by what it has done to the catalog: whatever the statement was,
@@ -36,18 +36,21 @@ public final class ChangeGuard {
   /// @throws SqlError 42501 if the user may not do that
   public static void settle(
       Authority authority, Statement statement, CatalogSnapshot before, CatalogEdit edit) {
-    settle(authority, authority.role(), statement, before, edit);
+    settle(authority, authority.role(), statement, before, edit, _ -> false);
   }
 
   /// @param maker whose the new objects are to be; null for the first role's
+  /// @param allowed what only follows from something that the user was found to have the right to
   public static void settle(
       Authority authority,
       @Nullable RoleDescriptor maker,
       Statement statement,
       CatalogSnapshot before,
-      CatalogEdit edit) {
+      CatalogEdit edit,
+      Predicate<Difference> allowed) {
     if (!authority.isSuperuser()) {
-      judge(authority, statement, before, edit.snapshot());
+      List<Difference> all = Difference.between(before, edit.snapshot());
+      judge(authority, statement, before, all.stream().filter(allowed.negate()).toList());
     }
     for (Descriptor now : Difference.written(Difference.between(before, edit.snapshot()))) {
       if (before.find(now.id()) != null || !isOwned(now)) {
@@ -71,12 +74,14 @@ public final class ChangeGuard {
   }
 
   private static void judge(
-      Authority authority, Statement statement, CatalogSnapshot before, CatalogSnapshot after) {
+      Authority authority,
+      Statement statement,
+      CatalogSnapshot before,
+      List<Difference> differences) {
     Set<Integer> made = new HashSet<>();
-    List<Difference> differences = Difference.between(before, after);
     for (Descriptor now : Difference.written(differences)) {
       Descriptor old = before.find(now.id());
-      if (!isOwned(now) || onlyCountsFewerColumns(old, now)) {
+      if (!isOwned(now)) {
         continue;
       }
       if (old == null) {
@@ -91,7 +96,7 @@ public final class ChangeGuard {
         }
       }
       requireReferences(authority, old, now, made);
-      // A table is dropped with its sequences, and those of others would keep it from that.
+      // A sequence that belongs to a table is a part of it.
       if (now instanceof SequenceDescriptor sequence
           && !(statement instanceof DataStatement.Truncate)
           && before.find(sequence.ownerTable()) instanceof TableDescriptor table) {
@@ -103,18 +108,6 @@ public final class ChangeGuard {
         authority.requireOwner(each.latest().id());
       }
     }
-  }
-
-  /// A view that does not read a dropped column takes note of that, whoever owns it.
-  private static boolean onlyCountsFewerColumns(@Nullable Descriptor old, Descriptor now) {
-    UnaryOperator<Relation.Found> uncounted = found -> new Relation.Found(found.id(), 0);
-    return old instanceof Relation was
-        && now instanceof Relation is
-        && was.finding(uncounted).equals(is.finding(uncounted))
-        && was.names().entrySet().stream()
-            .allMatch(each ->
-                is.names().getOrDefault(each.getKey(), each.getValue()).columns()
-                    <= each.getValue().columns());
   }
 
   /// Returns the schema that an object is in; 0 for none.

@@ -53,6 +53,7 @@ public final class Owners {
       if (former.privileges().containsKey(object)) {
         edit.put(former.with(object, Set.of()));
       }
+      passForgone(edit, object, owner.id());
     }
     for (RoleDescriptor role : List.copyOf(edit.snapshot().roles())) {
       if (role.owns().stream().anyMatch(given::contains)) {
@@ -63,6 +64,19 @@ public final class Owners {
     if (owner.id() != RoleDescriptor.FIRST.id()
         && edit.snapshot().find(owner.id()) instanceof RoleDescriptor now) {
       edit.put(now.owning(given));
+    }
+  }
+
+  /// What an owner lacks the next one lacks too, unless that one has been granted it.
+  private static void passForgone(CatalogEdit edit, int object, int to) {
+    RoleDescriptor former = edit.snapshot().owner(object);
+    Set<Privilege> forgone = new HashSet<>(former.forgoneOn(object));
+    if (!forgone.isEmpty()
+        && former.id() != to
+        && edit.snapshot().find(to) instanceof RoleDescriptor heir) {
+      forgone.removeIf(privilege -> heir.has(privilege, object));
+      edit.put(former.forgoing(object, Set.of()));
+      edit.put(heir.forgoing(object, forgone));
     }
   }
 

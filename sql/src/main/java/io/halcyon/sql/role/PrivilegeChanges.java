@@ -59,10 +59,10 @@ final class PrivilegeChanges {
       Set<Privilege> privileges = privileges(grant, Objects.requireNonNull(Kind.of(object)));
       for (RoleSpec grantee : grant.grantees()) {
         RoleDescriptor role = RoleChanges.role(transaction.snapshot(), session, grantee);
-        if (!grant.grant()) {
-          warnIfOwner(role, object);
-        }
-        if (role.id() == RoleDescriptor.PUBLIC.id()
+        if (role.id() == transaction.snapshot().owner(object.id()).id()
+            && !SchemaDescriptor.isTemporary(object)) {
+          changeOfOwner(role, object.id(), privileges, grant);
+        } else if (role.id() == RoleDescriptor.PUBLIC.id()
             && transaction.snapshot().find(object.id()) instanceof DatabaseDescriptor database) {
           change(database.ofEverybody(), privileges, grant, database::grantingEverybody);
         } else if (role.id() == RoleDescriptor.PUBLIC.id()
@@ -75,6 +75,16 @@ final class PrivilegeChanges {
       }
     }
     return grant.grant() ? "GRANT" : "REVOKE";
+  }
+
+  /// An owner has all that has not been revoked, so it is that which is kept.
+  private void changeOfOwner(
+      RoleDescriptor owner, int object, Set<Privilege> named, GrantPrivileges grant) {
+    EnumSet<Privilege> forgone = EnumSet.noneOf(Privilege.class);
+    forgone.addAll(owner.forgoneOn(object));
+    if (grant.grant() ? forgone.removeAll(named) : forgone.addAll(named)) {
+      transaction.edit().put(owner.with(object, Set.of()).forgoing(object, forgone));
+    }
   }
 
   /// @param holder returns what the privileges are kept with, given others
@@ -210,16 +220,5 @@ final class PrivilegeChanges {
       case FUNCTIONS -> "function";
       case TABLES -> "relation";
     };
-  }
-
-  /// Owners may do everything. It is no error, as dumps revoke from them before they grant.
-  private void warnIfOwner(RoleDescriptor role, Descriptor object) {
-    if (role.owns().contains(object.id())) {
-      String message =
-          "no privileges could be revoked from the owner of \"%s\"".formatted(object.name());
-      session
-          .services()
-          .notice(new SqlError("01006", message).withHint("Give it to another role first."));
-    }
   }
 }

@@ -35,10 +35,9 @@ public record PrivilegeQuestion(
       String name = each.strip();
       boolean grantable = name.endsWith(GRANTABLE);
       String plain = grantable ? name.substring(0, name.length() - GRANTABLE.length()) : name;
-      if (of(authority, id, plain)) {
-        if (!grantable || authority.owns(id)) {
-          return true;
-        }
+      boolean has = of(authority, id, plain);
+      if (grantable ? authority.owns(id) : has) {
+        return true;
       }
     }
     return false;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.role;
 
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundChange.Target;
@@ -12,6 +13,7 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -48,11 +50,13 @@ public final class ReadingGuard implements Catalog {
   private final Set<TableUse> uses = new LinkedHashSet<>();
   private final Set<Integer> tables = new TreeSet<>();
   private final Map<String, Relation.Found> names = new HashMap<>();
+  private final Map<Integer, Integer> calls = new HashMap<>();
 
   /// Whom policies are chosen for; null if none are applied.
   private @Nullable Authority subject;
 
   private boolean policed;
+  private boolean namesRowType;
 
   /// What a view or a policy reads, and who has to be allowed to.
   private record Indirect(Authority reader, Privilege privilege, int relation) {}
@@ -306,7 +310,14 @@ public final class ReadingGuard implements Catalog {
 
   @Override
   public @Nullable SqlType type(List<String> name) {
-    return catalog.type(name);
+    SqlType type = catalog.type(name);
+    namesRowType |= type != null && RowTypes.relation(type.oid()) != 0;
+    return type;
+  }
+
+  /// Returns whether a name may have meant the type of a table's rows.
+  public boolean namesRowType() {
+    return namesRowType;
   }
 
   @Override
@@ -314,9 +325,26 @@ public final class ReadingGuard implements Catalog {
     List<FunctionDescriptor> own = catalog.ownFunctions(name);
     if (!own.isEmpty()) {
       authority.require(Privilege.USAGE, own.getFirst().schema());
-      called(own.getFirst());
     }
     return catalog.functions(name);
+  }
+
+  @Override
+  public int schemaOf(io.halcyon.sql.function.Function function) {
+    return catalog.schemaOf(function);
+  }
+
+  @Override
+  public void chosen(io.halcyon.sql.function.Function function, Position at) {
+    FunctionDescriptor meant = catalog.snapshot().routines().of(function.id()).descriptor();
+    authority.require(Privilege.USAGE, meant.schema());
+    called(meant);
+    calls.put(at.offset(), meant.schema());
+  }
+
+  /// Returns the ids of the schemas of the users' functions that are called, by the calls' offsets.
+  public Map<Integer, Integer> calls() {
+    return Map.copyOf(calls);
   }
 
   @Override

@@ -143,6 +143,7 @@ public final class RoleChanges {
             Map.of(),
             Set.of(),
             Map.of(),
+            Map.of(),
             null);
     RoleDescriptor whole = changed(made, create.options());
     put(whole);

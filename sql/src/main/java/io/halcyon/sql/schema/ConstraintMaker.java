@@ -112,7 +112,7 @@ final class ConstraintMaker {
     String name =
         Names.relation(
             schema.snapshot(), table.schema(), taken(), table.name(), List.of(), "$rows");
-    setPrimary(name, false, List.of(part(key)), 1);
+    setPrimary(name, false, List.of(part(key)), 1, List.of());
   }
 
   private static IndexDescriptor.Part part(ColumnDescriptor column) {
@@ -142,12 +142,8 @@ final class ConstraintMaker {
         columns.add(column);
       }
     }
-    List<String> order = Lists.map(columns, ColumnDescriptor::name);
-    if (!order.equals(key.columns())) {
-      schema.remark(
-          "DISTRIBUTE BY makes the primary key (%s); a foreign key that names no columns refers to them in this order"
-              .formatted(String.join(", ", order)));
-    }
+    List<ColumnDescriptor> written =
+        Lists.map(key.columns(), each -> column(each, constraint.at()));
     String name = name(constraint, List.of(), "pkey");
     for (ColumnDescriptor column : columns) {
       table = table.changing(column.id(), known -> known.withNotNull(true));
@@ -156,11 +152,16 @@ final class ConstraintMaker {
         name,
         true,
         columns.stream().map(ConstraintMaker::part).toList(),
-        Math.max(1, distributeBy.size()));
+        Math.max(1, distributeBy.size()),
+        written.equals(columns) ? List.of() : Lists.map(written, ColumnDescriptor::id));
   }
 
   private void setPrimary(
-      String name, boolean constraint, List<IndexDescriptor.Part> parts, int distribution) {
+      String name,
+      boolean constraint,
+      List<IndexDescriptor.Part> parts,
+      int distribution,
+      List<Integer> declared) {
     IndexDescriptor primary =
         new IndexDescriptor(
             schema.newId(),
@@ -175,7 +176,11 @@ final class ConstraintMaker {
             0,
             distribution,
             IndexDescriptor.State.PUBLIC,
-            null);
+            null,
+            0,
+            false,
+            false,
+            declared);
     List<IndexDescriptor> indexes = new ArrayList<>(table.indexes());
     indexes.addFirst(primary);
     table = table.withIndexes(indexes, table.nextIndex());
@@ -433,7 +438,7 @@ final class ConstraintMaker {
             "there is no primary key for referenced table \"%s\"".formatted(parent.name()),
             at);
       }
-      return parent.primary().columns();
+      return parent.primary().writtenColumns();
     }
     List<Integer> columns = new ArrayList<>();
     for (String name : key.referenced()) {

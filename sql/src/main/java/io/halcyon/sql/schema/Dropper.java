@@ -8,6 +8,7 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.RoleStatement;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -62,13 +63,21 @@ final class Dropper {
     List<Descriptor> owned =
         Owners.dispossess(schema.transaction(), schema.session(), drop.roles());
     new PolicyMaker(schema).forget(drop.roles());
+    schema
+        .consequences()
+        .of(
+            user -> owned.forEach(each -> user.requireOwner(each.id())),
+            () -> removeOwned(owned, drop));
+    return "DROP OWNED";
+  }
+
+  private void removeOwned(List<Descriptor> owned, RoleStatement.DropOwned drop) {
     removeAll(owned, drop.cascade(), drop.at());
     for (Descriptor object : owned) {
       if (object instanceof SchemaDescriptor place) {
         remove(place, drop.cascade(), drop.at());
       }
     }
-    return "DROP OWNED";
   }
 
   /// Removes the relations, functions and types among some objects, which may depend on each other.
@@ -120,7 +129,9 @@ final class Dropper {
         }
       }
     }
-    remove(found, drop.cascade(), together);
+    schema
+        .consequences()
+        .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade(), together));
   }
 
   /// Removes a relation with what belongs to it.
@@ -139,7 +150,7 @@ final class Dropper {
       switch (other) {
         case Relation view
             when cascade
-                && view.uses().contains(relation.id())
+                && Dependencies.needs(view).contains(relation.id())
                 && !together.contains(view.id())
                 && schema.snapshot().find(view.id()) != null ->
             cascadeTo(view, together);
@@ -281,7 +292,7 @@ final class Dropper {
     List<String> found = new ArrayList<>();
     for (Descriptor other : schema.snapshot().all()) {
       if (other instanceof Relation view
-          && view.uses().contains(read.id())
+          && Dependencies.needs(view).contains(read.id())
           && !together.contains(view.id())) {
         found.add(view.described() + " depends on " + read.described());
         found.addAll(viewsOf(view, together));
@@ -321,7 +332,7 @@ final class Dropper {
               SqlState.INVALID_SCHEMA_NAME, "schema \"%s\" does not exist".formatted(name.last())));
       return;
     }
-    remove(found, drop.cascade(), drop.at());
+    schema.consequences().ofChanging(found.id(), () -> remove(found, drop.cascade(), drop.at()));
   }
 
   private void remove(SchemaDescriptor found, boolean cascade, Position at) {
@@ -376,8 +387,12 @@ final class Dropper {
               "You can drop constraint %s on table %s instead."
                   .formatted(index.name(), table.name()));
     }
-    removeKeysTo(table, index, "index " + index.name(), drop.cascade());
-    remove(schema.snapshot().table(table.id()), index);
+    Runnable removal =
+        () -> {
+          removeKeysTo(table, index, "index " + index.name(), drop.cascade());
+          remove(schema.snapshot().table(table.id()), index);
+        };
+    schema.consequences().ofDropping(table.id(), table.schema(), removal);
   }
 
   /// Removes an index of a table.

@@ -149,6 +149,11 @@ final class EnumMaker {
             .withHint("Drop its indexes and generated columns that call functions first.");
       }
     }
+    schema.consequences().ofChanging(found.id(), () -> relabel(found, labels, before));
+    return "ALTER TYPE";
+  }
+
+  private void relabel(EnumDescriptor found, List<Label> labels, CatalogSnapshot before) {
     changed(found.with(labels));
     for (Descriptor object : before.all()) {
       if (object instanceof TableDescriptor table) {
@@ -158,7 +163,6 @@ final class EnumMaker {
         }
       }
     }
-    return "ALTER TYPE";
   }
 
   /// Returns a table whose texts name the values of a type as these are called now.
@@ -218,8 +222,12 @@ final class EnumMaker {
 
   /// Puts a changed type in place of the old one, for the tables that have columns of it too.
   void changed(OwnType type) {
-    put(type);
-    schema.snapshot().having(type).forEach(table -> put(table.next()));
+    Runnable change =
+        () -> {
+          put(type);
+          schema.snapshot().having(type).forEach(table -> put(table.next()));
+        };
+    schema.consequences().ofChanging(type.id(), change);
   }
 
   private void put(Descriptor descriptor) {

@@ -157,7 +157,9 @@ record FunctionEditor(Schema schema) {
       if (found == null) {
         schema.skipIf(drop.ifExists(), routines.missing(object));
       } else {
-        remove(found, drop.cascade());
+        schema
+            .consequences()
+            .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade()));
       }
     }
     return "DROP " + drop.kind().words();

@@ -229,6 +229,7 @@ final class IndexMaker {
         index.comment(),
         index.storage(),
         index.deferrable(),
-        index.initiallyDeferred());
+        index.initiallyDeferred(),
+        List.of());
   }
 }

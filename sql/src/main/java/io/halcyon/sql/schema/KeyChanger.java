@@ -46,6 +46,13 @@ final class KeyChanger {
 
   /// Drops a primary key to which nothing refers. Its columns stay `NOT NULL`.
   void drop(TableDescriptor table) {
+    // A statement writes the rows of one table anew, and a type's columns may be in several.
+    if (schema.rowsOf(table).before().id() != table.id()) {
+      throw SqlError.unsupported(
+              "to drop the primary key of \"%s\" with columns of other tables"
+                  .formatted(table.name()))
+          .withHint("Drop that key first.");
+    }
     TableDescriptor made = keyed(table, List.of());
     schema.put(made);
     int hidden = made.primary().columns().getFirst();

@@ -95,15 +95,18 @@ public final class Materializer {
           "materialized views must not use data-modifying statements in WITH");
     }
     ReadingGuard read = new ReadingGuard(schema.view(), session).withoutPolicies();
-    Texts.Times times = new Texts.Times();
-    var _ = QueryBinder.bind(query, read, session, times::note);
+    Literals literals = new Literals();
+    var _ = QueryBinder.bind(query, read, session, literals::note);
     if (read.readsTemporary()) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
           "materialized views must not use temporary tables or views");
     }
     return new Materialized(
-        Texts.of(query, times, schema.view()), read.relations(), read.names(), create.withData());
+        ViewQuery.text(query, literals, read, schema),
+        read.relations(),
+        read.names(),
+        create.withData());
   }
 
   private static List<ColumnDescriptor> stored(List<OutputColumn> columns, List<String> given) {

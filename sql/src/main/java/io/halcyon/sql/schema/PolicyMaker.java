@@ -206,7 +206,7 @@ record PolicyMaker(Schema schema) {
                     schema.snapshot().find(found.id()) instanceof TableDescriptor other
                         ? other.nextColumn()
                         : found.columns())));
-    Condition kept = new Condition(Texts.ofPolicy(written, bound, schema.view()), names);
+    Condition kept = new Condition(Texts.ofPolicy(written, bound, read, schema.view()), names);
     if (!ColumnsRead.same(
         () -> new BoundQuery.Filter(new BoundQuery.SingleRow(), bound),
         () -> new PoliciesOf(schema).bind(kept, table, schema.snapshot()))) {

@@ -45,7 +45,7 @@ public final class ReadTables {
       case TableStatement.AlterTable alter when alter.kind() == ObjectKind.TABLE ->
           read.altered(alter);
       case TableStatement.AlterTable alter when alter.kind() == ObjectKind.DOMAIN ->
-          read.domain(alter.name());
+          read.domain(alter);
       case MaintenanceStatement.Reindex _ -> {
         TableDescriptor table = subject(statement, view);
         if (table != null) {
@@ -106,12 +106,15 @@ public final class ReadTables {
     }
   }
 
-  private void domain(QualifiedName name) {
-    if (view.ownType(name.parts()) instanceof DomainDescriptor domain) {
+  private void domain(TableStatement.AlterTable alter) {
+    boolean checks = alter.actions().stream().anyMatch(AlterAction.AddConstraint.class::isInstance);
+    if (view.ownType(alter.name().parts()) instanceof DomainDescriptor domain) {
       user.requireOwner(domain.id());
       for (var table : view.snapshot().having(domain)) {
-        // Before its rows are checked: an error may quote them.
-        user.requireOwner(table.id());
+        if (checks) {
+          // Before its rows are checked: an error may quote them.
+          user.requireOwner(table.id());
+        }
         ids.add(table.id());
       }
     }

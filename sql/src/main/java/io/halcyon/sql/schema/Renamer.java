@@ -68,12 +68,13 @@ final class Renamer {
     }
     requireFree(found.schema(), rename.newName());
     if (found instanceof TableDescriptor table) {
-      new PoliciesOf(schema)
-          .rename(
-              table.named(table.schema(), rename.newName()),
-              List.of(),
-              table.name(),
-              rename.newName());
+      TableDescriptor renamed = table.named(table.schema(), rename.newName());
+      schema
+          .consequences()
+          .ofChanging(
+              table.id(),
+              () ->
+                  new PoliciesOf(schema).rename(renamed, List.of(), table.name(), renamed.name()));
     } else {
       put(renamed(found, found.schema(), rename.newName()));
     }
@@ -178,7 +179,10 @@ final class Renamer {
           "column \"%s\" of relation \"%s\" already exists".formatted(newName, relation.name()));
     }
     List<Relation> views = ViewsOf.respelled(schema, relation, renamed, name, newName);
-    new PoliciesOf(schema).rename(renamed, views, name, newName);
+    schema
+        .consequences()
+        .ofChanging(
+            relation.id(), () -> new PoliciesOf(schema).rename(renamed, views, name, newName));
   }
 
   private static TableDescriptor renamedColumn(

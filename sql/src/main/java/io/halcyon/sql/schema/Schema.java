@@ -51,6 +51,7 @@ public final class Schema {
   private final Storage storage;
   private final IntSupplier positions;
   private final List<String> cascaded = new ArrayList<>();
+  private final Consequences consequences = new Consequences(this);
   private @Nullable RowPlan plan;
   // Whose the new objects are to be, if the statement says so.
   private @Nullable RoleDescriptor maker;
@@ -93,6 +94,10 @@ public final class Schema {
 
   Authority authority() {
     return Authority.of(snapshot(), session);
+  }
+
+  Consequences consequences() {
+    return consequences;
   }
 
   /// Tells the client something that is no error.
@@ -221,9 +226,7 @@ public final class Schema {
     if (plan != null) {
       plan.settle(this);
     }
-    Authority authority = Authority.of(before, session);
-    ChangeGuard.settle(
-        authority, maker == null ? authority.role() : maker, statement, before, transaction.edit());
+    settleRights(statement, before);
     CatalogLevel.require(storage, before, snapshot());
     transaction.temporary().defined(transaction.edit().requireRoom());
     transaction.catalogChanged();
@@ -232,6 +235,12 @@ public final class Schema {
     new Soundness(this).requireSince(before, differences);
     RowWork work = plan == null ? null : plan.work(snapshot());
     return new Changed(tag, work == null || work.isNone() ? null : work);
+  }
+
+  private void settleRights(Statement statement, CatalogSnapshot before) {
+    Authority user = Authority.of(before, session);
+    RoleDescriptor owner = maker == null ? user.role() : maker;
+    ChangeGuard.settle(user, owner, statement, before, transaction.edit(), consequences::explain);
   }
 
   private String drop(ObjectStatement.Drop drop) {

@@ -12,6 +12,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor.Values;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.Skips;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -119,6 +120,9 @@ final class SequenceMaker {
         return restarted(changed, from);
       }
     }
+    if ((changed.increment() > 0) != (sequence.increment() > 0)) {
+      return turned(changed);
+    }
     if (changed.min() > sequence.min() || changed.max() < sequence.max()) {
       requireInBounds(changed, schema.session().services().sequencePosition(sequence.id()).last());
     }
@@ -126,6 +130,16 @@ final class SequenceMaker {
     return changed.start() == sequence.start()
         ? changed
         : changed.restarted(sequence.position(), sequence.first());
+  }
+
+  /// Returns a sequence that goes on from a copy of its position. Else what it gives on its way
+  /// back would be given again after a rollback, and to others meanwhile.
+  private SequenceDescriptor turned(SequenceDescriptor sequence) {
+    SessionServices services = schema.session().services();
+    SessionServices.SequencePosition now = services.sequencePosition(sequence.id());
+    SequenceDescriptor moved = restarted(sequence, now.last());
+    services.placeSequence(moved, now);
+    return moved;
   }
 
   /// Returns a new sequence at its start, or where `RESTART` says.

@@ -75,7 +75,8 @@ final class TableAlterer {
       switch (action) {
         case AlterAction.AddColumn add ->
             agenda.constrain(add, new ColumnAdder(schema, table).add(add));
-        case AlterAction.DropColumn drop -> dropColumn(table, drop);
+        case AlterAction.DropColumn drop ->
+            schema.consequences().ofChanging(table.id(), () -> dropColumn(table, drop));
         case AlterAction.SetDefault set -> setDefault(table, set);
         case AlterAction.SetType set -> setType(table, set, retyped);
         case AlterAction hint when StorageHints.isOne(hint) -> {
@@ -335,7 +336,7 @@ final class TableAlterer {
   private void dropConstraint(TableDescriptor table, AlterAction.DropConstraint drop) {
     IndexDescriptor index = table.index(drop.name());
     if (index != null && index.constraint()) {
-      dropKey(table, index, drop);
+      schema.consequences().ofChanging(table.id(), () -> dropKey(table, index, drop));
       return;
     }
     List<CheckDescriptor> checks =

@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -21,12 +22,14 @@ import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -74,22 +77,41 @@ final class Texts {
   /// @throws SqlError 0A000 if it has a query, which would be run with nobody's rights checked
   static String of(Expression written, BoundExpression bound, CatalogView view) {
     requireNoSubquery(bound, "a default or check constraint");
-    return of(written, bound, view, 1);
+    return of(written, bound, calls(bound, view), view, 1);
   }
 
   /// Returns the text of a trigger's condition, whose columns say whether they are `old` or `new`.
   static String ofTrigger(Expression written, BoundExpression bound, CatalogView view) {
     requireNoSubquery(bound, "trigger WHEN condition");
-    return of(written, bound, view, 2);
+    return of(written, bound, calls(bound, view), view, 2);
   }
 
   /// Returns the text of a policy's condition, whose columns may say which table they are of.
-  static String ofPolicy(Expression written, BoundExpression bound, CatalogView view) {
-    return of(written, bound, view, 2);
+  static String ofPolicy(
+      Expression written, BoundExpression bound, ReadingGuard read, CatalogView view) {
+    return of(written, bound, read.calls(), view, 2);
+  }
+
+  /// As {@link ReadingGuard#calls}, of an expression without queries.
+  private static Map<Integer, Integer> calls(BoundExpression bound, CatalogView view) {
+    Map<Integer, Integer> calls = new HashMap<>();
+    UserCalls.visit(
+        bound,
+        each -> {
+          if (each instanceof BoundExpression.Call call && call.function().isOfUsers()) {
+            calls.put(call.at().offset(), view.schemaOf(call.function()));
+          }
+        });
+    return calls;
   }
 
   /// @param kept how many parts of a column's name are
-  private static String of(Expression written, BoundExpression bound, CatalogView view, int kept) {
+  private static String of(
+      Expression written,
+      BoundExpression bound,
+      Map<Integer, Integer> calls,
+      CatalogView view,
+      int kept) {
     Map<Integer, BoundExpression.Constant> constants = constants(bound);
     String text =
         print(
@@ -116,7 +138,7 @@ final class Texts {
 
               @Override
               public QualifiedName function(QualifiedName name) {
-                return functionWithSchema(name, view);
+                return functionWithSchema(name, calls, view);
               }
             });
     return NAMED_SEQUENCE
@@ -136,71 +158,13 @@ final class Texts {
     BoundTrees.children(expression).forEach(child -> requireNoSubquery(child, where));
   }
 
-  /// The times that a query names, as its author's settings have them; a reader's may be others.
-  static final class Times {
-    private record Literal(int offset, String text) {}
-
-    private final Map<Literal, String> meant = new HashMap<>();
-
-    void note(String written, BoundExpression.Constant value) {
-      if (isTime(value.type())) {
-        // Before BETWEEN or IN it may be read as several types, and no one value stands for all.
-        meant.merge(
-            new Literal(value.at().offset(), written),
-            write(value.type(), Objects.requireNonNull(value.value())),
-            (one, other) -> one.equals(other) ? one : written);
-      }
-    }
-  }
-
-  /// Returns the text of a view's query.
-  static String of(Query written, Times times, CatalogView view) {
-    String text =
-        Printer.print(
-            written,
-            new Spelling() {
-              @Override
-              public String literal(Position at, String value) {
-                return times.meant.getOrDefault(new Times.Literal(at.offset(), value), value);
-              }
-
-              @Override
-              public QualifiedName type(QualifiedName name) {
-                return withSchema(name, view);
-              }
-
-              @Override
-              public QualifiedName function(QualifiedName name) {
-                return functionWithSchema(name, view);
-              }
-            });
-    return sequencesWithSchemas(text, view);
-  }
-
-  /// A reader's search path may lead to another sequence, or to none.
-  private static String sequencesWithSchemas(String text, CatalogView view) {
-    return NAMED_SEQUENCE
-        .matcher(text)
-        .replaceAll(found -> {
-          boolean whole = text.startsWith(")", found.end()) || text.startsWith(",", found.end());
-          Relation named =
-              whole ? view.find(QuotedName.parts(found.group(1).replace("''", "'"))) : null;
-          if (named == null) {
-            return Matcher.quoteReplacement(found.group());
-          }
-          String name =
-              QuotedName.joined(List.of(view.snapshot().schemaName(named.schema()), named.name()));
-          return Matcher.quoteReplacement("'" + name.replace("'", "''") + "'");
-        });
-  }
-
-  private static String print(Expression expression, Spelling spelling) {
+  static String print(Expression expression, Spelling spelling) {
     return PRINTED_SEQUENCE
         .matcher(Printer.print(expression, spelling))
         .replaceAll(found -> sequence(Integer.parseInt(found.group(1))));
   }
 
-  private static QualifiedName withSchema(QualifiedName name, CatalogView view) {
+  static QualifiedName withSchema(QualifiedName name, CatalogView view) {
     OwnType own = view.ownType(name.parts());
     SqlType meant = view.type(name.parts());
     // Nothing would keep the table from being renamed or dropped.
@@ -214,15 +178,18 @@ final class Texts {
             name.at(), List.of(view.snapshot().schemaName(own.schema()), own.name()));
   }
 
-  private static QualifiedName functionWithSchema(QualifiedName name, CatalogView view) {
+  /// @param calls as of {@link ReadingGuard#calls}
+  static QualifiedName functionWithSchema(
+      QualifiedName name, Map<Integer, Integer> calls, CatalogView view) {
     List<FunctionDescriptor> own = view.ownFunctions(name.parts());
-    return own.isEmpty()
-        ? name
-        : new QualifiedName(
-            name.at(), List.of(view.snapshot().schemaName(own.getFirst().schema()), name.last()));
+    if (own.isEmpty()) {
+      return name;
+    }
+    int schema = calls.getOrDefault(name.at().offset(), own.getFirst().schema());
+    return new QualifiedName(name.at(), List.of(view.snapshot().schemaName(schema), name.last()));
   }
 
-  private static boolean isTime(SqlType type) {
+  static boolean isTime(SqlType type) {
     SqlType one = type.isArray() ? Types.elementOf(type) : type;
     return one.category() == 'D' || one.isRanges();
   }
@@ -316,5 +283,20 @@ final class Texts {
                 : writeAnew(after.type(meant.type().oid()), Objects.requireNonNull(meant.value()));
           }
         });
+  }
+
+  /// Returns the names of the types in a query, as they are written.
+  static List<List<String>> typeNames(Query query) {
+    List<List<String>> names = new ArrayList<>();
+    Spelling noting =
+        new Spelling() {
+          @Override
+          public QualifiedName type(QualifiedName name) {
+            names.add(name.parts());
+            return name;
+          }
+        };
+    var _ = Printer.print(query, noting);
+    return names;
   }
 }

@@ -35,6 +35,7 @@ record TriggerMaker(Schema schema) {
     requireSupported(create);
     Relation table = triggered(create.table());
     requireFitting(create, table);
+    schema.authority().require(Privilege.TRIGGER, table.id());
     TriggerDescriptor old = table.trigger(create.name());
     if (old != null && !create.orReplace()) {
       throw taken(create.name(), table);

@@ -1,5 +1,6 @@
 package io.halcyon.sql.schema;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.AlterAction;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.bind.BoundExpression;
@@ -8,6 +9,7 @@ import io.halcyon.sql.bind.Collations;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
+import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
@@ -16,7 +18,9 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.printer.Spelling;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.system.SystemTexts;
 import io.halcyon.sql.table.ReferringTypes;
@@ -81,7 +85,12 @@ final class TypeChanger {
     boolean same = !checked && (sameValues() || isUnchanged(value));
     TableDescriptor changed = typed(table, same ? column.missing() : null);
     requireForeignKeys(changed);
-    var _ = new TableMaker(schema).settled(changed, _ -> false);
+    try {
+      var _ = new TableMaker(schema).settled(changed, _ -> false);
+    } catch (SqlError e) {
+      // Its place is in a stored text, not in this statement.
+      throw e.nowhere();
+    }
     if (column.identity()) {
       sequence();
     }
@@ -226,7 +235,80 @@ final class TypeChanger {
       IndexMaker.requireKeyTypes(changed, typed);
       indexes.add(typed);
     }
-    return changed.withIndexes(indexes, changed.nextIndex());
+    return changed
+        .withIndexes(indexes, changed.nextIndex())
+        .withChecks(
+            Lists.map(
+                of.checks(), check -> check.respelled(condition(check.condition(), changed))));
+  }
+
+  /// Returns the condition of a check with casts where its literals would be read as another type
+  /// than they were. A `varchar` has been converted for each operator, and goes on to be.
+  private String condition(String text, TableDescriptor changed) {
+    if (TEXTS.contains(column.sqlType()) && TEXTS.contains(type)) {
+      return text;
+    }
+    Expression written = Texts.parse(column.sqlType().equals(Types.VARCHAR) ? asText(text) : text);
+    Literals before = literals(written, table);
+    Literals after = literals(written, changed);
+    return Texts.print(
+        written,
+        new Spelling() {
+          @Override
+          public @Nullable String insteadOf(Expression part) {
+            if (!(part instanceof Expression.StringLiteral(var at, String value))) {
+              return null;
+            }
+            SqlType was = before.type(at, value);
+            return was == null || was.equals(after.type(at, value)) ? null : cast(part, was);
+          }
+        });
+  }
+
+  /// Returns a condition in which the column is cast to text, unless it is cast or tested for NULL.
+  private String asText(String condition) {
+    return Texts.print(
+        Texts.parse(condition),
+        new Spelling() {
+          @Override
+          public @Nullable String insteadOf(Expression part) {
+            return switch (part) {
+              case Expression.Cast cast when isColumn(cast.operand()) -> Printer.print(part);
+              case Expression.Is test when isColumn(test.operand()) -> Printer.print(part);
+              default -> isColumn(part) ? cast(part, Types.TEXT) : null;
+            };
+          }
+        });
+  }
+
+  private boolean isColumn(Expression part) {
+    return part instanceof Expression.ColumnRef(_, List<String> parts, boolean star)
+        && !star
+        && parts.equals(List.of(column.name()));
+  }
+
+  /// Built-in types go by their names in `pg_type`: `character` and `bit` would cut the value.
+  private String cast(Expression operand, SqlType to) {
+    String name =
+        to.oid() < CatalogSnapshot.FIRST_USER_ID
+            ? QuotedName.of(to.name())
+            : SystemTexts.typeName(to.declaredAs(null), List.of(), schema.snapshot());
+    return "CAST(%s AS %s)".formatted(Printer.print(operand), name);
+  }
+
+  /// Returns what the literals of a condition are read as; nothing if it cannot be bound as it is.
+  private Literals literals(Expression condition, TableDescriptor of) {
+    Literals literals = new Literals();
+    RowExpressions expressions =
+        RowExpressions.over(
+            SystemTables.ofTexts(schema.snapshot()), schema.session(), relation(of));
+    expressions.onLiteral(literals::note);
+    try {
+      var _ = expressions.condition(condition);
+      return literals;
+    } catch (SqlError _) {
+      return new Literals();
+    }
   }
 
   /// With another type the same text may mean a function that depends on the session.

@@ -6,7 +6,10 @@ import io.halcyon.sql.ast.ObjectRef;
 import io.halcyon.sql.ast.ObjectStatement;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.QualifiedName;
+import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableStatement;
+import io.halcyon.sql.bind.Catalog;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Dependencies;
@@ -19,7 +22,9 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.session.Skips;
+import io.halcyon.sql.system.SystemTables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -73,7 +78,10 @@ final class TypeEditor {
             SqlState.WRONG_OBJECT_TYPE,
             "\"%s\" is not a domain".formatted(String.join(".", name(object).parts())));
       }
-      remove(type == null ? find(object) : type, drop.cascade(), drop.at());
+      OwnType found = type == null ? find(object) : type;
+      schema
+          .consequences()
+          .ofDropping(found.id(), found.schema(), () -> remove(found, drop.cascade(), drop.at()));
     }
     return "DROP " + drop.kind().words();
   }
@@ -152,10 +160,22 @@ final class TypeEditor {
     }
   }
 
-  private static boolean reads(Relation relation, OwnType type) {
+  private boolean reads(Relation relation, OwnType type) {
+    String query = relation.query();
     boolean returns =
-        relation instanceof ViewDescriptor view && view.types().stream().anyMatch(type::is);
-    return returns || (relation.query() != null && Dependencies.names(relation.query(), type));
+        (relation instanceof ViewDescriptor view && view.types().stream().anyMatch(type::is))
+            || (relation instanceof TableDescriptor table
+                && table.columns().stream().anyMatch(type::isOf));
+    return query != null && (returns || (Dependencies.names(query, type) && means(query, type)));
+  }
+
+  /// That a query has the word is not enough: anybody could drop the views of others with a type
+  /// that is called like one of their columns.
+  private boolean means(String query, OwnType type) {
+    CatalogView view = SystemTables.ofTexts(schema.snapshot());
+    return Texts.typeNames((Query) Parser.parse(query).getFirst()).stream()
+        .filter(name -> Catalog.BUILT_IN.type(name) == null)
+        .anyMatch(name -> view.ownType(name) instanceof OwnType meant && meant.id() == type.id());
   }
 
   private void removeColumn(TableDescriptor table, ColumnDescriptor column, Position at) {

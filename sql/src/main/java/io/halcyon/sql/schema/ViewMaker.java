@@ -11,6 +11,7 @@ import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.UpdatableViews;
+import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -54,18 +55,15 @@ record ViewMaker(Schema schema) {
             ? schema.place(create.name(), create.persistence(), false)
             : (SchemaDescriptor) schema.snapshot().find(replaced.schema());
     ReadingGuard read = new ReadingGuard(schema.view(), schema.session()).withoutPolicies();
-    Texts.Times times = new Texts.Times();
+    Literals literals = new Literals();
     List<OutputColumn> columns =
-        QueryBinder.bind(query, read, schema.session(), times::note).columns();
+        QueryBinder.bind(query, read, schema.session(), literals::note).columns();
     List<String> names = Schema.names(columns, create.columns());
     if (read.readsTemporary()) {
       throw SqlError.unsupported("a view of a temporary table", create.at());
     }
     if (place == null) {
       throw new IllegalStateException("no schema");
-    }
-    if (replaced != null) {
-      new Soundness(schema).requireReplaceable(replaced, names, columns, read.relations());
     }
     boolean checks = create.checkOption() != CheckOption.NONE;
     if (checks && Lists.any(create.options(), each -> each.name().equals(ViewDescriptor.CHECK))) {
@@ -80,13 +78,16 @@ record ViewMaker(Schema schema) {
             names,
             columns.stream().map(column -> column.type().declaredOid()).toList(),
             columns.stream().map(OutputColumn::modifier).toList(),
-            Texts.of(query, times, schema.view()),
+            ViewQuery.text(query, literals, read, schema),
             read.relations(),
             read.names(),
             Map.of(),
             checks ? create.checkOption() : null,
             replaced == null ? null : replaced.comment(),
             replaced == null ? List.of() : replaced.triggers());
+    if (replaced != null) {
+      new Soundness(schema).requireReplaceable(replaced, names, columns, Dependencies.needs(made));
+    }
     put(with(made, create.options(), false));
     return "CREATE VIEW";
   }

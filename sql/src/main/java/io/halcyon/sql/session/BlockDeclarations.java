@@ -1,11 +1,15 @@
 package io.halcyon.sql.session;
 
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +80,9 @@ record BlockDeclarations(BlockQueries queries, Variables variables) {
           composite
               ? Variables.Composite.of(Objects.requireNonNull(columns).getFirst().type())
               : new Variables.Composite(columns);
+      if (columns != null && isRow) {
+        row.named = rowType(declaration.type());
+      }
       variables.declare(declaration.name(), row);
       queries.assign(row, value);
       return;
@@ -88,5 +95,17 @@ record BlockDeclarations(BlockQueries queries, Variables variables) {
     single.notNull = declaration.notNull();
     queries.assign(single, value);
     single.constant = declaration.constant();
+  }
+
+  /// Returns the type of the rows of a table whose columns have just been looked up.
+  private SqlType rowType(String table) {
+    return queries
+        .host()
+        .session()
+        .consult(context -> {
+          CatalogView seen = context.services().seen();
+          return RowTypes.withoutFields(
+              seen == null ? null : (Descriptor) seen.find(QuotedName.parts(table)));
+        });
   }
 }

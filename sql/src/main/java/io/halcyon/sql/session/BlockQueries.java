@@ -256,7 +256,7 @@ final class BlockQueries {
       List<List<String>> targets, List<OutputColumn> columns, @Nullable Batch rows, int row) {
     List<? extends Variables.Variable> takers = targets.stream().map(variables::target).toList();
     if (takers.size() == 1 && takers.getFirst() instanceof Variables.Composite composite) {
-      takers = variables.fieldsFor(composite, columns);
+      takers = variables.fieldsFor(composite, Types.RECORD, columns);
     }
     for (int i = 0; i < takers.size(); i++) {
       assign(takers.get(i), cell(columns, rows, row, i));
@@ -266,11 +266,11 @@ final class BlockQueries {
   void assign(Variables.Variable target, Typed value) {
     switch (target) {
       case Variables.Single single -> assignSingle(single, value);
-      case Variables.Composite composite -> assignFields(composite, value.value());
+      case Variables.Composite composite -> assignFields(composite, value.type(), value.value());
     }
   }
 
-  private void assignFields(Variables.Composite target, @Nullable Object value) {
+  private void assignFields(Variables.Composite target, SqlType type, @Nullable Object value) {
     if (value != null && !(value instanceof Row)) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a record variable");
@@ -284,7 +284,7 @@ final class BlockQueries {
       columns.add(new OutputColumn(row.names().get(i), row.types().get(i), -1));
     }
     Batch one = Batches.of(List.<@Nullable Object[]>of(row.values()), columns);
-    List<Variables.Single> fields = variables.fieldsFor(target, columns);
+    List<Variables.Single> fields = variables.fieldsFor(target, type, columns);
     for (int i = 0; i < fields.size(); i++) {
       assignSingle(fields.get(i), cell(columns, one, 0, i));
     }

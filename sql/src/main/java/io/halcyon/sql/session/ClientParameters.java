@@ -38,10 +38,10 @@ public final class ClientParameters {
         : TextFormats.read(type, -1, text, session.context());
   }
 
-  /// Reads a value for a statement that may have been prepared before its enum got other labels.
-  public static Object byCurrentLabels(
+  /// Reads a value for a statement that may have been prepared before its type was altered.
+  public static Object byCurrentType(
       SqlType type, SqlSession session, Function<SqlType, Object> reader) {
-    return type.hasLabels()
+    return type.isAlterable()
         ? session.consult(context -> reader.apply(own(type.oid(), context)))
         : reader.apply(type);
   }

@@ -4,8 +4,10 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -16,6 +18,7 @@ import io.halcyon.sql.procedural.Bodies;
 import io.halcyon.sql.procedural.Step;
 import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.session.BlockQueries.Typed;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
@@ -170,8 +173,9 @@ final class FunctionRunner {
   private @Nullable Object fire(Firing firing) {
     TriggerDescriptor trigger = firing.trigger();
     List<OutputColumn> columns = firing.columns();
-    var _ = variables.declare("old", columns, firing.old());
-    var _ = variables.declare("new", columns, firing.now());
+    SqlType type = RowTypes.withoutFields((Descriptor) firing.table());
+    variables.declare("old", columns, firing.old()).named = type;
+    variables.declare("new", columns, firing.now()).named = type;
     variables.declareTable(trigger.oldTable(), columns, firing.transitions().old());
     variables.declareTable(trigger.newTable(), columns, firing.transitions().now());
     Map.of(

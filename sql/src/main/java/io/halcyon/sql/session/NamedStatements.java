@@ -11,13 +11,16 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.PreparedMemory;
 import io.halcyon.sql.printer.Printer;
+import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.system.SystemTexts;
+import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,14 +36,13 @@ public final class NamedStatements {
   private final KeptByName<Named> named;
   private KeptByName<?> ofProtocol;
   private Supplier<Stream<NamedStatement>> shownOfProtocol = Stream::empty;
-  private KeptByName<?> portals;
+  private Runnable closePortals = () -> {};
 
   NamedStatements(SqlSession session, PreparedMemory memory) {
     this.session = session;
     this.memory = memory;
     this.named = new KeptByName<>(memory);
     this.ofProtocol = new KeptByName<>(memory);
-    this.portals = new KeptByName<>(memory);
   }
 
   /// Returns where the protocol is to keep its statements, for `DEALLOCATE` and `DISCARD ALL` to
@@ -55,9 +57,11 @@ public final class NamedStatements {
   }
 
   /// Returns where the protocol is to keep its portals; once.
-  public <T> KeptByName<T> portals() {
+  ///
+  /// @param closer is given those that are left when the session ends
+  public <T> KeptByName<T> portals(Consumer<T> closer) {
     KeptByName<T> made = new KeptByName<>(memory);
-    portals = made;
+    closePortals = () -> made.clear().forEach(closer);
     return made;
   }
 
@@ -70,7 +74,8 @@ public final class NamedStatements {
 
   /// The session ends.
   void close() {
-    List.of(named, ofProtocol, portals).forEach(KeptByName::clear);
+    List.of(named, ofProtocol).forEach(KeptByName::clear);
+    closePortals.run();
   }
 
   void prepare(SessionStatement.Prepare prepare) {
@@ -145,7 +150,11 @@ public final class NamedStatements {
     }
     @Nullable Object[] parameters = new @Nullable Object[execute.arguments().size()];
     for (int i = 0; i < parameters.length; i++) {
-      parameters[i] = argument(execute.arguments().get(i), prepared.parameters().get(i));
+      Object value =
+          argument(execute.arguments().get(i), prepared.parameters().get(i).declaredAs(null));
+      // Where a type was not declared, the statement checks what it stores or casts.
+      parameters[i] =
+          i < statement.declared().size() ? checked(value, statement.declared().get(i)) : value;
     }
     return new Runs.Filled(prepared, parameters, false);
   }
@@ -156,16 +165,28 @@ public final class NamedStatements {
     return OwnQuery.run(session, sql).value();
   }
 
+  /// Returns a value as one of a type's domain, if it has one.
+  private @Nullable Object checked(@Nullable Object value, SqlType type) {
+    Domain domain = type.domain();
+    if (domain == null) {
+      return value;
+    }
+    SqlType plain = type.declaredAs(null);
+    // The cast alone would cut off what is too long.
+    Object fitted =
+        value == null ? null : Fitted.to(plain, domain.modifier(), value, session.context());
+    List<Typed> given = List.of(new Typed(plain, fitted));
+    return OwnQuery.run(session, "SELECT $1::" + fullName(type), given).value();
+  }
+
   /// The bare name of a user's type may mean another one along the search path, or none.
   private String fullName(SqlType type) {
-    if (Types.find(type.oid()) != null) {
+    if (Types.find(type.declaredOid()) != null) {
       return TypeNames.display(type, -1);
     }
     return session.consult(context ->
         SystemTexts.typeName(
-            type.declaredAs(null),
-            List.of(),
-            Objects.requireNonNull(context.services().seen()).snapshot()));
+            type, List.of(), Objects.requireNonNull(context.services().seen()).snapshot()));
   }
 
   /// @param name null for all

@@ -3,8 +3,7 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
@@ -19,13 +18,15 @@ final class OwnQuery {
 
   /// Runs a query to its end.
   static Answer run(SqlSession session, String sql) {
+    return run(session, sql, List.of());
+  }
+
+  /// The same with parameters.
+  static Answer run(SqlSession session, String sql, List<Typed> using) {
     Statement statement = Scripts.parse(sql).statements().getFirst();
-    Prepared prepared = session.engine().prepare(statement, List.of(), session.context());
-    if (!prepared.parameters().isEmpty()) {
-      throw new SqlError(SqlState.UNDEFINED_PARAMETER, "there is no parameter $1");
-    }
-    try (Rows rows =
-        session.engine().execute(prepared, new @Nullable Object[0], session.context())) {
+    Prepared prepared = BlockQueries.prepare(session.engine(), statement, using, session.context());
+    @Nullable Object[] values = using.stream().map(Typed::value).toArray();
+    try (Rows rows = session.engine().execute(prepared, values, session.context())) {
       Batch batch = prepared.returnsRows() ? rows.next() : null;
       Object value =
           batch == null || batch.columns().isEmpty() ? null : batch.columns().getFirst().get(0);

@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.Routine;
+import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.role.SessionRights;
@@ -97,6 +98,11 @@ public interface SessionServices {
   ///
   /// @param called whether `last` has been given; else it is the next
   record SequencePosition(long last, boolean called) {}
+
+  /// Sets the position of a sequence as it is about to be put into the catalog.
+  default void placeSequence(SequenceDescriptor sequence, SequencePosition position) {
+    throw SqlError.unsupported("a sequence outside of a session");
+  }
 
   /// Returns where a sequence stands, whatever the user's rights.
   default SequencePosition sequencePosition(long sequence) {

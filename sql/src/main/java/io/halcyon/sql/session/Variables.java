@@ -72,6 +72,9 @@ final class Variables {
     /// Whether its fields stay the same, whatever is put into it.
     final boolean fixed;
 
+    /// What it is declared as, or else what was put into it was; but for the fields.
+    SqlType named = Types.RECORD;
+
     // Null as long as it has not had any.
     private @Nullable List<Single> fields;
 
@@ -91,6 +94,7 @@ final class Variables {
         return new Composite(null);
       }
       Composite row = new Composite(OutputColumn.fieldsOf(type));
+      row.named = type;
       row.absent = true;
       return row;
     }
@@ -102,7 +106,7 @@ final class Variables {
 
     /// Returns a type by which its fields can be named wherever its value goes: `USING`, say.
     private SqlType type() {
-      return Types.RECORD.withFields(
+      return named.withFields(
           Objects.requireNonNull(fields).stream()
               .map(field -> new TypeDetails.Field(field.column.name(), field.column.type()))
               .toList());
@@ -246,9 +250,10 @@ final class Variables {
   }
 
   /// Returns the fields that are to take a row of some columns.
-  List<Single> fieldsFor(Composite variable, List<OutputColumn> columns) {
+  List<Single> fieldsFor(Composite variable, SqlType type, List<OutputColumn> columns) {
     if (!variable.fixed) {
       clear(variable);
+      variable.named = type.isComposite() ? type : Types.RECORD;
       variable.shape(columns);
     }
     return Objects.requireNonNull(variable.fields);

@@ -55,7 +55,7 @@ final class InformationColumns {
         column(relation.schema(), relation.name(), column.name(), number++, column.type(), -1);
       }
     }
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : Shown.COLUMNS.objects(catalog, session)) {
       if (descriptor instanceof TableDescriptor table && table.materialized() == null) {
         SystemTexts.visible(table).forEach(column -> column(table, column));
       }
@@ -216,7 +216,7 @@ final class InformationColumns {
   }
 
   private void elements() {
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : Shown.COLUMNS.objects(catalog, session)) {
       if (descriptor instanceof TableDescriptor table && table.materialized() == null) {
         for (ColumnDescriptor column : SystemTexts.visible(table)) {
           if (column.sqlType().isArray()) {

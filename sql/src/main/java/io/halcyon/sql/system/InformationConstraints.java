@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +20,13 @@ final class InformationConstraints {
   private final CatalogSnapshot catalog;
   private final SessionContext session;
   private final SystemRows rows;
+  private final Authority user;
 
   private InformationConstraints(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
     this.catalog = catalog;
     this.session = session;
     this.rows = rows;
+    this.user = Authority.of(catalog, session);
   }
 
   /// What is said of the constraints of one table.
@@ -33,9 +36,9 @@ final class InformationConstraints {
 
   static List<SystemTable> tables() {
     return List.of(
-        table("table_constraints", InformationConstraints::constraints),
-        table("key_column_usage", InformationConstraints::keyColumns),
-        table("referential_constraints", InformationConstraints::references),
+        table("table_constraints", Shown.CONSTRAINTS, InformationConstraints::constraints),
+        table("key_column_usage", Shown.COLUMNS, InformationConstraints::keyColumns),
+        table("referential_constraints", Shown.CONSTRAINTS, InformationConstraints::references),
         table("constraint_column_usage", InformationConstraints::usedColumns),
         SystemTable.of(
             "information_schema.check_constraints",
@@ -46,6 +49,16 @@ final class InformationConstraints {
             (catalog, session, rows) ->
                 new InformationConstraints(catalog, session, rows).ofDomains()),
         table("column_domain_usage", InformationConstraints::usedDomains));
+  }
+
+  private static SystemTable table(String name, Shown shown, OfTable ofTable) {
+    return table(
+        name,
+        (all, table) -> {
+          if (shown.isFor(all.user, table.id())) {
+            ofTable.fill(all, table);
+          }
+        });
   }
 
   private static SystemTable table(String name, OfTable ofTable) {
@@ -124,7 +137,7 @@ final class InformationConstraints {
   private void keyColumns(TableDescriptor table) {
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
       if (index.constraint() && index.unique()) {
-        keyColumns(table, index.name(), index.columns(), null);
+        keyColumns(table, index.name(), index.writtenColumns(), null);
       }
     }
     for (ForeignKeyDescriptor key : table.foreignKeys()) {
@@ -146,7 +159,7 @@ final class InformationConstraints {
               .set("column_name", table.columnById(columns.get(i)).name())
               .set("ordinal_position", i + 1);
       if (key != null && index != null) {
-        int position = index.columns().indexOf(key.referenced().get(i)) + 1;
+        int position = index.writtenColumns().indexOf(key.referenced().get(i)) + 1;
         var _ = rows.set("position_in_unique_constraint", position);
       }
     }
@@ -174,7 +187,7 @@ final class InformationConstraints {
   private void usedColumns(TableDescriptor table) {
     for (IndexDescriptor index : SystemTexts.indexesOf(table)) {
       if (index.constraint() && index.unique()) {
-        usedColumns(table, index.name(), table, index.columns());
+        usedColumns(table, index.name(), table, index.writtenColumns());
       }
     }
     for (ForeignKeyDescriptor key : table.foreignKeys()) {
@@ -188,6 +201,9 @@ final class InformationConstraints {
 
   private void usedColumns(
       TableDescriptor table, String name, TableDescriptor used, List<Integer> columns) {
+    if (!user.owns(used.id())) {
+      return;
+    }
     for (int column : columns) {
       var _ = named(table, name);
       var _ = ofTable(used).set("column_name", used.columnById(column).name());
@@ -196,10 +212,10 @@ final class InformationConstraints {
 
   private void checks() {
     for (Descriptor descriptor : catalog.all()) {
-      if (descriptor instanceof TableDescriptor table) {
+      if (descriptor instanceof TableDescriptor table && user.owns(table.id())) {
         checks(table);
       }
-      if (descriptor instanceof DomainDescriptor domain) {
+      if (descriptor instanceof DomainDescriptor domain && user.owns(domain.id())) {
         for (CheckDescriptor check : domain.checks()) {
           var _ =
               named(domain.schema(), check.name())
@@ -228,7 +244,8 @@ final class InformationConstraints {
 
   private void usedDomains(TableDescriptor table) {
     for (ColumnDescriptor column : SystemTexts.visible(table)) {
-      if (catalog.find(column.domain()) instanceof DomainDescriptor domain) {
+      if (catalog.find(column.domain()) instanceof DomainDescriptor domain
+          && user.owns(domain.id())) {
         var _ =
             rows.next()
                 .set("domain_catalog", session.database())

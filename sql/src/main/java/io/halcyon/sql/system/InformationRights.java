@@ -10,7 +10,6 @@ import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import java.util.List;
-import java.util.Set;
 
 /// Roles and privileges on tables in `information_schema`, as far as they concern the user's own
 /// roles. Nobody may grant what he does not own. Stateless.
@@ -78,7 +77,9 @@ final class InformationRights {
       SystemRows rows) {
     boolean owns = catalog.owner(table.id()).id() == role.id();
     for (Privilege privilege : OF_TABLES) {
-      if (owns || role.privileges().getOrDefault(table.id(), Set.of()).contains(privilege)) {
+      if (owns
+          ? !role.forgoneOn(table.id()).contains(privilege)
+          : role.has(privilege, table.id())) {
         var _ =
             rows.next()
                 .set("grantor", Rights.ownerName(table.id(), catalog, session))

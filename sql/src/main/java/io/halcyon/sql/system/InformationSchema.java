@@ -8,6 +8,7 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import java.util.List;
 
@@ -30,7 +31,7 @@ final class InformationSchema {
     for (String name : List.of("pg_catalog", "information_schema")) {
       schema(rows, name, Rights.name(RoleDescriptor.FIRST, catalog, session), session);
     }
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : Shown.NAME.objects(catalog, session)) {
       if (descriptor instanceof SchemaDescriptor schema) {
         schema(rows, schema.name(), Rights.ownerName(schema.id(), catalog, session), session);
       }
@@ -50,7 +51,7 @@ final class InformationSchema {
       String name = table.relation().name();
       relation(rows, session, table.relation().schema(), name, table.view());
     }
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : Shown.NAME.objects(catalog, session)) {
       switch (descriptor) {
         // The standard knows no materialized views.
         case TableDescriptor table when table.materialized() == null -> {
@@ -83,14 +84,17 @@ final class InformationSchema {
   }
 
   private static void views(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Descriptor descriptor : catalog.all()) {
+    Authority user = Authority.of(catalog, session);
+    for (Descriptor descriptor : Shown.NAME.objects(catalog, session)) {
       if (descriptor instanceof ViewDescriptor view) {
         var _ =
             rows.next()
                 .set("table_catalog", session.database())
                 .set("table_schema", catalog.schemaName(view.schema()))
                 .set("table_name", view.name())
-                .set("view_definition", ViewText.of(view, catalog, session))
+                .set(
+                    "view_definition",
+                    user.owns(view.id()) ? ViewText.of(view, catalog, session) : null)
                 .set("check_option", view.check() == null ? "NONE" : view.check().name())
                 .all(updatable(view, catalog, session), "is_updatable", "is_insertable_into")
                 .set("is_trigger_updatable", triggered(view, Event.UPDATE))
@@ -110,7 +114,7 @@ final class InformationSchema {
   }
 
   private static void sequences(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Descriptor descriptor : catalog.all()) {
+    for (Descriptor descriptor : Shown.NAME.objects(catalog, session)) {
       if (descriptor instanceof SequenceDescriptor sequence) {
         int bits = 8 * catalog.type(sequence.type()).length();
         var _ =

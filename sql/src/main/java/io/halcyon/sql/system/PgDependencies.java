@@ -87,7 +87,7 @@ final class PgDependencies {
     }
     Address rule = new Address(RULES, RULES_FROM + view.id());
     add(rows, rule, relation(view.id()), "i");
-    for (int used : view.uses()) {
+    for (int used : Dependencies.needs(view)) {
       add(rows, rule, relation(used), "n");
       // Who groups by a primary key may name the other columns. Whether it does is not kept.
       if (query.contains(" GROUP BY ")

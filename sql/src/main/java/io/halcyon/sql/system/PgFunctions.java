@@ -11,6 +11,7 @@ import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.function.Operators;
 import io.halcyon.sql.kernel.Kernels;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -114,7 +115,11 @@ final class PgFunctions {
   }
 
   private static void routines(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    Authority user = Authority.of(catalog, session);
     for (FunctionDescriptor function : catalog.routines().all()) {
+      if (!Shown.NAME.isFor(user, function.id())) {
+        continue;
+      }
       boolean sql = function.language() == FunctionDescriptor.Language.SQL;
       SqlType result = catalog.type(function.result());
       boolean made = function.rowsOf() != 0 || result.oid() >= CatalogSnapshot.FIRST_USER_ID;
@@ -131,7 +136,7 @@ final class PgFunctions {
                       ? null
                       : result.isArray() ? "ARRAY" : made ? "USER-DEFINED" : result.displayName())
               .set("routine_body", sql ? "SQL" : "EXTERNAL")
-              .set("routine_definition", function.body())
+              .set("routine_definition", user.owns(function.id()) ? function.body() : null)
               .set("external_language", function.language().name())
               .set(
                   "is_deterministic",

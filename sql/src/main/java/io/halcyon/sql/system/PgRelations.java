@@ -214,7 +214,7 @@ final class PgRelations {
   private static void parts(
       SystemRows rows, TableDescriptor table, IndexDescriptor index, CatalogSnapshot catalog) {
     int number = 1;
-    for (IndexDescriptor.Part part : index.parts()) {
+    for (IndexDescriptor.Part part : index.written()) {
       boolean expression = part.column() == 0;
       SqlType type =
           expression ? catalog.type(part.type()) : table.columnById(part.column()).sqlType();

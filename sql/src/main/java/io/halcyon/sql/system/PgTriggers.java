@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.SessionContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,8 +99,12 @@ public final class PgTriggers {
   }
 
   private static void standard(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    Authority user = Authority.of(catalog, session);
     CatalogView reader = new CatalogView(catalog, session.searchPath(), Map.of());
     for (TriggerText text : TriggerText.all(catalog)) {
+      if (!Shown.CONSTRAINTS.isFor(user, text.table().id())) {
+        continue;
+      }
       // The standard knows no TRUNCATE.
       for (TriggerDescriptor.Event event :
           Lists.filter(text.events(), each -> each != TriggerDescriptor.Event.TRUNCATE)) {
@@ -113,7 +118,9 @@ public final class PgTriggers {
                 .set("trigger_name", text.trigger().name())
                 .set("event_manipulation", event.name())
                 .set("event_object_table", text.table().name())
-                .set("action_condition", text.condition(reader))
+                .set(
+                    "action_condition",
+                    user.owns(text.table().id()) ? text.condition(reader) : null)
                 .set("action_statement", text.action(reader))
                 .set("action_orientation", text.orientation())
                 .set("action_timing", text.timing())

@@ -13,6 +13,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -50,18 +51,17 @@ public final class Rights {
     return name(catalog.owner(object), catalog, session);
   }
 
-  /// Returns the privileges on an object; null if nobody but its owner has any.
+  /// Returns the privileges on an object; null if they are those of a new one.
   ///
   /// @param kind of the object, as {@link AclText#ofNew} has it
   static @Nullable SqlArray granted(
       int object, String kind, CatalogSnapshot catalog, SessionContext session) {
-    List<String> items = AclText.ofNew(kind, ownerName(object, catalog, session));
-    List<String> others = ofOthers(object, catalog, session);
-    items.addAll(others);
+    List<String> usual = AclText.ofNew(kind, ownerName(object, catalog, session));
+    List<String> items = ofRoles(object, kind, catalog, session);
     // Of the schema public, NULL would be taken to say that it is as it was made: open to all.
     boolean isPublic =
         kind.equals("n") && catalog.schemaName(object).equals(SchemaDescriptor.PUBLIC_NAME);
-    return others.isEmpty() && !isPublic ? null : SqlArray.of(Types.TEXT, items);
+    return items.equals(usual) && !isPublic ? null : SqlArray.of(Types.TEXT, items);
   }
 
   /// Returns the privileges on a database; null if they are those of a new one.
@@ -73,8 +73,7 @@ public final class Rights {
     if (!database.ofEverybody().isEmpty()) {
       items.add(item(catalog.everybody(), database.ofEverybody(), grantor, catalog, session));
     }
-    items.add(usual.getLast());
-    items.addAll(ofOthers(database.id(), catalog, session));
+    items.addAll(ofRoles(database.id(), "d", catalog, session));
     return items.equals(usual) ? null : SqlArray.of(Types.TEXT, items);
   }
 
@@ -82,16 +81,24 @@ public final class Rights {
   static @Nullable SqlArray granted(
       FunctionDescriptor function, CatalogSnapshot catalog, SessionContext session) {
     List<String> usual = AclText.ofNew("f", ownerName(function.id(), catalog, session));
-    List<String> items = new ArrayList<>(function.restricted() ? List.of(usual.getLast()) : usual);
-    items.addAll(ofOthers(function.id(), catalog, session));
+    List<String> items = ofRoles(function.id(), "f", catalog, session);
+    if (!function.restricted()) {
+      items.addFirst(usual.getFirst());
+    }
     return items.equals(usual) ? null : SqlArray.of(Types.TEXT, items);
   }
 
-  /// Returns what roles other than an object's owner have been granted.
-  private static List<String> ofOthers(
-      int object, CatalogSnapshot catalog, SessionContext session) {
+  /// Returns what an object's owner has kept, and then what other roles have been granted.
+  private static List<String> ofRoles(
+      int object, String kind, CatalogSnapshot catalog, SessionContext session) {
     RoleDescriptor owner = catalog.owner(object);
     List<String> items = new ArrayList<>();
+    Set<Privilege> kept = EnumSet.allOf(Privilege.class);
+    kept.removeIf(each -> AclText.allOf(kind).indexOf(each.letter) < 0);
+    kept.removeAll(owner.forgoneOn(object));
+    if (!kept.isEmpty()) {
+      items.add(item(owner, kept, name(owner, catalog, session), catalog, session));
+    }
     for (RoleDescriptor role : catalog.roles()) {
       Set<Privilege> allowed = role.privileges().getOrDefault(object, Set.of());
       if (!allowed.isEmpty() && role.id() != owner.id()) {

@@ -430,7 +430,7 @@ public final class SystemTexts {
     }
     return (index.primary() ? "PRIMARY KEY " : "UNIQUE ")
         + (index.nullsNotDistinct() ? "NULLS NOT DISTINCT (" : "(")
-        + String.join(", ", names(table, index.columns()))
+        + String.join(", ", names(table, index.writtenColumns()))
         + ")"
         + include(table, index)
         + index.deferral();

@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The query of a view as it is shown: a text that makes the same view now, along the reader's
 /// search path. What is stored is as it was written; since then tables may have got other names and
@@ -128,6 +130,19 @@ public final class ViewText implements Spelling {
     return !ColumnsRead.same(
         () -> QueryBinder.bind(query, inside, session),
         () -> QueryBinder.bind(query, reader.inside(seeingAll), session));
+  }
+
+  /// Names the relations that are kept by their OIDs, which another database would not have.
+  @Override
+  public @Nullable String insteadOf(Expression expression) {
+    if (!(expression instanceof Expression.Cast(_, Expression.IntegerLiteral oid, var type)
+        && type.name().parts().equals(List.of("pg_catalog", "regclass"))
+        && reader.snapshot().find(oid.value()) instanceof Relation meant)) {
+      return null;
+    }
+    String name =
+        QuotedName.joined(List.of(reader.snapshot().schemaName(meant.schema()), meant.name()));
+    return "CAST('%s' AS regclass)".formatted(name.replace("'", "''"));
   }
 
   @Override

@@ -4,11 +4,13 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
 import io.halcyon.sql.bytes.ValueCodec;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
+import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.value.Batch;
@@ -265,12 +267,16 @@ final class ForeignKeys {
       @Nullable Object @Nullable [] replacement) {
     Check check = checks.getFirst();
     TableDescriptor child = check.child();
+    boolean deletes = action == ActionKind.CASCADE && replacement == null;
+    // It is done in the name of the child's owner, who may have made it append-only.
+    Authority.ofOwner(changes.catalog(), child.id())
+        .require(deletes ? Privilege.DELETE : Privilege.UPDATE, child.id());
     if (!child.triggers().isEmpty()) {
       // One of them may keep a row as it is.
       ofStatement.addAll(checks);
     }
     for (Batch rows : found) {
-      if (action == ActionKind.CASCADE && replacement == null) {
+      if (deletes) {
         changes.triggered().statement(child, Event.DELETE, Set.of());
         var _ = changes.triggered().delete(child, rows);
         continue;

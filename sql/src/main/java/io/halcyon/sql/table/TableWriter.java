@@ -452,12 +452,17 @@ final class TableWriter {
   private SqlError duplicate(EntryLayout of, @Nullable Object[] values) {
     String name = of.index().name();
     List<String> names = KeyText.names(layout.table(), of.index());
-    List<SqlType> types = of.parts().stream().map(EntryLayout.KeyPart::type).toList();
+    List<Integer> order = Lists.map(of.index().written(), of.index().parts()::indexOf);
+    List<SqlType> types = Lists.map(order, i -> of.parts().get(i).type());
+    @Nullable Object[] shown = new @Nullable Object[order.size()];
+    for (int i = 0; i < shown.length; i++) {
+      shown[i] = values[order.get(i)];
+    }
     return new SqlError(
             SqlState.UNIQUE_VIOLATION,
             "duplicate key value violates unique constraint \"%s\"".formatted(name))
         .about(new SqlError.Subject(schema, layout.table().name(), null, null, name))
-        .withDetail("Key " + KeyText.of(names, types, values, context) + " already exists.");
+        .withDetail("Key " + KeyText.of(names, types, shown, context) + " already exists.");
   }
 
   /// Requires that rows have values where they must, and meet the table's conditions.

@@ -5,6 +5,7 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
+import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
@@ -18,11 +19,13 @@ import io.halcyon.sql.session.Firing;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,14 +102,10 @@ public final class Triggers {
   /// Returns rows in the portions in which they are to be written. A trigger that looks at tables
   /// sees the rows before its own, so each is written before it is called for the next.
   public List<Batch> portions(TableDescriptor table, Batch rows) {
+    Routines routines = changes.catalog().routines();
     boolean looks =
         rows.size() > 1
-            && Lists.any(
-                table.triggers(),
-                each ->
-                    each.before()
-                        && each.eachRow()
-                        && changes.catalog().routines().of(each.function()).reach() != Reach.NONE);
+            && Lists.any(routines.betweenRows(table), id -> routines.of(id).reach() != Reach.NONE);
     return looks
         ? IntStream.range(0, rows.size()).mapToObj(row -> rows.select(new int[] {row}, 1)).toList()
         : List.of(rows);
@@ -252,22 +251,28 @@ public final class Triggers {
     if (triggers.isEmpty()) {
       return;
     }
+    // A condition is asked now, as its row changes; only the call waits for the statement's end.
     int size = Objects.requireNonNull(old == null ? now : old).size();
-    changes
-        .now()
-        .afterRows
-        .add(() -> {
-          for (int row = 0; row < size; row++) {
-            for (TriggerDescriptor trigger : triggers) {
-              afterRow(
-                  trigger,
-                  event,
-                  table,
-                  old == null ? null : old.row(row),
-                  now == null ? null : now.row(row));
-            }
-          }
-        });
+    int count = triggers.size();
+    BitSet due = new BitSet();
+    for (int i = 0; i < size * count; i++) {
+      TriggerDescriptor trigger = triggers.get(i % count);
+      due.set(
+          i,
+          trigger.condition() == null
+              || holds(trigger, table, row(old, i / count), row(now, i / count)));
+    }
+    IntConsumer fire =
+        i ->
+            afterRow(
+                triggers.get(i % count), event, table, row(old, i / count), row(now, i / count));
+    if (!due.isEmpty()) {
+      changes.now().afterRows.add(() -> due.stream().forEach(fire));
+    }
+  }
+
+  private static @Nullable Object @Nullable [] row(@Nullable Batch rows, int index) {
+    return rows == null ? null : rows.row(index);
   }
 
   private static void note(TableDescriptor table, @Nullable Batch rows, List<Batch> all) {
@@ -284,9 +289,6 @@ public final class Triggers {
       TableDescriptor table,
       @Nullable Object @Nullable [] old,
       @Nullable Object @Nullable [] now) {
-    if (!holds(trigger, table, old, now)) {
-      return;
-    }
     Firing firing = firing(trigger, event, table, old, now);
     if (changes.deferrals().deferred(trigger)) {
       long bytes = bytes(firing.old()) + bytes(firing.now());

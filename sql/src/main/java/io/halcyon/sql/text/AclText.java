@@ -33,7 +33,8 @@ public final class AclText {
     return items;
   }
 
-  private static String allOf(String kind) {
+  /// Returns the letters of all privileges that there are on a kind of object.
+  public static String allOf(String kind) {
     return switch (kind) {
       case "r" -> "arwdDxt";
       case "s" -> "rwU";

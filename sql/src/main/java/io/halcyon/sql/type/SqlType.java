@@ -84,9 +84,11 @@ public record SqlType(
     return details instanceof TypeDetails.Fields(var fields) ? fields : List.of();
   }
 
-  /// Returns whether it is an enum, or an array of one.
-  public boolean hasLabels() {
-    return (isArray() ? Types.elementOf(this) : this).kind() == Kind.ENUM;
+  /// Returns whether its labels or fields, or those of its elements, may be others in a later
+  /// catalog.
+  public boolean isAlterable() {
+    SqlType single = isArray() ? Types.elementOf(this) : this;
+    return single.kind() == Kind.ENUM || single.isComposite();
   }
 
   /// Returns the values of an enum.

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -151,5 +152,15 @@ class CopyFormatTest {
   void aNewlineAmongLinesThatEndInCarriageReturnsIsRefused() {
     assertThatThrownBy(() -> read(CSV, "a\rb\nc\r".getBytes(StandardCharsets.UTF_8), 9))
         .hasMessage("unquoted newline found in data");
+  }
+
+  @Test
+  void aBackslashAtTheEndOfALineCostsNoField() {
+    Map.of("b\\", "b", "\\", "", "b\\\\", "b\\", "b\\\r\n", "b\r", "b\\\\\r\n", "b\\")
+        .forEach((written, meant) -> {
+          byte[] bytes = ("a\t" + written).getBytes(StandardCharsets.UTF_8);
+          assertThat(read(TEXT, bytes, 1)).isEqualTo(List.of(List.of("a", meant)));
+          assertThat(read(TEXT, bytes, 100)).isEqualTo(List.of(List.of("a", meant)));
+        });
   }
 }

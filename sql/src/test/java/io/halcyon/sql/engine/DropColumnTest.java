@@ -73,7 +73,7 @@ class DropColumnTest {
     sql.run("create schema apart");
     sql.run("set search_path = apart, public");
     sql.run("create sequence numbers");
-    sql.run("create view public.numbered as select b, 'numbers'::regclass::text from wide");
+    sql.run("create view public.numbered as select b, '{numbers}'::regclass[]::text from wide");
     sql.run("set search_path = public");
     assertThatThrownBy(() -> sql.run("alter table wide drop column a cascade"))
         .hasMessage("cannot tell which columns view numbered reads");

@@ -105,4 +105,33 @@ class OwnershipTest {
 
     refused(bob, "alter domain word add check (value::int > 0)", "42501");
   }
+
+  @Test
+  void whatAnOwnerGivesUpOutlastsAChangeOfAnotherOfHerTables() {
+    alice.block(
+        () -> first.run("revoke delete on hers from alice"),
+        "create table more (id int)",
+        "meanwhile");
+
+    refused(alice, "delete from hers", "42501");
+  }
+
+  @Test
+  void aCascadeExcusesNothingElseThatIsDoneToTheSameTable() {
+    bob.run("create domain word as text");
+    first.run("revoke create on schema public from bob");
+    alice.run("create table words (id int, w word)");
+    alice.run("create policy not_bob on words as restrictive to bob using (false)");
+
+    refused(bob, "drop owned by bob cascade", "42501");
+  }
+
+  @Test
+  void aCascadeTakesNoPrimaryKeyWhoseRowsItWouldNotWriteAnew() {
+    bob.run("create domain word as text");
+    bob.run("create table his (id int, w word)");
+    alice.run("create table words (w word primary key, n int)");
+
+    refused(bob, "drop domain word cascade", "0A000");
+  }
 }

@@ -153,4 +153,23 @@ class ReflectionTest {
                     + " from pg_constraint c where conrelid = 'k'::regclass"))
         .containsExactly("{c,a}");
   }
+
+  @Test
+  void aPrimaryKeyKeepsItsDeclaredOrderHoweverItIsDistributed() {
+    sql.run("create table parent (a int, b int, primary key (a, b)) distribute by (b)");
+    sql.run("insert into parent values (1, 2)");
+    EngineRunner other = new EngineRunner(sql.storage);
+    other.run("create table child (x int, y int, foreign key (x, y) references parent)");
+
+    other.run("insert into child values (1, 2)");
+    assertThatThrownBy(() -> other.run("insert into child values (2, 1)"))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("23503"));
+    assertThatThrownBy(() -> other.run("delete from parent"))
+        .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("23503"));
+    assertThatThrownBy(() -> other.run("insert into parent values (1, 2)"))
+        .isInstanceOfSatisfying(
+            SqlError.class, e -> assertThat(e.detail()).contains("(a, b)=(1, 2)"));
+    assertThat(other.run("select pg_get_constraintdef(oid) from pg_constraint where contype = 'p'"))
+        .containsExactly("PRIMARY KEY (a, b)");
+  }
 }

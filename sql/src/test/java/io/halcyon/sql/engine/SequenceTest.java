@@ -104,4 +104,21 @@ class SequenceTest {
         .hasMessage(
             "column \"free\" of relation \"t\" must be declared NOT NULL before identity can be added");
   }
+
+  @Test
+  void aTurnThatIsNotCommittedGivesOthersNoValueTwice() {
+    sql.run("create sequence s");
+    sql.run("select setval('s', 10)");
+    EngineRunner other = new EngineRunner(sql.storage);
+
+    sql.block(
+        () -> assertThat(other.run("select nextval('s')")).containsExactly("11"),
+        "savepoint",
+        "alter sequence s increment -1",
+        "select nextval('s')",
+        "meanwhile",
+        "rollback to");
+
+    assertThat(sql.run("select nextval('s')")).containsExactly("12");
+  }
 }

@@ -334,4 +334,44 @@ class WireProtocolIT {
       assertThat(session.ask(execute("p", 0), SYNC)).containsExactly("D 0", "C", "Z");
     }
   }
+
+  @Test
+  void aPortalOfFetchMovesItsCursorOnceAndHeedsTheLimit() throws IOException {
+    try (RawSession session = raw()) {
+      session.ask(query("begin; declare c cursor for select generate_series(1, 9)"));
+      assertThat(session.ask(parse("fetch 4 c"), bind("p", false), execute("p", 1), SYNC))
+          .containsExactly("1", "2", "D 1", "s", "Z");
+      assertThat(session.ask(query("fetch c"))).contains("D 5");
+      assertThat(session.askTags(execute("p", 2), execute("p", 2), execute("p", 0), SYNC))
+          .containsExactly("D 2", "D 3", "s", "D 4", "CFETCH 1\0", "CFETCH 0\0", "Z");
+    }
+  }
+
+  @Test
+  void aPortalOfExecuteRunsOnce() throws IOException {
+    try (RawSession session = raw()) {
+      session.ask(query("create table run_once (a int)"));
+      session.ask(query("prepare r as insert into run_once values (1), (2), (3) returning a"));
+      session.ask(query("prepare i as insert into run_once values (4)"));
+      byte[] two = execute("", 2);
+      assertThat(session.ask(parse("execute r"), bind("", false), two, two, SYNC))
+          .containsExactly("1", "2", "D 1", "D 2", "s", "D 3", "C", "Z");
+      assertThat(session.ask(parse("execute i"), bind("", false), two, two, SYNC))
+          .containsExactly("1", "2", "C", "E 55000", "Z");
+      assertThat(session.ask(query("select count(*) from run_once"))).contains("D 3");
+    }
+  }
+
+  @Test
+  void aParameterHasTheFieldsThatItsTypeHasNow() throws IOException {
+    try (RawSession session = raw()) {
+      short none = 0;
+      session.ask(query("create type grown_row as (a int)"));
+      session.ask(message('P', "s", "select to_json($1::grown_row)", none), SYNC);
+      session.ask(query("alter type grown_row add attribute b int"));
+      byte[] row = "(1,2)".getBytes(StandardCharsets.UTF_8);
+      byte[] bound = message('B', "", "s", none, (short) 1, row.length, row, none);
+      assertThat(session.ask(bound, execute("", 0), SYNC)).contains("D {\"a\":1,\"b\":2}");
+    }
+  }
 }
