@@ -12,6 +12,7 @@ import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Statement;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ final class Asker {
   private final TransactionDriver driver;
   private final Coordinator coordinator;
   private final Supplier<@Nullable Share> shares;
+  private LongSupplier lockTimeoutMillis = () -> 0;
   private volatile boolean cancelled;
 
   // On the strand: who waits for the statement under way, and what that is.
@@ -61,6 +63,10 @@ final class Asker {
     }
   }
 
+  void lockTimeout(LongSupplier millis) {
+    lockTimeoutMillis = millis;
+  }
+
   void resume() {
     cancelled = false;
   }
@@ -84,6 +90,10 @@ final class Asker {
   Answer ask(Statement statement) {
     CompletableFuture<Answer> answered = new CompletableFuture<>();
     Share share = shares.get();
+    if (statement instanceof Statement.Lock || statement instanceof Statement.Commit) {
+      long millis = lockTimeoutMillis.getAsLong();
+      driver.strand().execute(() -> coordinator.lockTimeout(millis));
+    }
     driver.strand().execute(() -> say(statement, share, answered));
     return OpenSession.awaiting(
         () -> RunningStatement.during(phase(statement), () -> await(answered)),

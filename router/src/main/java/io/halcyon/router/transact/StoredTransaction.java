@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,11 @@ final class StoredTransaction implements StorageTransaction {
   @Override
   public void newSnapshot() {
     expect(asker.ask(new Statement.NewSnapshot()), Answer.Done.class);
+  }
+
+  @Override
+  public void lockTimeout(LongSupplier millis) {
+    asker.lockTimeout(millis);
   }
 
   @Override

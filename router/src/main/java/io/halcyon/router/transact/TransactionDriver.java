@@ -227,7 +227,7 @@ final class TransactionDriver {
           case Effect.Tell tell -> told = tell.answer();
         }
       }
-    } catch (InvariantViolation | IllegalStateException broken) {
+    } catch (InvariantViolation | RuntimeException broken) {
       broken(broken);
       return;
     }

@@ -103,7 +103,7 @@ public final class TransactionStorage implements Storage {
   @Override
   public StorageTransaction keeper(Duration lockTimeout) {
     TransactionMode mode =
-        new TransactionMode(TransactionMode.Isolation.READ_COMMITTED, false, false, null, 0);
+        new TransactionMode(TransactionMode.Isolation.READ_COMMITTED, false, false, null);
     return begin(
         mode,
         0,
@@ -123,8 +123,7 @@ public final class TransactionStorage implements Storage {
 
   private StorageTransaction begin(
       TransactionMode mode, long readAt, Supplier<@Nullable Share> shares) {
-    return begin(
-        mode, readAt, transactions.config().coordinator(mode.lockTimeoutMillis(), 0, 0), shares);
+    return begin(mode, readAt, transactions.config().coordinator(0, 0, 0), shares);
   }
 
   private StorageTransaction begin(

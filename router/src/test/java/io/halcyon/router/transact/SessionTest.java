@@ -26,7 +26,10 @@ import io.halcyon.proto.v1.TxnSavepoint;
 import io.halcyon.proto.v1.TxnScan;
 import io.halcyon.router.fake.TxnHarness;
 import io.halcyon.router.fake.VirtualSession;
+import io.halcyon.txn.coordinator.Statement;
 import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -397,5 +400,23 @@ class SessionTest {
     TxnResponse after = session.say(get(a));
     assertThat(failure(after)).isInstanceOf(Failure.TxnEnded.class);
     assertThat(after.getFailed().getGoesOn()).isFalse();
+  }
+
+  @Test
+  void aStatementThatMeetsABugIsAnsweredAndEndsItsTransaction() {
+    VirtualSession session = router.session();
+    session.begin();
+    session.say(put(a, "1"));
+    Span backwards = new Span(new Key(new byte[] {2}), new Key(new byte[] {1}));
+    TransactionDriver driver = router.transactions.all().iterator().next();
+
+    driver
+        .strand()
+        .execute(
+            () -> driver.say(new Statement.Scan(backwards, 1, false), TransactionDriver.NOBODY));
+    harness.loop.runUntil(() -> !driver.busy());
+
+    assertThat(driver.ended()).isInstanceOf(Failure.Internal.class);
+    assertThat(router.transactions.count()).isZero();
   }
 }

@@ -26,6 +26,7 @@ public final class CatalogView implements Catalog {
   private final Map<String, Map<String, RelationDescriptor>> virtual;
   // The view whose query the names of relations are from; null for a statement's own.
   private final @Nullable Relation inside;
+  private final boolean sealed;
 
   /// @param searchPath names of schemas; those that there are not are passed over
   /// @param virtual relations that are computed, by schema and name
@@ -33,24 +34,32 @@ public final class CatalogView implements Catalog {
       CatalogSnapshot snapshot,
       List<String> searchPath,
       Map<String, Map<String, RelationDescriptor>> virtual) {
-    this(snapshot, withSystem(searchPath, snapshot), virtual, null);
+    this(snapshot, withSystem(searchPath, snapshot), virtual, null, false);
   }
 
   private CatalogView(
       CatalogSnapshot snapshot,
       List<String> searchPath,
       Map<String, Map<String, RelationDescriptor>> virtual,
-      @Nullable Relation inside) {
+      @Nullable Relation inside,
+      boolean sealed) {
     this.snapshot = snapshot;
     this.searchPath = searchPath;
     this.virtual = virtual;
     this.inside = inside;
+    this.sealed = sealed;
+  }
+
+  /// Returns what names mean in the functions of checks and indexes. These have `public` on their
+  /// path unasked, so it adds no overloads: whoever may make one there would decide for them.
+  public CatalogView sealed() {
+    return new CatalogView(snapshot, searchPath, virtual, inside, true);
   }
 
   /// Returns what names mean in the query of a view, materialized or not. Its reader's search path
   /// must not lead it to other tables: nobody asks whether he may read those.
   public CatalogView inside(Relation view) {
-    return new CatalogView(snapshot, searchPath, virtual, view);
+    return new CatalogView(snapshot, searchPath, virtual, view, sealed);
   }
 
   @Override
@@ -284,7 +293,9 @@ public final class CatalogView implements Catalog {
     List<FunctionDescriptor> found = new ArrayList<>();
     for (String schemaName : schemas(name)) {
       SchemaDescriptor schema = snapshot.schema(schemaName);
-      if (schema != null) {
+      boolean hidden =
+          sealed && !found.isEmpty() && schemaName.equals(SchemaDescriptor.PUBLIC_NAME);
+      if (schema != null && !hidden) {
         found.addAll(snapshot.routines().named(schema.id(), name.getLast()));
       }
     }

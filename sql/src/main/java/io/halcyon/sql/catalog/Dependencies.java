@@ -86,7 +86,11 @@ public final class Dependencies {
     }
     String schema = catalog.schemaName(function.schema()).replace("\"", "\"\"");
     String call = "(?<![\\w$'\"])%s\\.%s\\(".formatted(written(schema), written(name));
-    return Pattern.compile(call).matcher(text).find();
+    // Nothing is called inside of quotes.
+    return Pattern.compile("(" + call + ")|'[^']*'|\"[^\"]*\"")
+        .matcher(text)
+        .results()
+        .anyMatch(found -> found.group(1) != null);
   }
 
   /// Returns the pattern of a name. Without quotes one like `t WHERE ` would match what is no call.

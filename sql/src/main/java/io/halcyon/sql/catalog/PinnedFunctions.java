@@ -100,7 +100,10 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
 
   private List<Descriptor> ingredients() {
     return catalog.all().stream()
-        .filter(each -> each instanceof FunctionDescriptor || each instanceof CompositeDescriptor)
+        .filter(each ->
+            each instanceof FunctionDescriptor
+                || each instanceof CompositeDescriptor
+                || each instanceof SchemaDescriptor)
         .toList();
   }
 

@@ -221,8 +221,8 @@ public final class EngineTransaction {
     // Who has closed gates, or will, must not wait at its own, nor at those of one who may be
     // waiting there; nor can one go on by another catalog whose snapshot must stay.
     if (mode.readOnly()
-        || changing
-        || gates.precedes()
+        || edit.changed()
+        || gates.mayBeClosed()
         || callers().holdSnapshot()
         || !storage.claim(shared, patience())) {
       return true;
@@ -311,6 +311,7 @@ public final class EngineTransaction {
     }
     requireSnapshotOfNewestCatalog();
     var _ = storage.validateReads(true);
+    storage.giveUpClaims();
     drafts.publish(edit.snapshot(), storage);
     Set<Integer> concerned = Concerned.tables(committed.snapshot(), edit.snapshot());
     gates.room().closeGates(concerned, storage.hasLocked(), patience(), () -> {});
@@ -433,7 +434,6 @@ public final class EngineTransaction {
   /// also under weaker isolation.
   void changesSchema() {
     if (!changing) {
-      storage.giveUpClaims();
       boolean unconfirmed = storage.unconfirmed();
       storage.catchUp();
       if (unconfirmed && !goesByLatest()) {
@@ -490,8 +490,11 @@ public final class EngineTransaction {
     return changes;
   }
 
-  /// The catalog was changed: layouts are made anew.
+  /// The catalog was changed: layouts are made anew. Temporary tables cost it no claims.
   public void catalogChanged() {
+    if (edit.changed()) {
+      storage.giveUpClaims();
+    }
     layouts = edit.snapshot() == committed.snapshot() ? committed : committed.over(edit.snapshot());
   }
 }

@@ -5,6 +5,7 @@ import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,11 @@ abstract class ForwardingTransaction implements StorageTransaction {
   @Override
   public void relyOn(KeyRange keys, long until) {
     inner.relyOn(keys, until);
+  }
+
+  @Override
+  public void lockTimeout(LongSupplier millis) {
+    inner.lockTimeout(millis);
   }
 
   @Override

@@ -77,11 +77,7 @@ final class JobAttempt implements AutoCloseable {
     this.lease = lease;
     this.asker = job.asker().session();
     this.database = job.asker().databaseId();
-    this.patience =
-        new Patience(
-            engine.clock(),
-            ends,
-            TransactionMode.DEFAULT.heeding(asker.services()).lockTimeoutMillis());
+    this.patience = Patience.of(asker.services(), engine.clock(), ends);
     this.working = patience::requireUncancelled;
     this.statement = Parser.parse(job.statement()).getFirst();
     this.positions = new ArrayList<>(lease.run().positions());

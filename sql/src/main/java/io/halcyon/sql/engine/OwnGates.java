@@ -28,6 +28,11 @@ final class OwnGates implements AutoCloseable {
     return room;
   }
 
+  /// Returns whether any may be closed, also by a statement that has failed since.
+  boolean mayBeClosed() {
+    return room != null;
+  }
+
   boolean hasClosed(List<Integer> tables) {
     return room != null && room.hasClosed(tables);
   }

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.SessionServices;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,12 @@ import java.util.function.BooleanSupplier;
 /// @param cancelled whether the statement is to end
 /// @param lockTimeoutMillis 0 for ever
 record Patience(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeoutMillis) {
+  /// Returns what a session's settings say now.
+  static Patience of(SessionServices session, PhysicalClock clock, BooleanSupplier cancelled) {
+    String timeout = session.setting("lock_timeout");
+    return new Patience(clock, cancelled, timeout == null ? 0 : Long.parseLong(timeout));
+  }
+
   /// Begins a wait. What is returned is to be called again and again, and throws when the wait must
   /// end: 57014 or 55P03.
   Runnable begin() {

@@ -63,7 +63,7 @@ final class SealedEngine implements EngineSession {
 
     @Override
     CatalogView view() {
-      return new CatalogView(catalog, above.searchPath(), SystemTables.byName());
+      return new CatalogView(catalog, above.searchPath(), SystemTables.byName()).sealed();
     }
 
     @Override

@@ -91,6 +91,10 @@ final class StoredServices extends CatalogServices {
     return engine.memory().statement(cancelled);
   }
 
+  Patience patience() {
+    return Patience.of(above, engine.clock(), cancelled);
+  }
+
   AdvisoryLocks locks() {
     return locks;
   }
@@ -106,8 +110,7 @@ final class StoredServices extends CatalogServices {
   @Override
   public boolean lock(AdvisoryLock lock, boolean wait) {
     reserves().giveBack();
-    String setting = above.setting("lock_timeout");
-    long timeout = setting == null ? 0 : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(setting));
+    long timeout = TimeUnit.MILLISECONDS.toNanos(patience().lockTimeoutMillis());
     long begun = engine.clock().monotonicNanos();
     return locks.lock(
         lock,

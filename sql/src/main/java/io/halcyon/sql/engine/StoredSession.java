@@ -73,7 +73,7 @@ final class StoredSession implements EngineSession {
         return upToDate(transaction(), look);
       }
       EngineTransaction own =
-          engine.begin(database, TransactionMode.LOOK, temporary, this::patience);
+          engine.begin(database, TransactionMode.LOOK, temporary, services::patience);
       try {
         return upToDate(own, look);
       } finally {
@@ -144,7 +144,6 @@ final class StoredSession implements EngineSession {
       services.locks().requireHeld();
       PreparedStatement given = cached.latest();
       beginAnewIfBlank();
-      mode = mode.heeding(above.services());
       // What a change of the schema reads is validated in any case, and only so can it load rows.
       EngineTransaction now =
           transaction(implicit && given.changesSchema() ? mode.serializable() : mode);
@@ -214,6 +213,7 @@ final class StoredSession implements EngineSession {
       blank = false;
       open.settle();
       now.statementBegins();
+      resumes(above);
       while (now.view(above).find(table) instanceof TableDescriptor target
           && !now.claim(now.snapshot().reachedFrom(target.id()))) {
         // The name may mean another one by now.
@@ -272,10 +272,6 @@ final class StoredSession implements EngineSession {
     return cancelled;
   }
 
-  private Patience patience() {
-    return new Patience(engine.clock(), this::isCancelled, mode.lockTimeoutMillis());
-  }
-
   private EngineTransaction transaction() {
     return transaction(mode);
   }
@@ -283,7 +279,8 @@ final class StoredSession implements EngineSession {
   private EngineTransaction transaction(TransactionMode ifNew) {
     EngineTransaction now = transaction;
     if (now == null) {
-      now = engine.begin(database, ifNew, temporary, this::patience);
+      now = engine.begin(database, ifNew, temporary, services::patience);
+      now.storage().lockTimeout(() -> services.patience().lockTimeoutMillis());
       now.ofOneStatement(implicit, losses.again());
       losses.begins();
       transaction = now;

@@ -1,25 +1,19 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.sql.session.SessionServices;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// How a transaction is to be run.
 ///
 /// @param readAt packed timestamp of the snapshot; null for one of now
-/// @param lockTimeoutMillis how long to wait for a lock at most; 0 for ever
 public record TransactionMode(
-    Isolation isolation,
-    boolean readOnly,
-    boolean deferrable,
-    @Nullable Long readAt,
-    long lockTimeoutMillis) {
+    Isolation isolation, boolean readOnly, boolean deferrable, @Nullable Long readAt) {
   public static final TransactionMode DEFAULT =
-      new TransactionMode(Isolation.SERIALIZABLE, false, false, null, 0);
+      new TransactionMode(Isolation.SERIALIZABLE, false, false, null);
 
   /// A snapshot, to look at.
   public static final TransactionMode LOOK =
-      new TransactionMode(Isolation.SNAPSHOT, true, false, null, 0);
+      new TransactionMode(Isolation.SNAPSHOT, true, false, null);
 
   /// Returns whether another one sees the same.
   boolean readsAs(TransactionMode other) {
@@ -28,14 +22,7 @@ public record TransactionMode(
 
   /// Returns the same as of a packed timestamp, at which it may only read.
   public TransactionMode asOf(long timestamp) {
-    return new TransactionMode(isolation, true, deferrable, timestamp, lockTimeoutMillis);
-  }
-
-  /// Returns the same with what a session's settings say of locks.
-  TransactionMode heeding(SessionServices session) {
-    String timeout = session.setting("lock_timeout");
-    return new TransactionMode(
-        isolation, readOnly, deferrable, readAt, timeout == null ? 0 : Long.parseLong(timeout));
+    return new TransactionMode(isolation, true, deferrable, timestamp);
   }
 
   /// How much of other transactions may be seen. What PostgreSQL calls repeatable read is
@@ -47,11 +34,10 @@ public record TransactionMode(
   }
 
   TransactionMode serializable() {
-    return new TransactionMode(
-        Isolation.SERIALIZABLE, readOnly, deferrable, readAt, lockTimeoutMillis);
+    return new TransactionMode(Isolation.SERIALIZABLE, readOnly, deferrable, readAt);
   }
 
   TransactionMode withReadOnly(boolean only) {
-    return new TransactionMode(isolation, only, deferrable, readAt, lockTimeoutMillis);
+    return new TransactionMode(isolation, only, deferrable, readAt);
   }
 }

@@ -120,10 +120,11 @@ public final class Polymorphism {
       if (want.equals(Types.ANYELEMENT)
           || want.equals(Types.ANYNONARRAY)
           || want.equals(Types.ANYENUM)) {
-        if (element != null && !element.equals(have)) {
+        if (element == null || element.equals(have) || standsFor(element, have)) {
+          element = have;
+        } else if (!standsFor(have, element)) {
           return notAlike("anyelement", element, have);
         }
-        element = have;
       } else if (want.equals(Types.ANYARRAY)) {
         if (array != null && !array.equals(have)) {
           return notAlike("anyarray", array, have);
@@ -153,6 +154,11 @@ public final class Polymorphism {
       }
       range = RangeType.of(have);
       return one(Types.ANYELEMENT, range.subtype());
+    }
+
+    /// The row of a table in `FROM`, or from a function, is a record, unlike in PostgreSQL.
+    private static boolean standsFor(SqlType row, SqlType named) {
+      return row.equals(Types.RECORD) && named.isComposite() && row.hasFieldsOf(named);
     }
 
     private static Failure notAlike(String name, SqlType first, SqlType second) {

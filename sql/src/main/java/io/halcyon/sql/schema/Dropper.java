@@ -153,7 +153,7 @@ final class Dropper {
                 && Dependencies.needs(view).contains(relation.id())
                 && !together.contains(view.id())
                 && schema.snapshot().find(view.id()) != null ->
-            cascadeTo(view, together);
+            cascadeTo(view, along(together, relation));
         case TableDescriptor table
             when table.id() != relation.id() && !together.contains(table.id()) ->
             referring(
@@ -178,6 +178,15 @@ final class Dropper {
     if (relation instanceof TableDescriptor table) {
       StorageNumbers.drop(schema.transaction().storage(), table);
     }
+  }
+
+  /// Counts a view among those that go anyway: what reads it may be mentioned by it in turn.
+  private static Set<Integer> along(Set<Integer> together, Relation relation) {
+    Set<Integer> all = new HashSet<>(together);
+    if (relation.query() != null) {
+      all.add(relation.id());
+    }
+    return all;
   }
 
   /// Removes a relation because what it reads goes.
@@ -295,7 +304,7 @@ final class Dropper {
           && Dependencies.needs(view).contains(read.id())
           && !together.contains(view.id())) {
         found.add(view.described() + " depends on " + read.described());
-        found.addAll(viewsOf(view, together));
+        found.addAll(viewsOf(view, along(together, read)));
       }
     }
     return found;

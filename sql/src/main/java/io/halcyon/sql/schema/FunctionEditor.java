@@ -54,6 +54,9 @@ record FunctionEditor(Schema schema) {
             schema.snapshot().routines().named(function.schema(), function.name()),
             each -> each.id() != function.id());
     List<List<Descriptor>> before = Lists.map(others, this::callers);
+    boolean known =
+        schema.snapshot().routines().named(function.schema(), function.name()).size()
+            > others.size();
     schema.transaction().edit().put(function);
     schema.transaction().catalogChanged();
     for (int i = 0; i < others.size(); i++) {
@@ -66,6 +69,13 @@ record FunctionEditor(Schema schema) {
                   .formatted(caller.name(), schema.snapshot().routines().described(other)));
         }
       }
+    }
+    // They have meant a cast, or an extension's function, which is found in any schema.
+    List<Descriptor> taken = known ? List.of() : callers(function);
+    if (!taken.isEmpty()) {
+      throw SqlError.unsupported(
+          "a function that \"%s\" would call in the place of what is built in"
+              .formatted(taken.getFirst().name()));
     }
   }
 
@@ -228,18 +238,18 @@ record FunctionEditor(Schema schema) {
   /// Returns what would have to be removed of a table; nothing if `cascade` has done it.
   private List<String> removeUses(
       TableDescriptor table, FunctionDescriptor function, boolean inTexts, boolean cascade) {
-    Predicate<@Nullable String> calls =
-        text -> inTexts && text != null && Dependencies.calls(text, function, schema.snapshot());
+    CallsOf of = new CallsOf(schema, function, table);
+    Predicate<@Nullable String> calls = text -> inTexts && text != null && of.inExpression(text);
     List<String> parts = new ArrayList<>();
     TableDescriptor left = table;
     for (TriggerDescriptor trigger : table.triggers()) {
-      if (trigger.function() == function.id() || calls.test(trigger.condition())) {
+      if (trigger.function() == function.id() || (inTexts && of.inTrigger(trigger))) {
         parts.add("trigger %s on table %s".formatted(trigger.name(), table.name()));
         left = left.replacing(trigger, null);
       }
     }
     for (Policy policy : table.security().policies()) {
-      if (Lists.any(policy.conditions(), condition -> calls.test(condition.text()))) {
+      if (inTexts && Lists.any(policy.conditions(), of::inPolicy)) {
         parts.add(policy.described(table));
         left = left.secured(left.security().replacing(policy, null));
       }

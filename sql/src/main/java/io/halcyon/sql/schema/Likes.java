@@ -60,6 +60,13 @@ final class Likes {
     return false;
   }
 
+  /// Returns the columns of `DISTRIBUTE BY`, or else those that come with a copied primary key.
+  List<String> distribution(List<String> written) {
+    return written.isEmpty()
+        ? sources.stream().flatMap(source -> source.distribution().stream()).toList()
+        : written;
+  }
+
   /// Gives the new table what is no element: indexes and comments.
   void complete(SchemaDescriptor place, String table) {
     String name = QuotedName.joined(List.of(place.name(), table));

@@ -221,11 +221,11 @@ public final class Schema {
                       .replaceAll("(?<!^)([A-Z])", " $1")
                       .toUpperCase(java.util.Locale.ROOT));
         };
-    transaction.changes().deferrals().requireUnaffected(before, snapshot(), tag);
-    tellCascades();
     if (plan != null) {
       plan.settle(this);
     }
+    transaction.changes().deferrals().requireUnaffected(before, snapshot(), tag);
+    tellCascades();
     settleRights(statement, before);
     CatalogLevel.require(storage, before, snapshot());
     transaction.temporary().defined(transaction.edit().requireRoom());

@@ -10,7 +10,6 @@ import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Difference;
 import io.halcyon.sql.catalog.FunctionDescriptor;
@@ -208,6 +207,6 @@ record Soundness(Schema schema) {
         .anyMatch(id ->
             id == view
                 || (schema.snapshot().find(id) instanceof ViewDescriptor other
-                    && leadTo(Dependencies.needs(other), view)));
+                    && leadTo(other.uses(), view)));
   }
 }

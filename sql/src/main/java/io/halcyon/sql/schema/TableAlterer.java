@@ -78,7 +78,7 @@ final class TableAlterer {
         case AlterAction.DropColumn drop ->
             schema.consequences().ofChanging(table.id(), () -> dropColumn(table, drop));
         case AlterAction.SetDefault set -> setDefault(table, set);
-        case AlterAction.SetType set -> setType(table, set, retyped);
+        case AlterAction.SetType set -> setType(table, set, alter, retyped);
         case AlterAction hint when StorageHints.isOne(hint) -> {
           if (hint instanceof AlterAction.ColumnChange change) {
             var _ = required(table, change.column());
@@ -161,13 +161,21 @@ final class TableAlterer {
   }
 
   /// @param retyped columns that the statement has changed so far
-  private void setType(TableDescriptor table, AlterAction.SetType set, Set<String> retyped) {
+  private void setType(
+      TableDescriptor table,
+      AlterAction.SetType set,
+      TableStatement.AlterTable alter,
+      Set<String> retyped) {
     if (!retyped.add(set.column())) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
           "cannot alter type of column \"%s\" twice".formatted(set.column()));
     }
     new TypeChanger(schema, table, set).change();
+    if (retyped.size()
+        == Lists.filter(alter.actions(), AlterAction.SetType.class::isInstance).size()) {
+      TypeChanger.requireFitting(schema, schema.snapshot().table(table.id()));
+    }
   }
 
   private QualifiedName nameOf(TableDescriptor table) {

@@ -87,7 +87,7 @@ final class TableMaker {
         placed(new TableDescriptor(id, place.id(), name, columns), create.parameters());
     ConstraintMaker made = new ConstraintMaker(schema, table);
     List<Constraint> keys = distinctKeys(constraints);
-    made.primaryKey(keys, create.parameters().distributeBy());
+    made.primaryKey(keys, likes.distribution(create.parameters().distributeBy()));
     keys.forEach(made::addKey);
     constraints.forEach(made::addExclusion);
     made.checks(constraints);

@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundTrees;
+import io.halcyon.sql.bind.Catalog;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
@@ -183,10 +184,20 @@ final class Texts {
       QualifiedName name, Map<Integer, Integer> calls, CatalogView view) {
     List<FunctionDescriptor> own = view.ownFunctions(name.parts());
     if (own.isEmpty()) {
-      return name;
+      return castWithSchema(name, view);
     }
     int schema = calls.getOrDefault(name.at().offset(), own.getFirst().schema());
     return new QualifiedName(name.at(), List.of(view.snapshot().schemaName(schema), name.last()));
+  }
+
+  /// A call like `inet(x)` is a cast only as long as no function of that name is on the path.
+  private static QualifiedName castWithSchema(QualifiedName name, CatalogView view) {
+    if (name.parts().size() > 1 || !view.functions(name.parts()).isEmpty()) {
+      return name;
+    }
+    return Catalog.BUILT_IN.type(name.parts()) == null
+        ? withSchema(name, view)
+        : new QualifiedName(name.at(), List.of("pg_catalog", name.last()));
   }
 
   static boolean isTime(SqlType type) {

@@ -85,12 +85,6 @@ final class TypeChanger {
     boolean same = !checked && (sameValues() || isUnchanged(value));
     TableDescriptor changed = typed(table, same ? column.missing() : null);
     requireForeignKeys(changed);
-    try {
-      var _ = new TableMaker(schema).settled(changed, _ -> false);
-    } catch (SqlError e) {
-      // Its place is in a stored text, not in this statement.
-      throw e.nowhere();
-    }
     if (column.identity()) {
       sequence();
     }
@@ -102,6 +96,17 @@ final class TypeChanger {
         plan.value(column.id(), value, equal);
       }
       plan.rewrite();
+    }
+  }
+
+  /// Requires that a table's checks, defaults and generated columns fit its new types. Called when
+  /// all of them are set: a check may compare two columns that change together.
+  static void requireFitting(Schema schema, TableDescriptor changed) {
+    try {
+      var _ = new TableMaker(schema).settled(changed, _ -> false);
+    } catch (SqlError e) {
+      // Its place is in a stored text, not in this statement.
+      throw e.nowhere();
     }
   }
 

@@ -11,7 +11,6 @@ import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.UpdatableViews;
-import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
@@ -86,7 +85,7 @@ record ViewMaker(Schema schema) {
             replaced == null ? null : replaced.comment(),
             replaced == null ? List.of() : replaced.triggers());
     if (replaced != null) {
-      new Soundness(schema).requireReplaceable(replaced, names, columns, Dependencies.needs(made));
+      new Soundness(schema).requireReplaceable(replaced, names, columns, made.uses());
     }
     put(with(made, create.options(), false));
     return "CREATE VIEW";

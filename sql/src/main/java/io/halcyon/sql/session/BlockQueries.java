@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.MaintenanceStatement;
 import io.halcyon.sql.ast.Query;
@@ -238,7 +239,17 @@ final class BlockQueries {
       throw new SqlError(
           SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + (using.size() + 1));
     }
-    return prepared;
+    List<SqlType> given = Lists.map(using, Typed::type);
+    List<SqlType> held = new ArrayList<>(given);
+    for (int i = 0; i < prepared.parameters().size(); i++) {
+      held.set(i, asHeld(given.get(i), prepared.parameters().get(i)));
+    }
+    return held.equals(given) ? prepared : engine.prepare(statement, held, context);
+  }
+
+  /// A row that was made before its type was altered has its fields in their old places.
+  private static SqlType asHeld(SqlType was, SqlType now) {
+    return was.isComposite() && !was.hasFieldsOf(now) ? Types.RECORD.withFields(was.fields()) : was;
   }
 
   private static Typed cell(List<OutputColumn> columns, @Nullable Batch rows, int row, int column) {

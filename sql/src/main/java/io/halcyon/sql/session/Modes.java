@@ -29,8 +29,7 @@ final class Modes {
         case NOT_DEFERRABLE -> deferrable = false;
       }
     }
-    return new TransactionMode(
-        isolation, readOnly, deferrable, base.readAt(), base.lockTimeoutMillis());
+    return new TransactionMode(isolation, readOnly, deferrable, base.readAt());
   }
 
   static TransactionMode ofSettings(Settings settings) {
@@ -38,8 +37,7 @@ final class Modes {
         isolation(settings.get("default_transaction_isolation")),
         settings.get("default_transaction_read_only").equals("on"),
         settings.get("default_transaction_deferrable").equals("on"),
-        null,
-        0);
+        null);
   }
 
   private static Isolation isolation(String text) {
@@ -76,8 +74,7 @@ final class Modes {
         name.equalsIgnoreCase(ISOLATION) ? isolation(value) : base.isolation(),
         name.equalsIgnoreCase(READ_ONLY) ? value.equals("on") : base.readOnly(),
         name.equalsIgnoreCase(DEFERRABLE) ? value.equals("on") : base.deferrable(),
-        base.readAt(),
-        base.lockTimeoutMillis());
+        base.readAt());
   }
 
   /// Makes properties those of later transactions.

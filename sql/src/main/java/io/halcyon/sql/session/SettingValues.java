@@ -40,6 +40,9 @@ public final class SettingValues {
   private static final Map<String, String> WISHES =
       Map.ofEntries(
           Map.entry("constraint_exclusion", "partition"),
+          Map.entry("cpu_index_tuple_cost", "0.005"),
+          Map.entry("cpu_operator_cost", "0.0025"),
+          Map.entry("cpu_tuple_cost", "0.01"),
           Map.entry("effective_cache_size", "4GB"),
           Map.entry("enable_bitmapscan", "on"),
           Map.entry("enable_hashagg", "on"),

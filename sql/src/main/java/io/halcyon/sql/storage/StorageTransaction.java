@@ -2,6 +2,7 @@ package io.halcyon.sql.storage;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,11 @@ public interface StorageTransaction {
   ///
   /// @return what was said before
   boolean validateReads(boolean always);
+
+  /// Bounds its waits for locks.
+  ///
+  /// @param millis is asked before each lock and the commit; 0 for the router's own bound
+  void lockTimeout(LongSupplier millis);
 
   /// Returns a part of a range, in key order or, if `reverse`, against it.
   ScanPage scan(ScanRequest request);

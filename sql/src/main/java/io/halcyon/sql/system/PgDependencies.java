@@ -11,11 +11,15 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.OwnType;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// `pg_depend`, as far as it tells whose a sequence is and in which order objects can be made, and
 /// `pg_rewrite`, by way of which views depend on what they read. Stateless.
@@ -30,6 +34,8 @@ final class PgDependencies {
 
   /// The rules of views have an OID of their own, which nothing else is near to.
   private static final long RULES_FROM = 3L << 29;
+
+  private static final Pattern STRING = Pattern.compile("'([^']*)'");
 
   /// An object, by its system table and its OID there.
   private record Address(long catalog, long id) {}
@@ -87,6 +93,7 @@ final class PgDependencies {
     }
     Address rule = new Address(RULES, RULES_FROM + view.id());
     add(rows, rule, relation(view.id()), "i");
+    ofIndexes(rows, rule, query, catalog);
     for (int used : Dependencies.needs(view)) {
       add(rows, rule, relation(used), "n");
       // Who groups by a primary key may name the other columns. Whether it does is not kept.
@@ -94,6 +101,20 @@ final class PgDependencies {
           && catalog.find(used) instanceof TableDescriptor table
           && table.hasPrimaryKey()) {
         add(rows, rule, new Address(CONSTRAINTS, SystemTexts.constraintId(table.primary())), "n");
+      }
+    }
+  }
+
+  /// Dumps have indexes after views. A query keeps one as a string, which has its schema.
+  private static void ofIndexes(
+      SystemRows rows, Address rule, String query, CatalogSnapshot catalog) {
+    for (Matcher found = STRING.matcher(query); found.find(); ) {
+      List<String> name = QuotedName.parts(found.group(1));
+      SchemaDescriptor schema = name.size() == 2 ? catalog.schema(name.getFirst()) : null;
+      if (schema != null
+          && catalog.tableOfIndex(schema.id(), name.getLast()) instanceof TableDescriptor table
+          && table.index(name.getLast()) instanceof IndexDescriptor index) {
+        add(rows, rule, relation(index.id()), "n");
       }
     }
   }

@@ -73,6 +73,18 @@ public final class TableText {
     return statements;
   }
 
+  /// Returns the columns that decide a row's shard; none unless the primary key is copied.
+  public List<String> distribution() {
+    if (!table.hasPrimaryKey() || !including.test("INDEXES")) {
+      return List.of();
+    }
+    IndexDescriptor key = table.primary();
+    return key.columns().stream()
+        .limit(key.partCount())
+        .map(id -> table.columnById(id).name())
+        .toList();
+  }
+
   private List<IndexDescriptor> indexes() {
     return including.test("INDEXES") ? SystemTexts.indexesOf(table) : List.of();
   }

@@ -84,6 +84,15 @@ public record SqlType(
     return details instanceof TypeDetails.Fields(var fields) ? fields : List.of();
   }
 
+  /// Returns whether its fields have the names and types of those of another.
+  public boolean hasFieldsOf(SqlType other) {
+    return bareFields().equals(other.bareFields());
+  }
+
+  private List<TypeDetails.Field> bareFields() {
+    return fields().stream().map(each -> new TypeDetails.Field(each.name(), each.type())).toList();
+  }
+
   /// Returns whether its labels or fields, or those of its elements, may be others in a later
   /// catalog.
   public boolean isAlterable() {

@@ -70,6 +70,8 @@ final class AnswerCorpus {
           "renames",
           "triggers",
           "procedures",
+          "mentions",
+          "impostors",
           "namesakes",
           "edges",
           "dependants",

@@ -140,4 +140,13 @@ class ExclusionTest {
     Answer.Failure failure = session.ask(statement).error();
     return failure == null ? null : failure.sqlState();
   }
+
+  @Test
+  void rowsAreNotWrittenAnewWhileTheirKeysWaitForACheck() {
+    session.run("create table w (r int4range, exclude using gist (r with &&) initially deferred)");
+    session.run("begin");
+    session.run("insert into w values ('[1,2)')");
+
+    assertThat(stateOf("reindex table w")).isEqualTo(SqlState.OBJECT_IN_USE);
+  }
 }

@@ -237,6 +237,9 @@ final class InMemoryStorage implements Storage {
     public void newSnapshot() {}
 
     @Override
+    public void lockTimeout(LongSupplier millis) {}
+
+    @Override
     public boolean validateReads(boolean always) {
       return false;
     }

@@ -134,4 +134,29 @@ class OwnershipTest {
 
     refused(bob, "drop domain word cascade", "0A000");
   }
+
+  @Test
+  void nobodyTakesTheCallsThatAViewMakesOfAnExtension() {
+    alice.run("create view hashes as select public.digest(id::text, 'md5') from hers");
+
+    refused(
+        bob,
+        "create function digest(varchar, text) returns bytea return convert_to($1, 'utf8')",
+        "0A000");
+  }
+
+  @Test
+  void noSchemaIsRenamedOntoThePathOfAFunctionOfAnIndex() {
+    first.run("create schema near");
+    first.run("create schema aside");
+    first.run("create function near.h(numeric) returns int immutable return 1");
+    first.run("create function aside.h(int) returns int immutable return 2");
+    first.run(
+        "create function w(int) returns int immutable language sql"
+            + " set search_path = near, far as 'select h($1)'");
+    first.run("create table keyed (i int)");
+    first.run("create unique index on keyed (w(i))");
+
+    refused(first, "alter schema aside rename to far", "2BP01");
+  }
 }

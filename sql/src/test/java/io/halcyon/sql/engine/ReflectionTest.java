@@ -172,4 +172,13 @@ class ReflectionTest {
     assertThat(other.run("select pg_get_constraintdef(oid) from pg_constraint where contype = 'p'"))
         .containsExactly("PRIMARY KEY (a, b)");
   }
+
+  @Test
+  void likeCopiesTheDistributionWithThePrimaryKey() {
+    sql.run("create table model (a int, b int, primary key (a, b)) distribute by (b)");
+    sql.run("create table copied (like model including all)");
+
+    assertThat(String.join(" ", sql.run("explain select * from copied where b = 1")))
+        .contains("Shards: one");
+  }
 }

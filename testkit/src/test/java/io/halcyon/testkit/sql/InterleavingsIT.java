@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +56,10 @@ class InterleavingsIT {
     if (Boolean.getBoolean("halcyon.differential.record")) {
       List<String> digests = new ArrayList<>();
       for (int seed = 0; seed < RECORDED_SEEDS; seed++) {
-        digests.add(digest(Objects.requireNonNull(postgres).play(READ_COMMITTED, pair(seed))));
+        digests.add(
+            allowed(Objects.requireNonNull(postgres), seed).stream()
+                .map(InterleavingsIT::digest)
+                .collect(Collectors.joining(" ")));
       }
       Files.write(RECORDED, digests);
     }
@@ -99,15 +104,23 @@ class InterleavingsIT {
   @ParameterizedTest
   @MethodSource("seeds")
   void readCommittedGoesOnAsPostgresqlDoes(int seed) throws Exception {
-    Outcome outcome = halcyon.play(READ_COMMITTED, pair(seed));
+    Outcome outcome = halcyon.play(READ_COMMITTED, pair(seed)).bySession();
 
     if (postgres == null) {
       assertThat(digest(outcome))
           .as("%s", outcome)
-          .isEqualTo(Files.readAllLines(RECORDED).get(seed));
+          .isIn(List.of(Files.readAllLines(RECORDED).get(seed).split(" ")));
     } else {
-      assertThat(outcome).as("seed %d", seed).isEqualTo(postgres.play(READ_COMMITTED, pair(seed)));
+      assertThat(outcome).as("seed %d", seed).isIn(allowed(postgres, seed));
     }
+  }
+
+  /// A statement that waits for a row which it names takes its snapshot afterwards, as if it had
+  /// been sent only then.
+  private static List<Outcome> allowed(Rivals oracle, int seed) throws Exception {
+    List<Step> later = pair(seed).stream().sorted(Comparator.comparingInt(Step::session)).toList();
+    return List.of(
+        oracle.play(READ_COMMITTED, pair(seed)).bySession(), oracle.play(READ_COMMITTED, later));
   }
 
   private static String digest(Outcome outcome) {

@@ -372,9 +372,11 @@ class ReadCommittedIT {
         END $$;
         CREATE TRIGGER held BEFORE UPDATE ON bees FOR EACH ROW WHEN (new.id = 13000) EXECUTE FUNCTION hold_bee()
         """);
-    assertThatThrownBy(() -> after(
-        List.of("UPDATE bees SET n = 5 WHERE id = 13000"),
-        second -> second.update("DELETE FROM hives"))).hasMessageContaining("40001");
+    assertThatThrownBy(() ->
+            after(
+                List.of("UPDATE bees SET n = 5 WHERE id = 13000"),
+                second -> second.update("DELETE FROM hives")))
+        .hasMessageContaining("40001");
     assertThat(sql.query("SELECT max(n) FROM bees").getFirst().getInt(0)).isEqualTo(5);
   }
 }

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -39,6 +40,12 @@ final class Rivals implements AutoCloseable {
   record Outcome(List<Answered> steps, String rows) {
     List<Answered> of(int session) {
       return steps.stream().filter(each -> each.step().session() == session).toList();
+    }
+
+    Outcome bySession() {
+      return new Outcome(
+          steps.stream().sorted(Comparator.comparingInt(each -> each.step().session())).toList(),
+          rows);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -389,6 +390,38 @@ class RowLocksIT {
       }
       // Waits until their locks are gone.
       sql.update("UPDATE due SET after = after");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "BEGIN; TABLE counters; SET LOCAL lock_timeout = 50",
+        "SET lock_timeout = 50; BEGIN; SAVEPOINT s",
+        "SET lock_timeout = '1h'; BEGIN; TABLE counters; SET lock_timeout = 50"
+      })
+  void aLockTimeoutHoldsWheneverItIsSet(String before) {
+    String take = "SELECT FROM counters WHERE id = 20 FOR UPDATE";
+    try (SqlSession holder = sql.open();
+        SqlSession hasty = sql.open()) {
+      holder.update("BEGIN; " + take);
+      hasty.update("SET statement_timeout = '10s'; " + before);
+
+      assertThatThrownBy(() -> hasty.query(take)).hasMessageContaining("55P03");
+    }
+  }
+
+  @Test
+  void aCopyHeedsTheLockTimeout() {
+    sql.update("CREATE TABLE loaded (id int)");
+    try (SqlSession holder = sql.open();
+        SqlSession hasty = sql.open()) {
+      holder.update("BEGIN; LOCK TABLE loaded");
+      hasty.update("SET statement_timeout = '10s'; SET lock_timeout = 50");
+
+      assertThatThrownBy(
+              () -> hasty.copyIn("COPY loaded FROM STDIN", InputStream.nullInputStream()))
+          .hasMessageContaining("55P03");
     }
   }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -267,5 +268,34 @@ class TransactionsBesideChangesIT {
     run(block, "commit");
     assertThatThrownBy(build::get).hasMessageContaining("Key (v)=(77) is duplicated");
     assertThat(ask(third, "select count(*) from a where v = 77")).isEqualTo("2");
+  }
+
+  @Test
+  @Timeout(60)
+  void aBlockWhoseChangeHasLostDoesNotWaitAtItsOwnGate() throws SQLException {
+    run(block, "set lock_timeout = '10s'");
+    run(block, "begin; select * from a; savepoint s");
+    run(changer, "begin; select * from b where id = 1 for update; alter table a add z int; commit");
+    assertFails(LOST, () -> run(block, "create index on a (v)"));
+    run(block, "rollback to s");
+
+    assertFails(LOST, () -> run(block, "insert into a values (3, 3); commit"));
+  }
+
+  @Test
+  void aTemporaryTableLetsNobodyPastALock() throws SQLException {
+    run(changer, "begin; lock table a");
+    run(block, "begin; create temp table t (i int); set lock_timeout = 300");
+
+    assertFails(LOCK_TIMEOUT, () -> run(block, "insert into a values (3, 3)"));
+  }
+
+  @Test
+  void aChangeWaitsForABlockThatHasMadeATemporaryTable() throws SQLException {
+    run(block, "begin; insert into a values (3, 3); create temp table t (i int)");
+    run(changer, "set lock_timeout = 300");
+
+    assertFails(LOCK_TIMEOUT, () -> run(changer, "alter table a add z int"));
+    run(block, "commit");
   }
 }

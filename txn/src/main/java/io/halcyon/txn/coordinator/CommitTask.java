@@ -273,7 +273,7 @@ final class CommitTask {
       end.withdraw(turn);
       return;
     }
-    long timeout = desk.config().lockTimeoutMillis();
+    long timeout = desk.lockTimeoutMillis();
     if (timeout > 0 && waiting.waitedMillis() >= timeout) {
       TxnRef other = waiting.blockers().stream().findFirst().map(Blocker::txn).orElse(null);
       end.abandon(

@@ -178,6 +178,11 @@ public final class Coordinator {
     return desk.busy() && committing != null;
   }
 
+  /// Bounds the waits for locks from now on; 0 as it is configured.
+  public void lockTimeout(long millis) {
+    desk.lockTimeout(millis);
+  }
+
   /// Returns whether a commit has been asked for and may happen: it cannot be interrupted.
   public boolean decisionOpen() {
     return committing() && desk.attempt().decisionOpen();

@@ -29,6 +29,7 @@ final class Desk {
   // What is being waited for, to be told to the anchor.
   private List<TxnRef> waitsFor = List.of();
   private @Nullable Key waitsOn;
+  private long lockTimeoutMillis;
   private boolean busy;
   private boolean over;
 
@@ -41,6 +42,15 @@ final class Desk {
 
   CoordinatorConfig config() {
     return config;
+  }
+
+  /// Returns how long to wait for a lock at most; 0 for ever.
+  long lockTimeoutMillis() {
+    return lockTimeoutMillis > 0 ? lockTimeoutMillis : config.lockTimeoutMillis();
+  }
+
+  void lockTimeout(long millis) {
+    lockTimeoutMillis = millis;
   }
 
   Routing routing() {

@@ -148,7 +148,7 @@ final class LockTask {
         send(turn, later.remove());
       }
     } else if (response instanceof Response.Waiting waiting) {
-      long timeout = desk.config().lockTimeoutMillis();
+      long timeout = desk.lockTimeoutMillis();
       if (timeout > 0 && waiting.waitedMillis() >= timeout) {
         refuse(turn, Conflict.Kind.LOCK_TIMEOUT, waiting);
         return;
