@@ -25,6 +25,7 @@ final class Asker {
   private final Coordinator coordinator;
   private final Supplier<@Nullable Share> shares;
   private LongSupplier lockTimeoutMillis = () -> 0;
+  private long toldTimeoutMillis;
   private volatile boolean cancelled;
 
   // On the strand: who waits for the statement under way, and what that is.
@@ -91,13 +92,20 @@ final class Asker {
     CompletableFuture<Answer> answered = new CompletableFuture<>();
     Share share = shares.get();
     if (statement instanceof Statement.Lock || statement instanceof Statement.Commit) {
-      long millis = lockTimeoutMillis.getAsLong();
-      driver.strand().execute(() -> coordinator.lockTimeout(millis));
+      tellLockTimeout();
     }
     driver.strand().execute(() -> say(statement, share, answered));
     return OpenSession.awaiting(
         () -> RunningStatement.during(phase(statement), () -> await(answered)),
         () -> driver.strand().execute(this::reminded));
+  }
+
+  private void tellLockTimeout() {
+    long millis = lockTimeoutMillis.getAsLong();
+    if (millis != toldTimeoutMillis) {
+      toldTimeoutMillis = millis;
+      driver.strand().execute(() -> coordinator.lockTimeout(millis));
+    }
   }
 
   /// The session was cancelled, and still waits.

@@ -72,7 +72,9 @@ public final class Effects {
       boolean sorted) {
     boolean first = request.rowsMax() < Long.MAX_VALUE && (sorted || request.order().isEmpty());
     List<String> calls = calls(evaluated);
-    boolean inTurn = calls.size() > 1 && !BLIND.containsAll(calls);
+    // Even stable functions see a setting.
+    boolean inTurn =
+        calls.contains("set_config") || (calls.size() > 1 && !BLIND.containsAll(calls));
     if (calls.isEmpty() || !(first || inTurn)) {
       return step.apply(input);
     }

@@ -171,10 +171,11 @@ final class TableAlterer {
           SqlState.FEATURE_NOT_SUPPORTED,
           "cannot alter type of column \"%s\" twice".formatted(set.column()));
     }
-    new TypeChanger(schema, table, set).change();
+    TypeChanger changer = new TypeChanger(schema, table, set);
+    changer.change();
     if (retyped.size()
         == Lists.filter(alter.actions(), AlterAction.SetType.class::isInstance).size()) {
-      TypeChanger.requireFitting(schema, schema.snapshot().table(table.id()));
+      changer.finish();
     }
   }
 

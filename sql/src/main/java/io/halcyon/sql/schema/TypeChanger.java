@@ -99,15 +99,37 @@ final class TypeChanger {
     }
   }
 
-  /// Requires that a table's checks, defaults and generated columns fit its new types. Called when
-  /// all of them are set: a check may compare two columns that change together.
-  static void requireFitting(Schema schema, TableDescriptor changed) {
+  /// Fits the table's indexes to its new types, and requires that its checks, defaults and
+  /// generated columns do. Called for a statement's last change: they may compare columns that
+  /// change together.
+  void finish() {
     try {
+      TableDescriptor changed = withTypedIndexes(schema.snapshot().table(table.id()));
       var _ = new TableMaker(schema).settled(changed, _ -> false);
+      schema.put(changed);
     } catch (SqlError e) {
       // Its place is in a stored text, not in this statement.
       throw e.nowhere();
     }
+  }
+
+  private TableDescriptor withTypedIndexes(TableDescriptor changed) {
+    RowExpressions expressions =
+        RowExpressions.over(
+            SystemTables.ofTexts(schema.snapshot()), schema.session(), relation(changed));
+    List<IndexDescriptor> indexes = new ArrayList<>();
+    for (IndexDescriptor index : changed.indexes()) {
+      IndexDescriptor typed =
+          index.withPartTypes(
+              text -> immutable(expressions.bind(Texts.parse(text)), "expression").type().oid());
+      String predicate = index.predicate();
+      if (predicate != null) {
+        var _ = immutable(expressions.condition(Texts.parse(predicate)), "predicate");
+      }
+      IndexMaker.requireKeyTypes(changed, typed);
+      indexes.add(typed);
+    }
+    return changed.withIndexes(indexes, changed.nextIndex());
   }
 
   private RelationDescriptor relation(TableDescriptor of) {
@@ -210,7 +232,7 @@ final class TypeChanger {
     return set.using() == null && TEXTS.contains(column.sqlType()) && TEXTS.contains(type) && wider;
   }
 
-  /// Returns the table with the column's new type, and the types that follow from it.
+  /// Returns the table with the column's new type, and checks that mean what they did.
   private TableDescriptor typed(TableDescriptor of, @Nullable String missing) {
     ColumnDescriptor made =
         new ColumnDescriptor(
@@ -225,26 +247,8 @@ final class TypeChanger {
             missing,
             column.comment());
     TableDescriptor changed = of.changing(column.id(), _ -> made);
-    RowExpressions expressions =
-        RowExpressions.over(
-            SystemTables.ofTexts(schema.snapshot()), schema.session(), relation(changed));
-    List<IndexDescriptor> indexes = new ArrayList<>();
-    for (IndexDescriptor index : changed.indexes()) {
-      IndexDescriptor typed =
-          index.withPartTypes(
-              text -> immutable(expressions.bind(Texts.parse(text)), "expression").type().oid());
-      String predicate = index.predicate();
-      if (predicate != null) {
-        var _ = immutable(expressions.condition(Texts.parse(predicate)), "predicate");
-      }
-      IndexMaker.requireKeyTypes(changed, typed);
-      indexes.add(typed);
-    }
-    return changed
-        .withIndexes(indexes, changed.nextIndex())
-        .withChecks(
-            Lists.map(
-                of.checks(), check -> check.respelled(condition(check.condition(), changed))));
+    return changed.withChecks(
+        Lists.map(of.checks(), check -> check.respelled(condition(check.condition(), changed))));
   }
 
   /// Returns the condition of a check with casts where its literals would be read as another type

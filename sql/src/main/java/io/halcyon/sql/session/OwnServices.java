@@ -27,6 +27,9 @@ final class OwnServices implements SessionServices {
   private final @Nullable Variables variables;
   private @Nullable Map<Integer, SortedSet<Integer>> blockers;
 
+  // For whom its functions run.
+  private Acting calling;
+
   OwnServices(
       SqlSession session, Sessions sessions, Notices notices, @Nullable Variables variables) {
     this.variables = variables;
@@ -37,6 +40,7 @@ final class OwnServices implements SessionServices {
     this.settings = session.settings();
     this.identity = session.identity();
     this.acting = settings.parsed().acting();
+    this.calling = acting;
   }
 
   @Override
@@ -55,10 +59,10 @@ final class OwnServices implements SessionServices {
     Supplier<@Nullable Object> body =
         () -> FunctionRunner.run(BlockHost.of(session, notices), routine, arguments, firing);
     String role = firing == null ? null : firing.role();
-    Acting wanted = role == null ? acting : definer(role);
+    Acting wanted = role == null ? calling : definer(role);
     // A statement may be read on in the midst of a later one, which has other rights.
     return wanted.equals(settings.parsed().acting())
-        ? body.get()
+        ? this.<@Nullable Object>followingRole(body)
         : settings.<@Nullable Object>as(wanted, body);
   }
 
@@ -104,6 +108,21 @@ final class OwnServices implements SessionServices {
 
   @Override
   public String set(String name, @Nullable String value, boolean local) {
+    return followingRole(() -> change(name, value, local));
+  }
+
+  /// Does what may set the role. The functions that the statement calls afterwards go by that, or
+  /// they would have rights that it has given up.
+  private <R extends @Nullable Object> R followingRole(Supplier<R> work) {
+    boolean own = calling.equals(settings.parsed().acting());
+    R result = work.get();
+    if (own) {
+      calling = settings.parsed().acting();
+    }
+    return result;
+  }
+
+  private String change(String name, @Nullable String value, boolean local) {
     if (local) {
       settings.setLocal(name, value == null ? settings.initial(name) : value);
     } else if (value == null) {

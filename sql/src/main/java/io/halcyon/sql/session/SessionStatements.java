@@ -177,6 +177,7 @@ final class SessionStatements {
     } else {
       settings.set(name, value);
     }
+    endRole(name, value == null, set.scope() == SessionStatement.Scope.LOCAL);
     if (value != null && SettingValues.isWish(name)) {
       if (client == null) {
         session.context().services().notice(SettingValues.noEffect(name));
@@ -185,6 +186,19 @@ final class SessionStatements {
       }
     }
     done("SET");
+  }
+
+  /// Ends `SET ROLE` if the setting is the session's authorization: pools clean up by that.
+  private void endRole(String name, boolean reset, boolean local) {
+    if (name.equalsIgnoreCase("session_authorization")) {
+      Settings settings = session.settings();
+      String role = reset ? settings.initial(SetRole.SETTING) : SetRole.NONE;
+      if (local) {
+        settings.setLocal(SetRole.SETTING, role);
+      } else {
+        settings.set(SetRole.SETTING, role);
+      }
+    }
   }
 
   private void local(String name, String value) {
@@ -239,6 +253,7 @@ final class SessionStatements {
       session.settings().resetAll();
     } else {
       session.settings().reset(name);
+      endRole(name, true, false);
     }
     done("RESET");
   }

@@ -326,8 +326,9 @@ public final class Settings {
     mode = then.mode();
   }
 
-  /// Forgets a savepoint that there is, and all later ones.
+  /// Forgets a savepoint that there is, and all later ones. `READ ONLY` since then ends with it.
   void release(String name) {
+    mode = savepoints.backTo(name).mode();
     savepoints.release(name);
   }
 

@@ -401,7 +401,11 @@ public final class SqlSession implements AutoCloseable {
 
   void release(String name) {
     engine.release(name);
+    boolean readOnly = mode().readOnly();
     settings.release(name);
+    if (readOnly != mode().readOnly()) {
+      engine.begin(mode(), state == State.IMPLICIT);
+    }
   }
 
   void commit() {

@@ -70,6 +70,7 @@ final class AnswerCorpus {
           "renames",
           "triggers",
           "procedures",
+          "midway",
           "mentions",
           "impostors",
           "namesakes",
