@@ -49,4 +49,15 @@ public interface Spelling {
   default List<Query.Item> items(Query.Select select) {
     return select.items();
   }
+
+  /// Returns one that changes nothing, and adds the name of each type to a list.
+  static Spelling notingTypes(List<List<String>> names) {
+    return new Spelling() {
+      @Override
+      public QualifiedName type(QualifiedName name) {
+        names.add(name.parts());
+        return name;
+      }
+    };
+  }
 }

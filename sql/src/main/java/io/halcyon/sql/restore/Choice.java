@@ -1,6 +1,5 @@
 package io.halcyon.sql.restore;
 
-import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CheckDescriptor;
 import io.halcyon.sql.catalog.ColumnDescriptor;
@@ -144,14 +143,7 @@ final class Choice {
 
   private static List<List<String>> typeNames(Descriptor user) {
     List<List<String>> names = new ArrayList<>();
-    Spelling noting =
-        new Spelling() {
-          @Override
-          public QualifiedName type(QualifiedName name) {
-            names.add(name.parts());
-            return name;
-          }
-        };
+    Spelling noting = Spelling.notingTypes(names);
     for (String text : Dependencies.texts(user)) {
       var _ = Printer.print(new Parser(ParserConfig.DEFAULT).expression(text), noting);
     }

@@ -299,14 +299,7 @@ final class Texts {
   /// Returns the names of the types in a query, as they are written.
   static List<List<String>> typeNames(Query query) {
     List<List<String>> names = new ArrayList<>();
-    Spelling noting =
-        new Spelling() {
-          @Override
-          public QualifiedName type(QualifiedName name) {
-            names.add(name.parts());
-            return name;
-          }
-        };
+    Spelling noting = Spelling.notingTypes(names);
     var _ = Printer.print(query, noting);
     return names;
   }

@@ -175,7 +175,8 @@ final class TypeEditor {
     CatalogView view = SystemTables.ofTexts(schema.snapshot());
     return Texts.typeNames((Query) Parser.parse(query).getFirst()).stream()
         .filter(name -> Catalog.BUILT_IN.type(name) == null)
-        .anyMatch(name -> view.ownType(name) instanceof OwnType meant && meant.id() == type.id());
+        .map(view::ownType)
+        .anyMatch(meant -> meant != null && meant.id() == type.id());
   }
 
   private void removeColumn(TableDescriptor table, ColumnDescriptor column, Position at) {

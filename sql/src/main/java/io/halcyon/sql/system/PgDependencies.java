@@ -111,9 +111,10 @@ final class PgDependencies {
     for (Matcher found = STRING.matcher(query); found.find(); ) {
       List<String> name = QuotedName.parts(found.group(1));
       SchemaDescriptor schema = name.size() == 2 ? catalog.schema(name.getFirst()) : null;
-      if (schema != null
-          && catalog.tableOfIndex(schema.id(), name.getLast()) instanceof TableDescriptor table
-          && table.index(name.getLast()) instanceof IndexDescriptor index) {
+      TableDescriptor table =
+          schema == null ? null : catalog.tableOfIndex(schema.id(), name.getLast());
+      IndexDescriptor index = table == null ? null : table.index(name.getLast());
+      if (index != null) {
         add(rows, rule, relation(index.id()), "n");
       }
     }
