@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.RaftServer;
@@ -125,6 +126,16 @@ class LongFetchIT {
 
   @Test
   void writesGoOnWhileOldEntriesAreReadForAFollower() throws ReflectiveOperationException {
+    // The leader may hold the entries from a try to send them while the follower was away.
+    for (int tries = 1; !writesBesideARead(); tries++) {
+      assertThat(tries).as("tries in which no file was read").isLessThan(5);
+    }
+    awaitAll(third);
+  }
+
+  /// Returns false if the follower has got an old entry without a read of its file.
+  private boolean writesBesideARead() throws ReflectiveOperationException {
+    awaitAll(third);
     cluster.stop(third);
     long first = entries(leader).getNextIndex();
     for (int i = 0; i < 6; i++) {
@@ -140,11 +151,13 @@ class LongFetchIT {
     synchronized (file) {
       Internals.call(file, "evictCache");
       cluster.start(third, MEMBERS);
-      cluster.await("the read", () -> allStacks().contains("LogSegment.loadCache"));
+      BooleanSupplier reads = () -> allStacks().contains("LogSegment.loadCache");
+      cluster.await(
+          "the read", () -> reads.getAsBoolean() || entries(third).getNextIndex() > first);
+      boolean reading = reads.getAsBoolean();
       write("meanwhile", "v");
+      return reading;
     }
-
-    awaitAll(third);
   }
 
   @Test
