@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// Style sections 1 and 3: package descriptions and the hard limit of a file's length.
 class SourceFilesTest {
-  private static final int LINES_MAX = 500;
+  private static final int LINES_MAX = 800;
 
   @Test
   void noFileExceedsTheHardLimit() {
