@@ -57,8 +57,20 @@ public record Levels(int oldest, int newest) {
   /// From this level on owners may lack privileges, and a primary key keeps its declared order.
   public static final int OWNERS_PRIVILEGES = 10;
 
+  /// From this level on shards know the four modes of row locks.
+  public static final int ROW_LOCK_MODES = 11;
+
+  /// From this level on a remembered outcome names the role and the request that it belongs to.
+  public static final int BOUND_REQUEST_IDS = 11;
+
+  /// From this level on a shard's log may ask its replicas for a checksum of their data.
+  public static final int REPLICA_CHECKSUMS = 11;
+
+  /// From this level on the catalog may have columns of composite types and of their arrays.
+  public static final int COMPOSITE_COLUMNS = 11;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, OWNERS_PRIVILEGES);
+  public static final Levels BUILD = new Levels(1, ROW_LOCK_MODES);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {
