@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A place with one backup.
@@ -21,12 +22,20 @@ import org.jspecify.annotations.Nullable;
 /// MANIFEST.json          written last; sealed if the backup is encrypted
 /// MANIFEST.json.sha256   its checksum, as `sha256sum -c` reads it
 /// data/*.records         see RecordFileWriter
+/// KEEP                   optional; no rotation deletes the backup
 /// ```
 ///
 /// Stateless but for its place and key; thread-safe.
 public final class BackupDirectory {
   /// The file that makes a backup one.
   public static final String MANIFEST = "MANIFEST.json";
+
+  /// The file that protects a backup from rotation; its text is for people.
+  public static final String KEEP = "KEEP";
+
+  /// The files that a backup writes, with the suffixes that stores give to unfinished ones.
+  private static final Pattern BACKUP_FILE =
+      Pattern.compile("(MANIFEST\\.json(\\.sha256)?|data/[a-z0-9-]+\\.records)(\\.tmp|\\.upload)?");
 
   private static final String CHECKSUM = "MANIFEST.json.sha256";
   private static final String DATA = "data";
@@ -64,6 +73,38 @@ public final class BackupDirectory {
   /// Returns whether a finished backup is there.
   public boolean isBackup() throws IOException {
     return store.size(MANIFEST) >= 0;
+  }
+
+  /// Returns whether it is protected from rotation.
+  public boolean isKept() throws IOException {
+    return store.size(KEEP) >= 0;
+  }
+
+  /// Protects it from rotation.
+  ///
+  /// @param reason a sentence
+  public void keep(String reason) throws IOException {
+    String text = "halcyon backup rotate keeps this backup while this file exists.\n" + reason;
+    write(KEEP, (text + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Returns whether a backup, finished or not, may have written every file that is here.
+  public boolean hasOnlyBackupFiles() throws IOException {
+    return store.files().stream().allMatch(BACKUP_FILE.asMatchPredicate());
+  }
+
+  /// Deletes the backup, its manifest first. Other files in its folder stay.
+  public void delete() throws IOException {
+    if (hasOnlyBackupFiles()) {
+      store.delete(MANIFEST);
+      return;
+    }
+    store.remove(MANIFEST);
+    for (String file : store.files()) {
+      if (BACKUP_FILE.matcher(file).matches()) {
+        store.remove(file);
+      }
+    }
   }
 
   /// Makes sure that a new backup can be written.

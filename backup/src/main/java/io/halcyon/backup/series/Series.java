@@ -6,37 +6,54 @@ import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.store.Store;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.io.IOException;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Backups in one place, each in a folder that is named by when it was begun (`20261231T235959Z`):
-/// a full one, incremental ones that add to one another, then a full one again.
+/// The backups in the folders of one place, and their rotation: a full backup, incremental ones
+/// that add to one another, then a full one again. A rotation adds to and deletes only the backups
+/// that a rotation made (see {@link SeriesFolders}).
 ///
 /// Used by one thread; only one process may add to a series at a time.
 public final class Series {
-  private static final DateTimeFormatter NAME =
-      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-
-  /// Longer than any backup takes: what has no manifest by then was interrupted.
-  private static final Duration UNFINISHED_MAX = Duration.ofDays(2);
-
   private static final Logger log = LoggerFactory.getLogger(Series.class);
 
   private final BackupDirectory place;
 
-  /// A backup of the series.
-  public record Member(BackupDirectory directory, Manifest manifest) {}
+  /// A finished backup.
+  ///
+  /// @param rotated whether a rotation made it
+  public record Member(BackupDirectory directory, Manifest manifest, boolean rotated) {
+    private Instant time() {
+      return Instant.ofEpochMilli(HlcTimestamp.millisOf(manifest.timestamp()));
+    }
+
+    private String place() {
+      return directory.store().place();
+    }
+  }
+
+  /// A finished backup whose manifest is damaged, or encrypted with another key.
+  ///
+  /// @param latest upper bound of its timestamp
+  private record Unreadable(String problem, Instant latest) {
+    boolean mayFollow(Member member) {
+      return latest.isAfter(member.time());
+    }
+  }
+
+  /// @param members oldest first
+  private record Contents(
+      List<Member> members, List<Unreadable> unreadable, List<BackupDirectory> unfinished) {}
 
   /// @param place where the folders are; its key is that of all backups
   public Series(BackupDirectory place) {
@@ -45,128 +62,166 @@ public final class Series {
 
   /// Returns where a backup goes that begins now.
   public BackupDirectory next(Instant now) {
-    return place.at(NAME.format(now));
+    return place.at(SeriesFolders.name(now));
   }
 
-  /// Returns the finished backups, oldest first. One whose manifest cannot be read is passed over:
-  /// it must not keep others from being taken.
+  /// Returns the finished backups whose manifests can be read, oldest first.
   public List<Member> members() throws IOException {
-    List<Member> members = new ArrayList<>();
-    for (BackupDirectory directory : finished()) {
-      try {
-        members.add(new Member(directory, directory.manifest()));
-      } catch (BackupException e) {
-        log.atWarn().addKeyValue("problem", e.getMessage()).log("a backup is passed over");
-      }
-    }
-    members.sort(Comparator.comparingLong(member -> member.manifest().timestamp()));
-    return members;
+    return contents().members();
   }
 
-  private List<BackupDirectory> finished() throws IOException {
-    List<BackupDirectory> finished = new ArrayList<>();
+  private Contents contents() throws IOException {
+    Contents found = new Contents(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Store store : place.store().below()) {
-      BackupDirectory directory = place.at(store.place());
-      if (directory.isBackup()) {
-        finished.add(directory);
+      BackupDirectory folder = place.at(store.place());
+      if (!folder.isBackup()) {
+        found.unfinished().add(folder);
+        continue;
+      }
+      try {
+        Manifest manifest = folder.manifest();
+        found
+            .members()
+            .add(new Member(folder, manifest, SeriesFolders.isRotated(folder, manifest)));
+      } catch (BackupException e) {
+        found.unreadable().add(new Unreadable(String.valueOf(e.getMessage()), latestTime(folder)));
       }
     }
-    return finished;
+    found.members().sort(Comparator.comparingLong(member -> member.manifest().timestamp()));
+    return found;
   }
 
-  /// Returns the finished backup that was begun last, whatever state it is in.
+  /// A rotated backup is of the second in its name; any other is older than its manifest file.
+  private static Instant latestTime(BackupDirectory folder) throws IOException {
+    Instant started = SeriesFolders.started(folder);
+    return started == null
+        ? folder.store().modified(BackupDirectory.MANIFEST)
+        : started.plusSeconds(1);
+  }
+
+  /// Returns the finished backup with the latest timestamp, whoever made it.
   ///
-  /// @throws BackupException if there is none
+  /// @throws BackupException if there is none, or one that cannot be read may be newer
   public BackupDirectory newest() throws IOException {
-    List<BackupDirectory> finished = finished();
-    if (finished.isEmpty()) {
-      throw new BackupException("there is no finished backup in " + place.store().place());
+    Contents contents = contents();
+    if (contents.members().isEmpty()) {
+      throw new BackupException(
+          contents.unreadable().stream()
+              .max(Comparator.comparing(Unreadable::latest))
+              .map(Unreadable::problem)
+              .orElse("there is no finished backup in " + place.store().place()));
     }
-    return finished.getLast();
+    Member newest = contents.members().getLast();
+    for (Unreadable other : contents.unreadable()) {
+      if (other.mayFollow(newest)) {
+        throw new BackupException(
+            ("a backup that may be the newest cannot be read: %s. To use the newest readable"
+                    + " backup, name %s and leave out --newest")
+                .formatted(other.problem(), newest.place()));
+      }
+      log.atWarn().addKeyValue("problem", other.problem()).log("an older backup cannot be read");
+    }
+    return newest.directory();
   }
 
   /// Returns the backup that the next one adds to; null if that is to be a full one.
   ///
+  /// @param members oldest first
   /// @param cluster id of the one that is backed up
   /// @param fullEvery how old a full backup becomes before there is another one
   public static @Nullable BackupDirectory base(
       List<Member> members, String cluster, Duration fullEvery, Instant now) {
-    if (members.isEmpty()) {
+    List<Member> rotated = members.stream().filter(Member::rotated).toList();
+    if (rotated.isEmpty()) {
       return null;
     }
-    Member newest = members.getLast();
-    Member full = full(newest, byId(members));
-    return full == null
-            || !newest.manifest().clusterId().equals(cluster)
-            || at(full).plus(fullEvery).compareTo(now) <= 0
-        ? null
-        : newest.directory();
+    Member newest = rotated.getLast();
+    Member first = first(newest, byPlace(members));
+    boolean continues =
+        first.manifest().base() == null
+            && newest.manifest().clusterId().equals(cluster)
+            && first.time().plus(fullEvery).isAfter(now);
+    return continues ? newest.directory() : null;
   }
 
-  private static Map<String, Member> byId(List<Member> members) {
-    Map<String, Member> byId = new HashMap<>();
-    members.forEach(member -> byId.put(member.manifest().id(), member));
-    return byId;
+  private static Map<String, Member> byPlace(List<Member> members) {
+    Map<String, Member> byPlace = new HashMap<>();
+    members.forEach(member -> byPlace.put(member.place(), member));
+    return byPlace;
   }
 
-  /// Returns the full backup that a backup rests on; null if the series has lost one in between.
-  private static @Nullable Member full(Member member, Map<String, Member> byId) {
-    @Nullable Member at = member;
-    while (at != null && at.manifest().base() != null) {
-      at = byId.get(at.manifest().base().id());
+  /// Follows a chain back as a restore would, and returns its first backup: an incremental one if
+  /// the chain is broken.
+  private static Member first(Member member, Map<String, Member> byPlace) {
+    Member link = member;
+    for (Manifest.Base base = link.manifest().base(); base != null; base = link.manifest().base()) {
+      Member earlier = byPlace.get(link.directory().store().at(base.location()).place());
+      if (earlier == null
+          || !earlier.manifest().id().equals(base.id())
+          || earlier.manifest().timestamp() >= link.manifest().timestamp()) {
+        break;
+      }
+      link = earlier;
     }
-    return at;
+    return link;
   }
 
-  private static Instant at(Member member) {
-    return Instant.ofEpochMilli(new HlcTimestamp(member.manifest().timestamp()).millis());
-  }
-
-  /// Deletes full backups with all that add to them, when the youngest of these is older than
-  /// `keep`; never the newest. Deletes what was interrupted days ago, too.
+  /// Deletes the rotated backups of each chain whose latest one is older than `keep`, except the
+  /// newest chain and whatever a remaining backup needs. Also deletes rotated backups that were
+  /// interrupted days ago.
   ///
-  /// @return the places that are no more
+  /// @return the places of the deleted backups
   public List<String> expire(Duration keep, Instant now) throws IOException {
-    List<Member> members = members();
-    Map<String, Member> byId = byId(members);
-    Map<String, Instant> youngest = new HashMap<>();
-    for (Member member : members) {
-      youngest.merge(root(member, byId), at(member), (a, b) -> a.isAfter(b) ? a : b);
+    Contents contents = contents();
+    for (Unreadable other : contents.unreadable()) {
+      log.atWarn()
+          .addKeyValue("problem", other.problem())
+          .log("a backup cannot be read; it and all older backups stay until it is removed");
     }
+    Set<String> expired = expired(contents.members(), now.minus(keep));
+    // By id, not by place: a base that was moved can be moved back.
+    Set<String> needed = new HashSet<>();
     List<String> deleted = new ArrayList<>();
-    String newest = members.isEmpty() ? "" : root(members.getLast(), byId);
-    // The youngest first: what is left of a chain can be restored.
-    for (Member member : members.reversed()) {
-      String root = root(member, byId);
-      if (!root.equals(newest) && youngest.getOrDefault(root, now).plus(keep).isBefore(now)) {
-        deleted.add(delete(member.directory().store()));
+    // Newest first: a backup comes before its base, and what is left of a chain can be restored.
+    for (Member member : contents.members().reversed()) {
+      Manifest.Base base = member.manifest().base();
+      if (expired.contains(member.place())
+          && !needed.contains(member.manifest().id())
+          && contents.unreadable().stream().noneMatch(other -> other.mayFollow(member))) {
+        member.directory().delete();
+        deleted.add(member.place());
+      } else if (base != null) {
+        needed.add(base.id());
       }
     }
-    for (Store store : place.store().below()) {
-      if (!place.at(store.place()).isBackup() && interrupted(store, now)) {
-        deleted.add(delete(store));
+    for (BackupDirectory folder : contents.unfinished()) {
+      Instant started = SeriesFolders.started(folder);
+      if (started != null
+          && started.plus(SeriesFolders.BACKUP_TIME_MAX).isBefore(now)
+          && folder.hasOnlyBackupFiles()) {
+        folder.delete();
+        deleted.add(folder.store().place());
       }
     }
     return deleted;
   }
 
-  private static String root(Member member, Map<String, Member> byId) {
-    Member full = full(member, byId);
-    return full == null ? member.manifest().id() : full.manifest().id();
-  }
-
-  private static String delete(Store store) throws IOException {
-    store.delete(BackupDirectory.MANIFEST);
-    return store.place();
-  }
-
-  private static boolean interrupted(Store store, Instant now) {
-    String place = store.place();
-    try {
-      Instant begun = NAME.parse(place.substring(place.lastIndexOf('/') + 1), Instant::from);
-      return begun.plus(UNFINISHED_MAX).isBefore(now);
-    } catch (DateTimeException e) {
-      return false; // not of a series
+  /// Returns the places of the rotated backups whose chains, other than the newest, end before
+  /// `limit`.
+  private static Set<String> expired(List<Member> members, Instant limit) {
+    Map<String, Member> byPlace = byPlace(members);
+    Set<String> keptChains = new HashSet<>();
+    Set<String> expired = new HashSet<>();
+    for (Member member : members.reversed()) {
+      if (member.rotated()) {
+        String chain = first(member, byPlace).place();
+        if (keptChains.isEmpty() || !member.time().isBefore(limit)) {
+          keptChains.add(chain);
+        } else if (!keptChains.contains(chain)) {
+          expired.add(member.place());
+        }
+      }
     }
+    return expired;
   }
 }

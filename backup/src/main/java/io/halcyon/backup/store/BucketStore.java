@@ -3,6 +3,7 @@ package io.halcyon.backup.store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -87,6 +88,26 @@ final class BucketStore implements Store {
             throw e;
           }
         });
+  }
+
+  @Override
+  public Instant modified(String name) throws IOException {
+    // The protocol truncates it to seconds.
+    return asked(show(name), () -> client.headObject(r -> r.bucket(bucket).key(key(name))))
+        .lastModified()
+        .plusSeconds(1);
+  }
+
+  @Override
+  public List<String> files() throws IOException {
+    return asked(
+        place(),
+        () ->
+            client.listObjectsV2Paginator(r -> r.bucket(bucket).prefix(root())).contents().stream()
+                .map(object -> object.key().substring(root().length()))
+                // Some stores list folders as objects.
+                .filter(name -> !name.isEmpty() && !name.endsWith("/"))
+                .toList());
   }
 
   @Override

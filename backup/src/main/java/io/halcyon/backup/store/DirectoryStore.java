@@ -8,9 +8,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,6 +39,25 @@ final class DirectoryStore implements Store {
   public long size(String name) throws IOException {
     Path file = directory.resolve(name);
     return Files.isRegularFile(file) ? Files.size(file) : -1;
+  }
+
+  @Override
+  public Instant modified(String name) throws IOException {
+    return Files.getLastModifiedTime(directory.resolve(name)).toInstant();
+  }
+
+  @Override
+  public List<String> files() throws IOException {
+    if (!Files.exists(directory)) {
+      return List.of();
+    }
+    Path root = directory.toRealPath();
+    try (Stream<Path> entries = Files.walk(root)) {
+      return entries
+          .filter(entry -> !Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+          .map(file -> root.relativize(file).toString())
+          .toList();
+    }
   }
 
   @Override

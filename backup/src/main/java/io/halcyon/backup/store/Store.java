@@ -2,6 +2,7 @@ package io.halcyon.backup.store;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.List;
 
 /// A place with files, whose names may have folders before them (`data/x`). Thread-safe.
@@ -18,6 +19,12 @@ public interface Store {
 
   /// Returns the size of a file in bytes; -1 if there is none.
   long size(String name) throws IOException;
+
+  /// Returns a time at or after the last write to a file, which must exist.
+  Instant modified(String name) throws IOException;
+
+  /// Returns the names of all files, those in folders included.
+  List<String> files() throws IOException;
 
   /// Reads a file from its beginning.
   ///

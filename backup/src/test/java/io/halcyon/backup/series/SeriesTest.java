@@ -1,6 +1,7 @@
 package io.halcyon.backup.series;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
@@ -9,6 +10,7 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,26 +45,50 @@ class SeriesTest {
   /// Takes the next backup as `halcyon backup rotate` does; returns whether it is a full one.
   private boolean take(int day) throws IOException {
     BackupDirectory base = Series.base(series.members(), "cluster", WEEK, day(day));
-    BackupDirectory next = series.next(day(day));
+    finish(series.next(day(day)), "day" + day, day(day), base);
+    return base == null;
+  }
+
+  /// Takes a backup as `halcyon backup create` does.
+  private BackupDirectory create(String name, int day, @Nullable BackupDirectory base)
+      throws IOException {
+    BackupDirectory target = directory(place.resolve(name));
+    finish(target, name, day(day), base);
+    return target;
+  }
+
+  private static void finish(
+      BackupDirectory target, String id, Instant at, @Nullable BackupDirectory base)
+      throws IOException {
     Manifest.@Nullable Base added = null;
     if (base != null) {
       Manifest manifest = base.manifest();
       added =
-          new Manifest.Base(manifest.id(), next.store().locate(base.store()), manifest.timestamp());
+          new Manifest.Base(
+              manifest.id(), target.store().locate(base.store()), manifest.timestamp());
     }
-    next.finish(
+    target.finish(
         new Manifest(
             Manifest.FORMAT,
-            "day" + day,
+            id,
             "cluster",
-            day(day).toString(),
-            HlcTimestamp.packMillis(day(day).toEpochMilli()),
+            at.toString(),
+            HlcTimestamp.packMillis(at.toEpochMilli()),
             added,
             new byte[] {1},
             new byte[] {3},
             1,
             List.of()));
-    return base == null;
+  }
+
+  private Path file(String name) throws IOException {
+    Path file = place.resolve(name);
+    Files.createDirectories(file.getParent());
+    return Files.writeString(file, "text");
+  }
+
+  private static void loseChecksum(BackupDirectory backup) throws IOException {
+    backup.store().remove("MANIFEST.json.sha256");
   }
 
   private List<String> left() throws IOException {
@@ -102,5 +128,106 @@ class SeriesTest {
     assertThat(take(0)).isTrue();
     assertThat(Series.base(series.members(), "cluster", WEEK, day(1))).isNotNull();
     assertThat(Series.base(series.members(), "restored", WEEK, day(1))).isNull();
+  }
+
+  @Test
+  void theNewestIsTheOneWithTheLatestTimestampWhateverItsName() throws IOException {
+    create("monday", 0, null);
+    take(1);
+    assertThat(series.newest().manifest().id()).isEqualTo("day1");
+    create("0-first-by-name", 2, null);
+    create("29990101T000000Z", 1, null);
+    assertThat(series.newest().manifest().id()).isEqualTo("0-first-by-name");
+  }
+
+  @Test
+  void anUnreadableBackupIsSkippedOnlyIfItIsCertainlyOlder() throws IOException {
+    take(0);
+    take(7);
+    take(14);
+    loseChecksum(series.next(day(0)));
+    assertThat(series.newest().manifest().id()).isEqualTo("day14");
+
+    loseChecksum(create("manual", 15, null));
+    Path manifest = place.resolve("manual/MANIFEST.json");
+    Files.setLastModifiedTime(manifest, FileTime.from(day(15)));
+    assertThatThrownBy(series::newest)
+        .hasMessageContainingAll("manual/MANIFEST.json", "may be the newest", "20260115T030000Z");
+    Files.setLastModifiedTime(manifest, FileTime.from(day(13)));
+    assertThat(series.newest().manifest().id()).isEqualTo("day14");
+
+    loseChecksum(series.next(day(14)));
+    assertThatThrownBy(series::newest).hasMessageContaining("20260115T030000Z/MANIFEST.json");
+  }
+
+  @Test
+  void backupsOfOthersAreNeitherDeletedNorAddedTo() throws IOException {
+    create("monday", 0, null);
+    create("20200101T000000Z", 0, null);
+    assertThat(take(1)).as("a full one").isTrue();
+    take(20);
+    create("later", 21, null);
+    assertThat(series.expire(Duration.ZERO, day(100))).hasSize(1);
+    assertThat(left()).containsExactlyInAnyOrder("monday", "20200101T000000Z", "day20", "later");
+  }
+
+  @Test
+  void whatAKeptIncrementalBackupNeedsStays() throws IOException {
+    for (int day = 0; day < 4; day++) {
+      take(day);
+    }
+    BackupDirectory manual = create("manual", 4, series.next(day(1)));
+    take(20);
+    assertThat(series.expire(WEEK, day(20))).hasSize(2);
+    assertThat(left()).containsExactly("day0", "day1", "manual", "day20");
+
+    loseChecksum(manual);
+    assertThat(series.expire(WEEK, day(20))).as("it may be repaired").isEmpty();
+    manual.store().delete(BackupDirectory.MANIFEST);
+    assertThat(series.expire(WEEK, day(20))).hasSize(2);
+  }
+
+  @Test
+  void aChainIsKeptAcrossAnUnreadableLinkAndNotContinued() throws IOException {
+    for (int day = 0; day < 3; day++) {
+      take(day);
+    }
+    loseChecksum(series.next(day(1)));
+    assertThat(take(3)).as("a full one").isTrue();
+    assertThat(series.expire(Duration.ofDays(2), day(3))).isEmpty();
+  }
+
+  @Test
+  void aChainWhoseBaseWasRenamedIsNotContinued() throws IOException {
+    take(0);
+    take(1);
+    Files.move(place.resolve("20260101T030000Z"), place.resolve("archive"));
+    assertThat(take(2)).as("a full one").isTrue();
+  }
+
+  @Test
+  void filesOfOthersStayWhateverTheirFolderIsCalled() throws IOException {
+    take(0);
+    take(20);
+    Path data = file("20260101T030000Z/data/s1-00001.records");
+    List<Path> others =
+        List.of(
+            file("20260101T030000Z/notes.txt"),
+            file("20250101T000000Z/dump.sql"),
+            file("20250102T000000Z/shop/MANIFEST.json"));
+    assertThat(series.expire(WEEK, day(20))).hasSize(1);
+    assertThat(left()).containsExactly("day20");
+    assertThat(data).doesNotExist();
+    assertThat(others).allMatch(Files::exists);
+  }
+
+  @Test
+  void aKeepFileTakesABackupAndItsBasesOutOfTheRotation() throws IOException {
+    for (int day : new int[] {0, 1, 2, 20}) {
+      take(day);
+    }
+    file("20260102T030000Z/KEEP");
+    assertThat(series.expire(WEEK, day(20))).hasSize(1);
+    assertThat(left()).containsExactly("day0", "day1", "day20");
   }
 }

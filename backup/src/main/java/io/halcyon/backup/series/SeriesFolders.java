@@ -1,0 +1,80 @@
+package io.halcyon.backup.series;
+
+import io.halcyon.backup.format.BackupDirectory;
+import io.halcyon.backup.format.Manifest;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import org.jspecify.annotations.Nullable;
+
+/// Tells the folders that a rotation made from all others.
+///
+/// A rotation names a folder by the second in which it starts the backup, and has never marked it
+/// otherwise. So the mark is on the exceptions: a folder with such a name that is not the
+/// rotation's has a {@link BackupDirectory#KEEP} file.
+///
+/// Stateless.
+public final class SeriesFolders {
+  /// Longer than any backup takes.
+  static final Duration BACKUP_TIME_MAX = Duration.ofDays(2);
+
+  /// How far a clock may have been set back during a backup.
+  private static final Duration CLOCK_STEP_MAX = Duration.ofHours(1);
+
+  private static final DateTimeFormatter NAME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+  private SeriesFolders() {}
+
+  static String name(Instant started) {
+    return NAME.format(started);
+  }
+
+  /// Returns when a rotation started to write to a folder; null if the folder is not a rotation's.
+  static @Nullable Instant started(BackupDirectory folder) throws IOException {
+    String place = folder.store().place();
+    Instant named;
+    try {
+      named = NAME.parse(place.substring(place.lastIndexOf('/') + 1), Instant::from);
+    } catch (DateTimeException _) {
+      return null;
+    }
+    return folder.isKept() ? null : named;
+  }
+
+  /// Returns whether a rotation made a finished backup. The name must fit the time at which the
+  /// backup was taken, which excludes backups that were copied or renamed.
+  static boolean isRotated(BackupDirectory folder, Manifest manifest) throws IOException {
+    Instant started = started(folder);
+    if (started == null) {
+      return false;
+    }
+    Instant finished = Instant.parse(manifest.createdAt());
+    return finished.isAfter(started.minus(CLOCK_STEP_MAX))
+        && finished.isBefore(started.plus(BACKUP_TIME_MAX));
+  }
+
+  /// Protects a backup that no rotation made from being taken for a rotation's own.
+  public static void keepManual(BackupDirectory backup) throws IOException {
+    if (started(backup) != null) {
+      backup.keep("It was made by halcyon backup create.");
+    }
+  }
+
+  /// Protects the base of an incremental backup from a rotation that cannot see that backup: a
+  /// rotation reads only the folders beside its own.
+  public static void keepBase(BackupDirectory base, BackupDirectory incremental)
+      throws IOException {
+    boolean visible = parent(base).equals(parent(incremental));
+    if (!visible && isRotated(base, base.manifest())) {
+      base.keep("The incremental backup " + incremental.store().place() + " needs it.");
+    }
+  }
+
+  private static String parent(BackupDirectory folder) {
+    return folder.store().at("..").place();
+  }
+}
