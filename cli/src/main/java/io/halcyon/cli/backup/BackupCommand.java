@@ -6,6 +6,7 @@ import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.format.Manifest;
 import io.halcyon.backup.restore.Chain;
 import io.halcyon.backup.restore.Verification;
+import io.halcyon.backup.series.SeriesFolders;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
@@ -112,18 +113,32 @@ public final class BackupCommand implements Runnable {
           var connection = options.connect();
           var progress = new Progress(terminal, "records")) {
         BackupDirectory target = places.at(to);
+        BackupDirectory earlier = base == null ? null : places.at(base);
         BackupRun.Request request =
-            new BackupRun.Request(
-                target,
-                options.timestamp(at),
-                base == null ? null : places.at(base),
-                options.range());
+            new BackupRun.Request(target, options.timestamp(at), earlier, options.range());
         Manifest manifest = new BackupRun(connection, request, progress::at).run();
         Duration took = progress.elapsed();
         progress.clear();
+        SeriesFolders.keepManual(target);
+        if (earlier != null) {
+          keepBase(earlier, target);
+        }
         new Printer(terminal, options.format())
             .single(Reports.row(target, manifest), Reports.created(target, manifest, took));
         return 0;
+      }
+    }
+
+    /// The base may be read-only, which is no reason to fail a finished backup.
+    private void keepBase(BackupDirectory earlier, BackupDirectory target) {
+      try {
+        SeriesFolders.keepBase(earlier, target);
+      } catch (IOException e) {
+        terminal
+            .err()
+            .printf(
+                "warning: backup rotate may delete the base of this backup unless you create %s: %s%n",
+                earlier.store().show(BackupDirectory.KEEP), e.getMessage());
       }
     }
   }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 final class NewestOption {
   @Option(
       names = "--newest",
-      description = "PLACE has several backups, as `backup rotate` makes them: take the newest.")
+      description = "PLACE has backups in its folders: take the one with the latest timestamp.")
   private boolean newest;
 
   /// Returns the backup that is meant by a place.

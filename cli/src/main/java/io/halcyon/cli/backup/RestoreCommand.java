@@ -1,5 +1,6 @@
 package io.halcyon.cli.backup;
 
+import io.halcyon.backup.format.BackupDirectory;
 import io.halcyon.backup.restore.RestoreRun;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
@@ -85,26 +86,25 @@ public final class RestoreCommand implements Callable<Integer> {
     try (places;
         var connection = options.connect();
         var progress = new Progress(terminal, "records")) {
+      BackupDirectory backup = newest.of(places.at(from));
       RestoreRun.Request request =
-          new RestoreRun.Request(
-              newest.of(places.at(from)),
-              options.timestamp(at),
-              options.range(),
-              tables,
-              overwrite);
+          new RestoreRun.Request(backup, options.timestamp(at), options.range(), tables, overwrite);
       RestoreRun.Result result = new RestoreRun(connection, request, progress::at).run();
       Duration took = progress.elapsed();
       progress.clear();
       String moment = new HlcTimestamp(result.timestamp()).toString();
       new Printer(terminal, options.format())
           .single(
-              Row.of("timestamp", moment).with("written", result.written()),
+              Row.of("timestamp", moment)
+                  .with("written", result.written())
+                  .with("place", backup.store().place()),
               String.format(
                   Locale.ROOT,
-                  "restored what the cluster held at %s: %,d records in %.1f s",
+                  "restored what the cluster held at %s: %,d records in %.1f s, from %s",
                   moment,
                   result.written(),
-                  took.toMillis() / 1e3));
+                  took.toMillis() / 1e3,
+                  backup.store().place()));
       return 0;
     }
   }

@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
     header = "Takes the next backup of a series, and deletes those that are too old.",
     description = {
       "Each backup goes to a folder of its own, named by the time. It adds to the one before, if that is"
-          + " possible: not if the last full one is old, or the one before is older than the gc window."
+          + " possible: not if the last full one is old, or the one before is older than the gc window.",
+      "Backups that it did not make stay, and so do those that a remaining backup needs."
     },
     footerHeading = "%nExample:%n",
     footer = "  halcyon backup rotate --in s3://backups/shop --full-every 7d --keep 30d")

@@ -9,8 +9,6 @@ import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.client.SqlClient;
-import io.halcyon.client.SqlRow;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
@@ -28,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "try",
     header =
-        "Restores a backup into a cluster of its own, reads every table, and ends the cluster.",
+        "Restores a backup into a cluster of its own, reads every table of every database, and ends it.",
     description = {
       "The cluster runs in this process. Its files are among the temporary ones, and take about three"
           + " times as much room as the backup. Other clusters are not touched."
@@ -68,50 +66,36 @@ final class TryCommand implements Callable<Integer> {
         try (BackupConnection connection = new BackupConnection(cluster.endpoints(), PATIENCE)) {
           result = new RestoreRun(connection, request, progress::at).run();
         }
-        long[] tables = read(cluster.client().sql());
+        StoredRows read = StoredRows.read(cluster.client().sql());
         Duration took = progress.elapsed();
         progress.clear();
-        report(backup, result, tables, took);
+        report(backup, result, read, took);
         return 0;
       }
     }
   }
 
-  /// Reads all rows, which decodes them; returns how many tables and rows there are.
-  private static long[] read(SqlClient sql) {
-    long rows = 0;
-    List<SqlRow> tables =
-        sql.query(
-            "SELECT format('%I.%I', n.nspname, c.relname) FROM pg_class c"
-                + " JOIN pg_namespace n ON n.oid = c.relnamespace"
-                + " WHERE c.relkind = 'r' AND c.oid >= 16384");
-    for (SqlRow table : tables) {
-      rows +=
-          sql.query("SELECT count(t::text) FROM " + table.getString(0) + " AS t")
-              .getFirst()
-              .getLong(0);
-    }
-    return new long[] {tables.size(), rows};
-  }
-
   private void report(
-      BackupDirectory backup, RestoreRun.Result result, long[] tables, Duration took) {
+      BackupDirectory backup, RestoreRun.Result result, StoredRows read, Duration took) {
     String moment = new HlcTimestamp(result.timestamp()).toString();
     new Printer(terminal, format)
         .single(
             Row.of("place", backup.store().place())
                 .with("timestamp", moment)
                 .with("records", result.written())
-                .with("tables", tables[0])
-                .with("rows", tables[1]),
+                .with("databases", read.databases())
+                .with("tables", read.tables())
+                .with("rows", read.rows()),
             String.format(
                 Locale.ROOT,
-                "restored and read: %s of %s, %,d records, %,d rows in %,d tables, in %.1f s",
+                "restored and read: %s of %s, %,d records, %,d rows in %,d tables of %,d database%s, in %.1f s",
                 backup.store().place(),
                 moment,
                 result.written(),
-                tables[1],
-                tables[0],
+                read.rows(),
+                read.tables(),
+                read.databases(),
+                read.databases() == 1 ? "" : "s",
                 took.toMillis() / 1e3));
   }
 }

@@ -11,6 +11,7 @@ import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.ReadOptions;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.HalcyonTest;
@@ -22,6 +23,9 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -318,6 +322,77 @@ class BackupIT {
     }
   }
 
+  @Test
+  void aTrialReadsEveryStoredRowOfEveryDatabase() throws Exception {
+    Path backup = directory.resolve("trial");
+    try (EmbeddedCluster source = Halcyon.cluster(1).shards(1).start()) {
+      sql(source, "CREATE DATABASE shop");
+      sql(source, "CREATE DATABASE \"Closed \"\"one\"");
+      sql(source, "Closed \"one", "CREATE TABLE old AS SELECT generate_series(1, 1000) AS n");
+      sql(
+          source,
+          "shop",
+          """
+          CREATE SCHEMA "Sales"; CREATE TABLE "Sales"."order" (t int);
+          INSERT INTO "Sales"."order" VALUES (1), (NULL), (NULL);
+          CREATE TABLE secret AS SELECT generate_series(1, 20) AS n;
+          CREATE MATERIALIZED VIEW filled AS SELECT generate_series(1, 400) AS n;
+          CREATE MATERIALIZED VIEW unfilled AS SELECT 1 AS n WITH NO DATA;
+          ALTER TABLE secret ENABLE ROW LEVEL SECURITY; ALTER TABLE secret FORCE ROW LEVEL SECURITY
+          """);
+      sql(
+          source,
+          """
+          ALTER DATABASE "Closed ""one" ALLOW_CONNECTIONS false;
+          ALTER DATABASE shop SET statement_timeout = 1;
+          ALTER DATABASE halcyon SET default_transaction_read_only = on
+          """);
+      assertThat(halcyon("backup", "create", router(source), "--to=" + backup).code()).isZero();
+      assertThat(restore(source, backup).err()).contains("the cluster has tables or other objects");
+    }
+    Run tried = halcyon("backup", "try", backup.toString());
+    assertThat(tried.err()).isEmpty();
+    assertThat(tried.out()).contains("1,423 rows in 4 tables of 3 databases");
+  }
+
+  @Test
+  void rotationLeavesWhatCreateHasMadeAndWhatThatNeeds() throws IOException {
+    cluster.client().put("series/1", "x");
+    Path series = directory.resolve("series");
+    // Named as a rotation would have named it a minute ago.
+    Instant then = Instant.ofEpochMilli(SystemClock.INSTANCE.millis()).minusSeconds(60);
+    DateTimeFormatter name =
+        DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+    Path lookalike = backedUp("series/" + name.format(then), "--prefix=series/");
+    Path monday = backedUp("series/monday", "--prefix=series/");
+    // Two as the first release's rotation has left them.
+    List<Path> rotated = new ArrayList<>();
+    for (int i = 1; i <= 2; i++) {
+      Path made = backedUp("made", "--prefix=series/");
+      rotated.add(Files.move(made, series.resolve(name.format(then.plusSeconds(i)))));
+    }
+    Path elsewhere =
+        backedUp("elsewhere", "--prefix=series/", "--incremental-from=" + rotated.getFirst());
+    cluster.client().put("series/1", "newest");
+
+    Run rotation =
+        halcyon(
+            "backup",
+            "rotate",
+            router(cluster),
+            "--in=" + series,
+            "--prefix=series/",
+            "--keep=1ms",
+            "--full-every=1ms");
+    assertThat(rotation.out()).endsWith("; deleted " + rotated.getLast());
+    for (Path kept : List.of(lookalike, monday, elsewhere)) {
+      assertThat(halcyon("backup", "verify", kept.toString()).out()).startsWith("whole: ");
+    }
+    cluster.client().delete("series/1");
+    assertThat(restore(cluster, series, "--newest").err()).isEmpty();
+    assertThat(cluster.client().get("series/1").orElseThrow().text()).isEqualTo("newest");
+  }
+
   private static String sql(EmbeddedCluster on, String statements) {
     return sql(on, "halcyon", statements);
   }
@@ -386,6 +461,8 @@ class BackupIT {
     Map<String, String> settings =
         Map.of(
             "aws.endpointUrl", "http://127.0.0.1:" + server.getPort(),
+            "aws.region", "us-east-1",
+            "aws.disableEc2Metadata", "true",
             "aws.accessKeyId", "somebody",
             "aws.secretAccessKey", "secret");
     settings.forEach(System::setProperty);
