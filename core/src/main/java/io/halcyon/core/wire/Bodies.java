@@ -1,6 +1,8 @@
 package io.halcyon.core.wire;
 
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
+import java.nio.ByteBuffer;
 
 /// Builds the bodies of operations and answers, in the layouts that {@link OpKind} gives.
 public final class Bodies {
@@ -37,6 +39,13 @@ public final class Bodies {
     requestId(body, id);
     System.arraycopy(storedKey, 0, body, OpRequest.DELETE_HEADER, storedKey.length);
     return body;
+  }
+
+  /// Returns the body of a BOUND_WRITE around the body of a write.
+  public static byte[] bound(
+      RequestBinding binding, OpKind kind, byte[] body, int offset, int length) {
+    ByteBuffer bound = ByteBuffer.allocate(OpRequest.BOUND_HEADER + length);
+    return binding.write(bound).put(kind.code()).put(body, offset, length).array();
   }
 
   private static void requestId(byte[] body, RequestId id) {

@@ -19,9 +19,12 @@ public enum OpKind {
   /// which would spoil the latencies of reads and writes; and a router can refuse it from clients
   /// by one look at the header. It counts as a write, because most of them are; to a coordinator
   /// every lost answer is the same, since all requests are idempotent.
-  TXN_CALL(6, true);
+  TXN_CALL(6, true),
+  /// Body: `binding (16) | kind (1) | body` of a PUT, DELETE or WRITE_CALL, whose outcome is stored
+  /// with that binding; router to node only, from the level of bound request ids on.
+  BOUND_WRITE(7, true);
 
-  private static final OpKind[] BY_CODE = new OpKind[7];
+  private static final OpKind[] BY_CODE = new OpKind[8];
 
   static {
     for (OpKind kind : values()) {

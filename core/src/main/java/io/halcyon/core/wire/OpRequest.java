@@ -1,10 +1,13 @@
 package io.halcyon.core.wire;
 
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// One operation inside a received frame: the header's fields, and its body as a slice of the
 /// frame's buffer (shared, never changed).
@@ -34,6 +37,7 @@ public record OpRequest(
   static final int GET_HEADER = 12;
   static final int PUT_HEADER = RequestId.BYTES + 10;
   static final int DELETE_HEADER = RequestId.BYTES;
+  static final int BOUND_HEADER = RequestBinding.BYTES + 1;
 
   /// Checks that the body is long enough for its kind, so that the accessors below cannot run out
   /// of it.
@@ -44,6 +48,7 @@ public record OpRequest(
           case PUT -> PUT_HEADER;
           case DELETE -> DELETE_HEADER;
           case READ_CALL, WRITE_CALL, TXN_CALL -> 0;
+          case BOUND_WRITE -> BOUND_HEADER;
         };
     if (bodyLength < least) {
       throw new MalformedFrameException(kind + " body of " + bodyLength + " bytes is too short");
@@ -89,7 +94,7 @@ public record OpRequest(
           case GET -> GET_HEADER;
           case PUT -> PUT_HEADER;
           case DELETE -> DELETE_HEADER;
-          case READ_CALL, WRITE_CALL, TXN_CALL ->
+          case READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE ->
               throw new IllegalStateException("a call has no key");
         };
   }
@@ -100,7 +105,8 @@ public record OpRequest(
       case GET -> bodyLength - GET_HEADER;
       case PUT -> (short) SHORT.get(buffer, bodyOffset + PUT_HEADER - 2) & 0xFFFF;
       case DELETE -> bodyLength - DELETE_HEADER;
-      case READ_CALL, WRITE_CALL, TXN_CALL -> throw new IllegalStateException("a call has no key");
+      case READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE ->
+          throw new IllegalStateException("a call has no key");
     };
   }
 
@@ -118,6 +124,35 @@ public record OpRequest(
   /// PUT: length of the value.
   public int valueLength() {
     return bodyLength - PUT_HEADER - keyLength();
+  }
+
+  /// Returns the binding of a BOUND_WRITE; null for other kinds.
+  public @Nullable RequestBinding binding() {
+    return kind == OpKind.BOUND_WRITE
+        ? RequestBinding.read(ByteBuffer.wrap(buffer, bodyOffset, RequestBinding.BYTES))
+        : null;
+  }
+
+  /// Returns the write inside a BOUND_WRITE; for other kinds this operation.
+  ///
+  /// @throws MalformedFrameException if what is inside is malformed
+  public OpRequest unbound() {
+    if (kind != OpKind.BOUND_WRITE) {
+      return this;
+    }
+    OpKind inner = OpKind.of(buffer[bodyOffset + RequestBinding.BYTES]);
+    if (inner != OpKind.PUT && inner != OpKind.DELETE && inner != OpKind.WRITE_CALL) {
+      throw new MalformedFrameException(inner + " cannot be bound");
+    }
+    return new OpRequest(
+        id,
+        inner,
+        shard,
+        epoch,
+        deadlineMillis,
+        buffer,
+        bodyOffset + BOUND_HEADER,
+        bodyLength - BOUND_HEADER);
   }
 
   /// Returns a copy of the body.

@@ -3,6 +3,7 @@ package io.halcyon.core.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.testing.SeededTest;
 import java.util.ArrayList;
@@ -38,6 +39,13 @@ class FramePropertyTest {
                   bytes(random, 20), bytes(random, 50), random.nextLong(), requestId(random));
           case DELETE -> Bodies.delete(bytes(random, 20), requestId(random));
           case READ_CALL, WRITE_CALL, TXN_CALL -> bytes(random, 100);
+          case BOUND_WRITE ->
+              Bodies.bound(
+                  new RequestBinding(random.nextLong(), random.nextLong()),
+                  OpKind.WRITE_CALL,
+                  new byte[100],
+                  0,
+                  random.nextInt(100));
         };
     return new Sent(
         random.nextLong(),
@@ -169,7 +177,7 @@ class FramePropertyTest {
           assertThat(request.requestId()).isNotNull();
           assertThat(request.key().length).isEqualTo(request.keyLength());
         }
-        case READ_CALL, WRITE_CALL, TXN_CALL ->
+        case READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE ->
             assertThatThrownBy(request::key).isInstanceOf(IllegalStateException.class);
       }
     }
@@ -212,7 +220,7 @@ class FramePropertyTest {
     byte[] version = frame.clone();
     version[0] = 2;
     assertThatThrownBy(() -> readAll(version, false)).hasMessageContaining("version 2");
-    for (byte code : new byte[] {0, 7, -1}) {
+    for (byte code : new byte[] {0, 8, -1}) {
       byte[] unknown = frame.clone();
       unknown[FrameWriter.FRAME_HEADER + 12] = code;
       assertThatThrownBy(() -> readAll(unknown, false)).hasMessageContaining("operation code");
@@ -242,6 +250,7 @@ class FramePropertyTest {
       assertThat(OpKind.of(kind.code())).isEqualTo(kind);
     }
     assertThat(Arrays.stream(OpKind.values()).filter(OpKind::writes))
-        .containsExactly(OpKind.PUT, OpKind.DELETE, OpKind.WRITE_CALL, OpKind.TXN_CALL);
+        .containsExactly(
+            OpKind.PUT, OpKind.DELETE, OpKind.WRITE_CALL, OpKind.TXN_CALL, OpKind.BOUND_WRITE);
   }
 }

@@ -57,8 +57,7 @@ final class HostedAnswers {
       case Response.Ended(var _, TxnOutcome.Committed committed, var answer)
           when answer != null -> {
         PendingWrite pending = write.write();
-        pending.evaluated(
-            committed.at(), SingleWrite.result(pending.command(), answer, committed.at()));
+        pending.evaluated(committed.at(), SingleWrite.result(pending, answer, committed.at()));
         replica.answerWhenPassed(committed.at(), write.session(), List.of(pending));
       }
       case Response.Ended _ -> retry.accept(write);

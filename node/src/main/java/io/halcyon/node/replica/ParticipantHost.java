@@ -160,8 +160,7 @@ final class ParticipantHost {
       case HostedCall.Write write ->
           ask(
               call,
-              SingleWrite.request(
-                  write.write().command(), idOf(write), write.attempt(), replica.store()),
+              SingleWrite.request(write.write(), idOf(write), write.attempt(), replica.store()),
               write.write().deadlineNanos() / 1_000_000);
     }
   }

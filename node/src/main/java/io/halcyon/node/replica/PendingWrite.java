@@ -1,7 +1,9 @@
 package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.RequestBinding;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ final class PendingWrite {
   static final int[] NO_STRIPES = {};
 
   private final Command command;
+  private final @Nullable RequestBinding binding;
   private final int bytes;
   private final Reply reply;
   private final long deadlineNanos;
@@ -23,8 +26,20 @@ final class PendingWrite {
   private long commitTimestamp;
   private long requiredTerm;
 
-  /// @param bytes what it counts in queues and entries
+  /// Makes a write of the node's own, which has no binding.
   PendingWrite(Command command, int bytes, Reply reply, long deadlineNanos) {
+    this(command, null, bytes, reply, deadlineNanos);
+  }
+
+  /// @param binding of its request id; null if the router sent none
+  /// @param bytes what it counts in queues and entries
+  PendingWrite(
+      Command command,
+      @Nullable RequestBinding binding,
+      int bytes,
+      Reply reply,
+      long deadlineNanos) {
+    this.binding = binding;
     this.command = command;
     this.bytes = bytes;
     this.reply = reply;
@@ -42,6 +57,21 @@ final class PendingWrite {
 
   Command command() {
     return command;
+  }
+
+  @Nullable RequestBinding binding() {
+    return binding;
+  }
+
+  /// Returns why a write with the same request id is no retry of this one; null if it is.
+  @Nullable Failure refusalOf(PendingWrite other) {
+    if (binding != null && other.binding != null) {
+      return binding.refusal(other.binding);
+    }
+    boolean alike =
+        command.getClass() == other.command.getClass()
+            && Arrays.equals(command.anchor(), other.command.anchor());
+    return alike ? null : RequestBinding.usedForAnotherRequest();
   }
 
   boolean expired(long nowNanos) {

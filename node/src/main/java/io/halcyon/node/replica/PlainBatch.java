@@ -85,6 +85,11 @@ final class PlainBatch {
     PendingWrite first = leader.writesById.putIfAbsent(id, write);
     // What was deferred before is its own first try.
     if (first != null && first != write) {
+      Failure mismatch = first.refusalOf(write);
+      if (mismatch != null) {
+        write.fail(mismatch);
+        return true;
+      }
       if (first.share(write)) {
         return true;
       }
@@ -106,7 +111,7 @@ final class PlainBatch {
       return false; // another request's, with an id that differs only in when it was made
     }
     leader.writesById.remove(id, write);
-    write.evaluated(known.at(), SingleWrite.result(write.command(), known.answer(), known.at()));
+    write.evaluated(known.at(), SingleWrite.result(write, known.answer(), known.at()));
     replica.answerWhenPassed(known.at(), entry.session, List.of(write));
     return true;
   }
@@ -142,7 +147,7 @@ final class PlainBatch {
       writer.outcome(
           command.id(),
           StoredKey.token(command.anchor()),
-          new RememberedOutcome(timestamp, result).encode());
+          new RememberedOutcome(timestamp, result).encode(write.binding()));
     }
     entry.add(write);
     return Step.IN_ENTRY;

@@ -3,6 +3,8 @@ package io.halcyon.node.replica;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.id.BoundAnswer;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.proto.v1.FailureDetail;
 import io.halcyon.rpc.Failures;
 import java.nio.ByteBuffer;
@@ -13,12 +15,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Layout: `commit timestamp (8) | answer`, where an answer is `refused (1) | body`, and the body
 /// of a refusal is a `FailureDetail`. What was evaluated by the participant has the layout of its
-/// records ({@link io.halcyon.raftstorage.transaction}) with the same answer in it.
+/// records ({@link io.halcyon.raftstorage.transaction}) with the same answer in it. Either way the
+/// answer is stored with its binding, if it has one ({@link BoundAnswer}).
 record RememberedOutcome(long timestamp, Evaluator.Result result) {
   private static final int REFUSED = 1;
 
-  byte[] encode() {
-    byte[] answer = answer();
+  byte[] encode(@Nullable RequestBinding binding) {
+    byte[] answer = BoundAnswer.encode(binding, answer());
     return ByteBuffer.allocate(Long.BYTES + answer.length).putLong(timestamp).put(answer).array();
   }
 

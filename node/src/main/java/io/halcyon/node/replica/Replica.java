@@ -100,7 +100,7 @@ public final class Replica {
 
   /// Queues a write; nothing happens before {@link #flush}.
   ///
-  /// @param request a PUT, DELETE or WRITE_CALL
+  /// @param request a PUT, DELETE, WRITE_CALL or BOUND_WRITE
   public void write(OpRequest request, Reply reply) {
     Command command;
     try {
@@ -109,7 +109,13 @@ public final class Replica {
       reply.fail(e.failure());
       return;
     }
-    submit(command, request.bodyLength() + 64, reply, deadline(request.deadlineMillis()));
+    submit(
+        new PendingWrite(
+            command,
+            request.binding(),
+            request.bodyLength() + 64,
+            reply,
+            deadline(request.deadlineMillis())));
   }
 
   /// Queues a request of a transaction's coordinator, as a TXN_CALL; nothing happens before {@link
@@ -161,10 +167,6 @@ public final class Replica {
   public void read(OpRequest request, Reply reply) {
     proposer.read();
     reads.read(request, reply, deadline(request.deadlineMillis()));
-  }
-
-  private void submit(Command command, int bytes, Reply reply, long deadlineNanos) {
-    submit(new PendingWrite(command, bytes, reply, deadlineNanos));
   }
 
   /// Queues a write; `kick` or {@link #flush} follows.

@@ -1,9 +1,14 @@
 package io.halcyon.node.replica;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.id.BoundAnswer;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.core.wire.Bodies;
+import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.rpc.ProgramResults;
 import io.halcyon.txn.participant.Request;
@@ -25,16 +30,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Immutable. The keys are locked while it is evaluated, so the store's newest versions are what it
 /// sees.
-record SingleWrite(Command command, ShardStore store) implements Request.Operation {
+record SingleWrite(Command command, @Nullable RequestBinding binding, ShardStore store)
+    implements Request.Operation {
   /// Names this coordinator: outcomes of single operations are the leader's own, whichever it is.
   private static final long COORDINATOR = 0;
 
   /// Returns the request for one attempt.
-  static Request.Apply request(Command command, RequestId request, int attempt, ShardStore store) {
+  static Request.Apply request(
+      PendingWrite write, RequestId request, int attempt, ShardStore store) {
+    Command command = write.command();
     List<Key> keys = command.keys().stream().map(Key::new).distinct().toList();
     TxnId id = new TxnId(request, COORDINATOR, attempt);
     return new Request.Apply(
-        new TxnRef(id, new Key(command.anchor())), keys, new SingleWrite(command, store));
+        new TxnRef(id, new Key(command.anchor())),
+        keys,
+        new SingleWrite(command, write.binding(), store));
   }
 
   @Override
@@ -43,46 +53,72 @@ record SingleWrite(Command command, ShardStore store) implements Request.Operati
     Evaluator.Result result = new Evaluator(sink, new Overlay(store)).evaluate(command, at);
     return new Request.Evaluated(
         new ArrayList<>(sink.writes.values()),
-        new Value(new RememberedOutcome(at, result).answer(), 0),
+        new Value(BoundAnswer.encode(binding, new RememberedOutcome(at, result).answer()), 0),
         sink.load);
   }
 
-  /// Takes the answer apart that is remembered of a command. It is a refusal if the request id
-  /// belongs to a transaction, whose answer is something else.
+  /// Decodes the answer that is remembered under a write's request id. The result is a refusal if
+  /// the id belongs to another role or request.
   ///
   /// @param at when it was committed
-  static Evaluator.Result result(Command command, Value answer, long at) {
+  static Evaluator.Result result(PendingWrite write, Value stored, long at) {
+    Failure mismatch = BoundAnswer.refusal(stored.bytes(), write.binding());
+    if (mismatch != null) {
+      return new Evaluator.Result(new byte[0], mismatch);
+    }
+    Command command = write.command();
     try {
-      Evaluator.Result result = RememberedOutcome.result(answer.bytes());
-      if (!canEndIn(command, result.failure())) {
-        return usedBefore();
+      Evaluator.Result result = RememberedOutcome.result(BoundAnswer.answer(stored.bytes()));
+      if (result.failure() != null) {
+        return canEndIn(command, result.failure()) ? result : usedBefore();
       }
-      if (command instanceof Command.Conditional conditional) {
-        return ProgramResults.in(result.body())
-            .map(ran -> ProgramResults.conditional(ran, conditional.compares().isEmpty(), at))
-            .map(told -> new Evaluator.Result(told.toByteArray(), null))
-            .orElse(result);
-      }
-      boolean ranAtRouter =
-          command instanceof Command.Batch && ProgramResults.in(result.body()).isPresent();
-      return ranAtRouter ? Evaluator.written(at) : result;
-    } catch (InvariantViolation | HalcyonException _) {
+      Evaluator.Result own = asOfShard(command, result, at);
+      return fits(command, own.body(), at) ? own : usedBefore();
+    } catch (InvariantViolation | HalcyonException | InvalidProtocolBufferException _) {
       return usedBefore();
     }
   }
 
+  /// Converts the result of a first try that ran as a program, because its keys were on several
+  /// shards.
+  private static Evaluator.Result asOfShard(Command command, Evaluator.Result result, long at) {
+    if (command instanceof Command.Conditional conditional) {
+      return ProgramResults.in(result.body())
+          .map(ran -> ProgramResults.conditional(ran, conditional.compares().isEmpty(), at))
+          .map(told -> new Evaluator.Result(told.toByteArray(), null))
+          .orElse(result);
+    }
+    boolean ranAtRouter =
+        command instanceof Command.Batch && ProgramResults.in(result.body()).isPresent();
+    return ranAtRouter ? Evaluator.written(at) : result;
+  }
+
+  /// Returns whether a result is of the command's kind: all that can be checked of an outcome
+  /// without a binding.
+  private static boolean fits(Command command, byte[] body, long at)
+      throws InvalidProtocolBufferException {
+    return switch (command) {
+      case Command.Put _ -> Arrays.equals(body, Bodies.putResult(at));
+      case Command.Delete _ ->
+          Arrays.equals(body, Bodies.deleteResult(at, true))
+              || Arrays.equals(body, Bodies.deleteResult(at, false));
+      case Command.Increment _ -> CallResult.parseFrom(body).hasIncrement();
+      case Command.Batch _, Command.Load _ -> CallResult.parseFrom(body).hasBatch();
+      case Command.Conditional _ -> CallResult.parseFrom(body).hasConditional();
+      case Command.Housekeeping _ -> true;
+    };
+  }
+
   /// A transaction's answer is its client's bytes. They must not pass for a failure that routers
   /// act on, such as a conflict or a change of leader.
-  private static boolean canEndIn(Command command, @Nullable Failure failure) {
-    return failure == null
-        || failure instanceof Failure.Invalid
+  private static boolean canEndIn(Command command, Failure failure) {
+    return failure instanceof Failure.Invalid
         || failure instanceof Failure.WrongValue
         || (failure instanceof Failure.DeadlineExceeded && command instanceof Command.Load);
   }
 
   private static Evaluator.Result usedBefore() {
-    return new Evaluator.Result(
-        new byte[0], new Failure.Invalid("the request id was used by a transaction before"));
+    return new Evaluator.Result(new byte[0], RequestBinding.usedForAnotherRequest());
   }
 
   /// The last write of each key counts.

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +23,8 @@ public final class OperationMetrics {
   public OperationMetrics(MeterRegistry registry, PhysicalClock clock) {
     this.registry = registry;
     this.clock = clock;
-    for (OpKind kind : OpKind.values()) {
+    // A bound write counts as the write inside it.
+    for (OpKind kind : EnumSet.complementOf(EnumSet.of(OpKind.BOUND_WRITE))) {
       timers.put(
           kind,
           Timer.builder("halcyon.node.operation.duration")

@@ -59,7 +59,7 @@ final class ShardFrames implements FrameHandler {
 
   @Override
   public void handle(OpRequest request, Responder responder) {
-    Reply reply = metrics.timed(request.kind(), responder);
+    Reply reply = metrics.timed(request.unbound().kind(), responder);
     ReplicaSet hosted = replicas.get();
     Replica replica = hosted == null ? null : hosted.find(request.shard());
     if (replica == null) {
@@ -80,7 +80,7 @@ final class ShardFrames implements FrameHandler {
           scans.execute(() -> read(replica, request, reply, arrivedNanos));
         }
       }
-      case PUT, DELETE, WRITE_CALL -> {
+      case PUT, DELETE, WRITE_CALL, BOUND_WRITE -> {
         replica.write(request, reply);
         touch(replica);
       }

@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.testing.FakeClock;
+import io.halcyon.core.wire.Bodies;
+import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.testing.Answer;
 import io.halcyon.node.testing.Requests;
@@ -43,6 +46,64 @@ class RetryT3Test {
       shard.settle();
       assertThat(first.result().getIncrement().getValue()).isEqualTo(5);
       assertThat(retry.body()).isEqualTo(first.body());
+      assertThat(shard.read(1, get("n")).value()).isEqualTo("5");
+    }
+  }
+
+  private static OpRequest bound(String role, OpRequest write) {
+    RequestBinding binding =
+        RequestBinding.of(RequestBinding.role(role), RequestBinding.Kind.CALL, write.body());
+    return Requests.request(
+        OpKind.BOUND_WRITE,
+        Bodies.bound(binding, write.kind(), write.body(), 0, write.bodyLength()));
+  }
+
+  @Test
+  void onlyARetryIsAnsweredInFlightAndAtTheNextLeader() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 3)) {
+      RequestId id = Requests.id();
+      OpRequest request = bound("ann", increment("n", 5, id));
+      OpRequest otherRole = bound("bob", increment("n", 5, id));
+      OpRequest otherRequest = bound("ann", increment("n", 6, id));
+      Answer first = shard.submit(1, request);
+      shard.evaluate();
+      for (int leader = 1; leader <= 2; leader++) {
+        Answer ofRole = shard.submit(leader, otherRole);
+        Answer ofRequest = shard.submit(leader, otherRequest);
+        Answer retry = shard.write(leader, request);
+        assertThat(ofRole.failure().message()).contains("by another role");
+        assertThat(ofRequest.failure().message()).contains("for another request");
+        assertThat(retry.body()).isEqualTo(first.body());
+        shard.lead(leader + 1);
+      }
+      assertThat(shard.read(3, get("n")).value()).isEqualTo("5");
+    }
+  }
+
+  @Test
+  void aRetryIsAnsweredAcrossTheUpgradeThatBindsIds() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 1)) {
+      OpRequest before = increment("n", 5);
+      assertThat(shard.write(1, before).body())
+          .isEqualTo(shard.write(1, bound("ann", before)).body());
+      OpRequest after = increment("n", 1);
+      assertThat(shard.write(1, bound("ann", after)).body())
+          .isEqualTo(shard.write(1, after).body());
+      assertThat(shard.read(1, get("n")).value()).isEqualTo("6");
+    }
+  }
+
+  @Test
+  void anOutcomeWithoutABindingDoesNotAnswerAnotherKindOfWrite() throws IOException {
+    try (TestShard shard = TestShard.led(directory, 1)) {
+      RequestId id = Requests.id();
+      shard.submit(1, increment("n", 5, id));
+      Answer inFlight = shard.write(1, put("n", "7", 0, id));
+      assertThat(
+              List.of(
+                  inFlight, shard.write(1, put("n", "7", 0, id)), shard.write(1, delete("n", id))))
+          .extracting(Answer::failure)
+          .containsOnly(RequestBinding.usedForAnotherRequest());
       assertThat(shard.read(1, get("n")).value()).isEqualTo("5");
     }
   }

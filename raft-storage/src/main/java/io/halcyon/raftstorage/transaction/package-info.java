@@ -34,7 +34,8 @@
 ///
 /// The format of a request's outcome has its high bit set, because what single operations leave in
 /// `outcomes` while their shard's leader evaluates them by the plain way (ADR-0012) is `at (8) |
-/// answer`, and a timestamp's high bit is zero. It is read as the outcome of coordinator 0.
+/// answer`, and a timestamp's high bit is zero. It is read as the outcome of coordinator 0. In both
+/// forms the answer may begin with a binding: see {@link io.halcyon.core.id.BoundAnswer}.
 ///
 /// **What is dropped when.** Versions: by the garbage horizon. Intents, and the records of
 /// committed attempts (`txns`): when they are removed, whatever their age. Everything else is

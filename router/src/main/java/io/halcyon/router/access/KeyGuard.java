@@ -2,6 +2,7 @@ package io.halcyon.router.access;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.sql.role.KeyRights;
 import io.halcyon.sql.role.KeyUse;
 import java.util.ArrayList;
@@ -18,10 +19,17 @@ public final class KeyGuard {
 
   private final @Nullable Access access;
   private final Caller caller;
+  private final long role;
 
   KeyGuard(@Nullable Access access, Caller caller) {
     this.access = access;
     this.caller = caller;
+    this.role = RequestBinding.role(caller.name());
+  }
+
+  /// Returns the caller's role as request ids are bound to it.
+  public long role() {
+    return role;
   }
 
   /// Counts a request.

@@ -191,6 +191,7 @@ public final class Dispatcher {
       pause(operation, RetryCause.NO_ROUTE, failure, 0);
       return;
     }
+    operation.bindAt(view.current().state());
     if (!operation.large) {
       send(operation, link, owned, remaining, operation);
       return;

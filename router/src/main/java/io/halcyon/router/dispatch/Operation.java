@@ -1,23 +1,26 @@
 package io.halcyon.router.dispatch;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.RequestBinding;
+import io.halcyon.core.wire.Bodies;
 import io.halcyon.core.wire.OpKind;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.router.shardmap.ShardRoute;
 import io.halcyon.rpc.FrameConnection;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Room;
 import org.jspecify.annotations.Nullable;
 
 /// One operation on its way: what to send, and where its tries stand. Made by whoever asks, then
 /// given to a {@link Dispatcher} once.
 ///
-/// The body is a slice that is neither copied nor changed while the operation is under way. Tries
-/// follow one another, so the mutable fields pass from thread to thread with the sends and need no
-/// lock.
+/// The body is a slice that must not change while the operation is under way. Tries follow one
+/// another, so the mutable fields pass from thread to thread with the sends and need no lock.
 public final class Operation implements FrameConnection.ReplyHandler {
-  final OpKind kind;
-  final byte[] body;
-  final int offset;
-  final int length;
+  OpKind kind;
+  byte[] body;
+  int offset;
+  int length;
   final Completion completion;
   long deadlineNanos;
 
@@ -52,6 +55,7 @@ public final class Operation implements FrameConnection.ReplyHandler {
   @Nullable ShardRoute route;
   @Nullable Failure last;
   private @Nullable Dispatcher dispatcher;
+  private @Nullable RequestBinding unsentBinding;
 
   /// @param deadlineNanos on the process's monotonic clock
   public Operation(
@@ -83,6 +87,25 @@ public final class Operation implements FrameConnection.ReplyHandler {
   public Operation outOfTurn() {
     large = false;
     return this;
+  }
+
+  /// Has the outcome of a client's write stored with a binding, if the cluster's level allows it.
+  public Operation boundTo(RequestBinding binding) {
+    unsentBinding = binding;
+    return this;
+  }
+
+  /// Becomes a BOUND_WRITE if it has a binding and `state` allows that. The level is not known
+  /// before the first try: the router may have no state yet.
+  void bindAt(ClusterState state) {
+    RequestBinding binding = unsentBinding;
+    if (binding != null && Levels.of(state) >= Levels.BOUND_REQUEST_IDS) {
+      unsentBinding = null;
+      body = Bodies.bound(binding, kind, body, offset, length);
+      kind = OpKind.BOUND_WRITE;
+      offset = 0;
+      length = body.length;
+    }
   }
 
   void begin(Dispatcher owner) {

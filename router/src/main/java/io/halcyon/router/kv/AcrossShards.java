@@ -1,5 +1,6 @@
 package io.halcyon.router.kv;
 
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.ConditionalRequest;
 import io.halcyon.router.dispatch.Completion;
@@ -9,7 +10,16 @@ import io.halcyon.router.dispatch.Completion;
 public interface AcrossShards {
   /// @param shards how many the keys are on
   /// @param deadlineNanos on the process's monotonic clock
-  void batch(BatchRequest batch, int shards, long deadlineNanos, Completion completion);
+  void batch(
+      BatchRequest batch,
+      RequestBinding binding,
+      int shards,
+      long deadlineNanos,
+      Completion completion);
 
-  void conditional(ConditionalRequest conditional, long deadlineNanos, Completion completion);
+  void conditional(
+      ConditionalRequest conditional,
+      RequestBinding binding,
+      long deadlineNanos,
+      Completion completion);
 }

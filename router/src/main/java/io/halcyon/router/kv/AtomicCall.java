@@ -2,6 +2,7 @@ package io.halcyon.router.kv;
 
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.router.dispatch.Completion;
 import io.halcyon.router.dispatch.Dispatcher;
@@ -19,6 +20,7 @@ final class AtomicCall implements Completion {
   private final Dispatcher dispatcher;
   private final AcrossShards across;
   private final AtomicWork work;
+  private final RequestBinding binding;
   private final long deadlineNanos;
   private final Completion completion;
   private final int round;
@@ -27,21 +29,24 @@ final class AtomicCall implements Completion {
       Dispatcher dispatcher,
       AcrossShards across,
       AtomicWork work,
+      RequestBinding binding,
       long deadlineNanos,
       Completion completion) {
-    this(dispatcher, across, work, deadlineNanos, completion, 0);
+    this(dispatcher, across, work, binding, deadlineNanos, completion, 0);
   }
 
   private AtomicCall(
       Dispatcher dispatcher,
       AcrossShards across,
       AtomicWork work,
+      RequestBinding binding,
       long deadlineNanos,
       Completion completion,
       int round) {
     this.dispatcher = dispatcher;
     this.across = across;
     this.work = work;
+    this.binding = binding;
     this.deadlineNanos = deadlineNanos;
     this.completion = completion;
     this.round = round;
@@ -57,12 +62,13 @@ final class AtomicCall implements Completion {
       shards.add(map.locate(key.toByteArray()));
     }
     if (shards.size() > 1) {
-      work.run(across, shards.size(), deadlineNanos, completion);
+      work.run(across, binding, shards.size(), deadlineNanos, completion);
       return;
     }
     byte[] body = work.call().toByteArray();
     dispatcher.sendToShard(
-        new Operation(OpKind.WRITE_CALL, body, 0, body.length, deadlineNanos, this),
+        new Operation(OpKind.WRITE_CALL, body, 0, body.length, deadlineNanos, this)
+            .boundTo(binding),
         shards.iterator().next(),
         map.epoch());
   }
@@ -75,7 +81,8 @@ final class AtomicCall implements Completion {
   @Override
   public void failed(Failure failure) {
     if (failure instanceof Failure.NotOwner) {
-      new AtomicCall(dispatcher, across, work, deadlineNanos, completion, round + 1).start();
+      new AtomicCall(dispatcher, across, work, binding, deadlineNanos, completion, round + 1)
+          .start();
     } else {
       completion.failed(failure);
     }

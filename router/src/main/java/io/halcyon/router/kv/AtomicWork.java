@@ -1,6 +1,7 @@
 package io.halcyon.router.kv;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.Compare;
@@ -23,7 +24,12 @@ sealed interface AtomicWork {
   Call call();
 
   /// Runs it over several shards.
-  void run(AcrossShards across, int shards, long deadlineNanos, Completion completion);
+  void run(
+      AcrossShards across,
+      RequestBinding binding,
+      int shards,
+      long deadlineNanos,
+      Completion completion);
 
   /// Writes.
   record Batch(BatchRequest request) implements AtomicWork {
@@ -43,8 +49,13 @@ sealed interface AtomicWork {
     }
 
     @Override
-    public void run(AcrossShards across, int shards, long deadlineNanos, Completion completion) {
-      across.batch(request, shards, deadlineNanos, completion);
+    public void run(
+        AcrossShards across,
+        RequestBinding binding,
+        int shards,
+        long deadlineNanos,
+        Completion completion) {
+      across.batch(request, binding, shards, deadlineNanos, completion);
     }
   }
 
@@ -78,8 +89,13 @@ sealed interface AtomicWork {
     }
 
     @Override
-    public void run(AcrossShards across, int shards, long deadlineNanos, Completion completion) {
-      across.conditional(request, deadlineNanos, completion);
+    public void run(
+        AcrossShards across,
+        RequestBinding binding,
+        int shards,
+        long deadlineNanos,
+        Completion completion) {
+      across.conditional(request, binding, deadlineNanos, completion);
     }
   }
 }

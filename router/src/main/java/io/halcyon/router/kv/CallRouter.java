@@ -3,6 +3,7 @@ package io.halcyon.router.kv;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
@@ -57,14 +58,14 @@ final class CallRouter {
       tracked.failed(new Failure.Invalid(call.getKindCase() + " sent as " + request.kind()));
       return;
     }
-    guard.judge(() -> KeyUses.of(call), () -> run(call, tracked), tracked::failed);
+    guard.judge(() -> KeyUses.of(call), () -> run(call, guard.role(), tracked), tracked::failed);
   }
 
-  private void run(Call call, KvFront.Tracked tracked) {
+  private void run(Call call, long role, KvFront.Tracked tracked) {
     switch (call.getKindCase()) {
-      case INCREMENT -> increment(call.getIncrement(), tracked);
-      case BATCH -> batch(call.getBatch(), tracked);
-      case CONDITIONAL -> conditional(call.getConditional(), tracked);
+      case INCREMENT -> increment(call.getIncrement(), role, tracked);
+      case BATCH -> batch(call.getBatch(), role, tracked);
+      case CONDITIONAL -> conditional(call.getConditional(), role, tracked);
       case MULTI_GET -> {
         tracked.becomes(KvOperation.MULTI_GET);
         Failure invalid = checkKeys(call.getMultiGet().getKeysList());
@@ -109,7 +110,7 @@ final class CallRouter {
     };
   }
 
-  private void increment(IncrementRequest request, KvFront.Tracked tracked) {
+  private void increment(IncrementRequest request, long role, KvFront.Tracked tracked) {
     tracked.becomes(KvOperation.INCREMENT);
     Failure invalid = KvLimits.key(request.getKey());
     if (invalid != null) {
@@ -122,29 +123,30 @@ final class CallRouter {
     }
     byte[] body = Call.newBuilder().setIncrement(named).build().toByteArray();
     dispatcher.sendByToken(
-        new Operation(OpKind.WRITE_CALL, body, 0, body.length, tracked.deadlineNanos, tracked),
+        new Operation(OpKind.WRITE_CALL, body, 0, body.length, tracked.deadlineNanos, tracked)
+            .boundTo(RequestBinding.of(role, RequestBinding.Kind.CALL, body)),
         StoredKey.token(request.getKey().toByteArray()));
   }
 
-  private void batch(BatchRequest request, KvFront.Tracked tracked) {
+  private void batch(BatchRequest request, long role, KvFront.Tracked tracked) {
     tracked.becomes(KvOperation.BATCH);
     BatchRequest named =
         RequestIds.isAbsent(request.getRequestId())
             ? request.toBuilder().setRequestId(ids.nextMessage()).build()
             : request;
-    atomic(new AtomicWork.Batch(named), tracked);
+    atomic(new AtomicWork.Batch(named), role, tracked);
   }
 
-  private void conditional(ConditionalRequest request, KvFront.Tracked tracked) {
+  private void conditional(ConditionalRequest request, long role, KvFront.Tracked tracked) {
     tracked.becomes(KvOperation.CONDITIONAL);
     ConditionalRequest named =
         RequestIds.isAbsent(request.getRequestId())
             ? request.toBuilder().setRequestId(ids.nextMessage()).build()
             : request;
-    atomic(new AtomicWork.Conditional(named), tracked);
+    atomic(new AtomicWork.Conditional(named), role, tracked);
   }
 
-  private void atomic(AtomicWork work, KvFront.Tracked tracked) {
+  private void atomic(AtomicWork work, long role, KvFront.Tracked tracked) {
     Failure invalid = checkKeys(work.keys());
     for (Write write : work.writes()) {
       invalid = invalid == null ? checkWrite(write) : invalid;
@@ -152,7 +154,9 @@ final class CallRouter {
     if (invalid != null) {
       tracked.failed(invalid);
     } else {
-      new AtomicCall(dispatcher, across, work, tracked.deadlineNanos, tracked).start();
+      RequestBinding binding =
+          RequestBinding.of(role, RequestBinding.Kind.CALL, work.call().toByteArray());
+      new AtomicCall(dispatcher, across, work, binding, tracked.deadlineNanos, tracked).start();
     }
   }
 

@@ -2,6 +2,7 @@ package io.halcyon.router.kv;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.wire.OpKind;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// checks it, admits or sheds it, sends it to its shard, and counts its end.
 ///
 /// Keys are stored keys throughout, also inside calls. Thread-safe; runs on event loops and never
-/// blocks. Bodies are forwarded as slices of the received frame, never copied (except a write that
-/// came without a request id).
+/// blocks. The bodies of reads are forwarded as slices of the received frame; a write is copied
+/// once, behind its binding.
 public final class KvFront {
   private static final int OPERATION_BYTES = 64;
 
@@ -62,7 +63,7 @@ public final class KvFront {
     switch (request.kind()) {
       case GET, PUT, DELETE -> submitPoint(request, guard, tracked);
       case READ_CALL, WRITE_CALL -> calls.submit(request, guard, tracked);
-      case TXN_CALL ->
+      case TXN_CALL, BOUND_WRITE ->
           tracked.failed(new Failure.Invalid(request.kind() + " is not open to clients"));
     }
   }
@@ -76,14 +77,24 @@ public final class KvFront {
       tracked.failed(invalid);
       return;
     }
-    guard.judge(() -> KeyUses.ofPoint(request), () -> send(request, tracked), tracked::failed);
+    guard.judge(
+        () -> KeyUses.ofPoint(request),
+        () -> send(request, guard.role(), tracked),
+        tracked::failed);
   }
 
-  private void send(OpRequest request, Tracked tracked) {
+  private void send(OpRequest request, long role, Tracked tracked) {
     long token = StoredKey.token(request.buffer(), request.keyOffset(), request.keyLength());
     Operation operation = operation(request, tracked);
     if (request.kind() == OpKind.GET && request.maxStalenessMillis() > 0) {
       operation.fromAnyReplica();
+    }
+    if (request.kind().writes()) {
+      RequestBinding.Kind kind =
+          request.kind() == OpKind.PUT ? RequestBinding.Kind.PUT : RequestBinding.Kind.DELETE;
+      operation.boundTo(
+          RequestBinding.of(
+              role, kind, request.buffer(), request.bodyOffset(), request.bodyLength()));
     }
     dispatcher.sendByToken(operation, token);
   }
@@ -98,7 +109,7 @@ public final class KvFront {
           request.ttlMillis() < 0
               ? new Failure.Invalid("a time to live must not be negative")
               : KvLimits.value(request.valueLength());
-      case DELETE, READ_CALL, WRITE_CALL, TXN_CALL -> null;
+      case DELETE, READ_CALL, WRITE_CALL, TXN_CALL, BOUND_WRITE -> null;
     };
   }
 
@@ -141,7 +152,7 @@ public final class KvFront {
             case PUT -> KvOperation.PUT;
             case DELETE -> KvOperation.DELETE;
             case READ_CALL -> KvOperation.MULTI_GET;
-            case WRITE_CALL, TXN_CALL -> KvOperation.BATCH;
+            case WRITE_CALL, TXN_CALL, BOUND_WRITE -> KvOperation.BATCH;
           };
     }
 

@@ -92,7 +92,8 @@ final class Answers {
         .setCommitted(
             TxnCommitted.newBuilder()
                 .setTimestamp(unseen ? 0 : committed.at())
-                .setAnswer(UnsafeByteOperations.unsafeWrap(committed.answer().bytes()))
+                .setAnswer(
+                    UnsafeByteOperations.unsafeWrap(Bindings.open(committed.answer()).bytes()))
                 .setByOtherAttempt(coordinator.superseded()));
   }
 
@@ -100,7 +101,7 @@ final class Answers {
   static TxnCommitted committed(long at, @Nullable Value answer) {
     TxnCommitted.Builder committed = TxnCommitted.newBuilder().setTimestamp(at);
     if (answer != null) {
-      committed.setAnswer(UnsafeByteOperations.unsafeWrap(answer.bytes()));
+      committed.setAnswer(UnsafeByteOperations.unsafeWrap(Bindings.open(answer).bytes()));
     }
     return committed.build();
   }

@@ -3,6 +3,7 @@ package io.halcyon.router.transact;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.proto.internal.v1.CallResult;
 import io.halcyon.proto.v1.BatchRequest;
@@ -31,12 +32,17 @@ public final class KvPrograms implements AcrossShards {
   }
 
   @Override
-  public void batch(BatchRequest batch, int shards, long deadlineNanos, Completion completion) {
+  public void batch(
+      BatchRequest batch,
+      RequestBinding binding,
+      int shards,
+      long deadlineNanos,
+      Completion completion) {
     List<OneShotStep> steps = new ArrayList<>(batch.getWritesCount());
     batch.getWritesList().forEach(write -> steps.add(step(write)));
     ByteString anchor = UserKeys.user(batch.getWrites(0).getKey());
     run(
-        new Plan(steps, anchor, false, batch.getRequestId()),
+        new Plan(steps, anchor, false, batch.getRequestId(), binding),
         deadlineNanos,
         completion,
         response ->
@@ -50,12 +56,16 @@ public final class KvPrograms implements AcrossShards {
 
   @Override
   public void conditional(
-      ConditionalRequest conditional, long deadlineNanos, Completion completion) {
+      ConditionalRequest conditional,
+      RequestBinding binding,
+      long deadlineNanos,
+      Completion completion) {
     List<OneShotStep> then = conditional.getThenList().stream().map(KvPrograms::step).toList();
     boolean always = conditional.getComparesCount() == 0;
     List<OneShotStep> steps = always ? then : List.of(branch(conditional, then));
     run(
-        new Plan(steps, UserKeys.user(anchor(conditional)), true, conditional.getRequestId()),
+        new Plan(
+            steps, UserKeys.user(anchor(conditional)), true, conditional.getRequestId(), binding),
         deadlineNanos,
         completion,
         response -> ProgramResults.conditional(response, always, response.getTimestamp()));
@@ -108,7 +118,8 @@ public final class KvPrograms implements AcrossShards {
       List<OneShotStep> steps,
       ByteString anchor,
       boolean results,
-      io.halcyon.proto.v1.RequestId request) {}
+      io.halcyon.proto.v1.RequestId request,
+      RequestBinding binding) {}
 
   private interface Encoder {
     CallResult encode(OneShotResponse response);
@@ -127,6 +138,7 @@ public final class KvPrograms implements AcrossShards {
         plan.anchor,
         plan.results,
         id,
+        plan.binding,
         oneShots.millisUntil(deadlineNanos),
         new OneShots.Reply() {
           @Override

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.BoundAnswer;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.proto.v1.OneShotResponse;
 import io.halcyon.proto.v1.OneShotStep;
 import io.halcyon.router.dispatch.LoopTimer;
@@ -41,7 +43,12 @@ final class OneShot {
   /// @param effects whether it may write or refuse
   /// @param named whether the request may be repeated, so that its outcome must be remembered
   record Program(
-      List<OneShotStep> steps, Key anchor, boolean results, boolean effects, boolean named) {
+      List<OneShotStep> steps,
+      Key anchor,
+      boolean results,
+      boolean effects,
+      boolean named,
+      RequestBinding binding) {
     /// Returns whether its answer will be kept at a shard.
     boolean remembered() {
       return effects || named;
@@ -196,7 +203,8 @@ final class OneShot {
   }
 
   private void commit(Value answer) {
-    say(new Statement.Commit(answer, program.named()), _ -> {});
+    Value sealed = Bindings.seal(transactions, program.binding(), answer);
+    say(new Statement.Commit(sealed, program.named()), _ -> {});
   }
 
   /// What a statement is answered with if it succeeds.
@@ -231,7 +239,12 @@ final class OneShot {
   }
 
   private void committed(Answer.Committed committed) {
-    switch (Remembered.outcome(committed.answer(), committed.at())) {
+    Failure mismatch = BoundAnswer.refusal(committed.answer().bytes(), program.binding());
+    if (mismatch != null) {
+      reply.failed(mismatch);
+      return;
+    }
+    switch (Remembered.outcome(Bindings.open(committed.answer()), committed.at())) {
       case Remembered.Outcome.Responded responded -> reply.answered(responded.response());
       case Remembered.Outcome.Failed failed -> reply.failed(failed.failure());
     }

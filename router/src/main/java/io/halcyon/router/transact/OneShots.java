@@ -3,6 +3,7 @@ package io.halcyon.router.transact;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.OneShotResponse;
@@ -77,7 +78,8 @@ public final class OneShots {
               Statements.key(check.anchor()),
               true,
               check.effects(),
-              request.hasRequestId());
+              request.hasRequestId(),
+              Bindings.ofProgram(guard.role(), request));
       RequestId id =
           request.hasRequestId()
               ? Beginning.request(request.getRequestId())
@@ -105,10 +107,11 @@ public final class OneShots {
       ByteString anchor,
       boolean results,
       RequestId id,
+      RequestBinding binding,
       long millis,
       Reply reply) {
     OneShot.Program program =
-        new OneShot.Program(steps, Statements.key(anchor), results, true, true);
+        new OneShot.Program(steps, Statements.key(anchor), results, true, true, binding);
     Origin origin = new Origin("", "", OneShot.isolation(), false);
     begin(program, id, millis, origin, reply);
   }

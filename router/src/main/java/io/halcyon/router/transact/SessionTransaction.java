@@ -3,6 +3,8 @@ package io.halcyon.router.transact;
 import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.BoundAnswer;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.proto.v1.TxnBegun;
 import io.halcyon.proto.v1.TxnCommit;
@@ -37,25 +39,29 @@ final class SessionTransaction {
   private final Transactions transactions;
   private final TransactionDriver driver;
   private final Coordinator coordinator;
+  private final long role;
   private final Map<Key, Expiring> expiring = new HashMap<>();
   private int savepoints;
   private boolean lost;
   // Why statements are answered with nothing else any more; null as long as it goes on.
   private @Nullable Failure over;
 
-  private SessionTransaction(Transactions transactions, TransactionDriver driver) {
+  private SessionTransaction(Transactions transactions, TransactionDriver driver, long role) {
+    this.role = role;
     this.transactions = transactions;
     this.driver = driver;
     this.coordinator = driver.coordinator();
   }
 
+  /// @param role that its request id is bound to
   /// @throws HalcyonException if the request is wrong or refused
   static SessionTransaction begin(
-      Transactions transactions, Strand strand, TxnBegin begin, String client) {
+      Transactions transactions, Strand strand, TxnBegin begin, String client, long role) {
     Beginning beginning = Beginning.of(begin, transactions, client);
     return new SessionTransaction(
         transactions,
-        transactions.begin(strand, beginning.settings(), beginning.start(), beginning.origin()));
+        transactions.begin(strand, beginning.settings(), beginning.start(), beginning.origin()),
+        role);
   }
 
   /// Returns why it is over; null as long as it goes on.
@@ -185,10 +191,24 @@ final class SessionTransaction {
     boolean remember = commit.getRemember() && !driver.origin().readOnly();
     renewExpiry();
     boolean unseen = coordinator.writes() == 0 && (!remember || coordinator.ref() == null);
+    RequestBinding binding = Bindings.ofSession(role, coordinator.anchorOfCommit());
     say(
-        new Statement.Commit(answer, remember),
+        new Statement.Commit(Bindings.seal(transactions, binding, answer), remember),
         reply,
-        told -> Answers.committed(told, unseen, coordinator));
+        told -> committed(told, binding, unseen));
+  }
+
+  /// What has committed under the request id may be another request, and then this one has not.
+  private TxnResponse.Builder committed(Answer told, RequestBinding binding, boolean unseen) {
+    Failure mismatch =
+        told instanceof Answer.Committed committed
+            ? BoundAnswer.refusal(committed.answer().bytes(), binding)
+            : null;
+    if (mismatch == null) {
+      return Answers.committed(told, unseen, coordinator);
+    }
+    over = mismatch;
+    return Answers.failed(mismatch, false);
   }
 
   /// What expires does so counted from the commit, however long ago it was buffered.

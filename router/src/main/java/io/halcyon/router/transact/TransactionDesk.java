@@ -2,6 +2,8 @@ package io.halcyon.router.transact;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.BoundAnswer;
+import io.halcyon.core.id.RequestBinding;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.proto.v1.AbortTransactionResponse;
 import io.halcyon.proto.v1.GetTransactionResponse;
@@ -20,6 +22,7 @@ import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
+import io.halcyon.txn.record.Value;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,11 +71,11 @@ public final class TransactionDesk {
     }
     guard.judge(
         () -> List.of(KeyUse.of(KeyRight.WRITE, anchor.bytes())),
-        () -> askStatus(new TxnRef(new TxnId(id, 0, 0), anchor), millis, reply),
+        () -> askStatus(new TxnRef(new TxnId(id, 0, 0), anchor), guard.role(), millis, reply),
         reply::failed);
   }
 
-  private void askStatus(TxnRef txn, long millis, Reply<TxnStatusResponse> reply) {
+  private void askStatus(TxnRef txn, long role, long millis, Reply<TxnStatusResponse> reply) {
     ask(
         txn.anchor(),
         new Request.Status(txn),
@@ -82,10 +85,7 @@ public final class TransactionDesk {
           switch (response) {
             case Response.Ended ended
                 when ended.outcome() instanceof TxnOutcome.Committed committed ->
-                reply.answered(
-                    TxnStatusResponse.newBuilder()
-                        .setCommitted(Answers.committed(committed.at(), ended.answer()))
-                        .build());
+                tellCommitted(committed.at(), ended.answer(), role, reply);
             case Response.NotDecided _ ->
                 reply.answered(
                     TxnStatusResponse.newBuilder()
@@ -98,6 +98,18 @@ public final class TransactionDesk {
             default -> reply.failed(unexpected(response));
           }
         });
+  }
+
+  private static void tellCommitted(
+      long at, @Nullable Value answer, long role, Reply<TxnStatusResponse> reply) {
+    RequestBinding binding = answer == null ? null : BoundAnswer.binding(answer.bytes());
+    Failure mismatch = binding == null ? null : binding.refusalOfRole(role);
+    if (mismatch == null) {
+      reply.answered(
+          TxnStatusResponse.newBuilder().setCommitted(Answers.committed(at, answer)).build());
+    } else {
+      reply.failed(mismatch);
+    }
   }
 
   /// Tells of all transactions of this router.

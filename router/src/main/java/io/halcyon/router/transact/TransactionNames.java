@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Layout, in URL-safe base64: `1 | session (8) | sequence (8) | created (8) | coordinator (8) |
 /// attempt (4) | anchor, stored; empty if it has none yet`.
 ///
-/// Who knows a request's id can read its answer, or take the place of its session's next requests.
-/// So these names are for its owner and for operators; others are told a *brief* one, the
-/// coordinator in hexadecimal, by which it is found as long as its router has it.
+/// Who knows a request's id can use up the ids of its session's next requests. So these names are
+/// for its owner and for operators; others are told a *brief* one, the coordinator in hexadecimal,
+/// by which it is found as long as its router has it.
 final class TransactionNames {
   private static final byte VERSION = 1;
   private static final int HEADER = 1 + RequestId.BYTES + Long.BYTES + Integer.BYTES;

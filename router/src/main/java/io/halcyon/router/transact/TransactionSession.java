@@ -227,7 +227,7 @@ public final class TransactionSession {
     TxnResponse.Builder response;
     try {
       SessionTransaction begun =
-          SessionTransaction.begin(transactions, strand, request.getBegin(), client);
+          SessionTransaction.begin(transactions, strand, request.getBegin(), client, guard.role());
       transaction = begun;
       response = begun.begun();
     } catch (HalcyonException refused) {

@@ -263,6 +263,7 @@ public final class FakeCluster {
                 return Bodies.deleteResult(at, existed);
               });
       case READ_CALL, WRITE_CALL -> call(shard, request);
+      case BOUND_WRITE -> throw new HalcyonException(new Failure.Unsupported("not at this level"));
       case TXN_CALL -> throw new HalcyonException(new Failure.Unsupported("no transactions here"));
     };
   }

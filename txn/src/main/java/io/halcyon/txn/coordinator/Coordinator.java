@@ -130,6 +130,12 @@ public final class Coordinator {
     return desk.attempt().ref();
   }
 
+  /// Returns the key at which a commit would be decided now; null if it would need none.
+  public @Nullable Key anchorOfCommit() {
+    TxnRef txn = ref();
+    return txn == null ? desk.attempt().writes().first() : txn.anchor();
+  }
+
   /// Returns the oldest timestamp whose versions it may need; 0 as long as it has read nothing.
   public long oldestSnapshot() {
     return desk.attempt().firstReadAt();
