@@ -1,6 +1,7 @@
 package io.halcyon.backup.store;
 
 import java.time.Duration;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -42,9 +43,11 @@ final class BucketClient {
             UrlConnectionHttpClient.builder()
                 .connectionTimeout(CONNECT_TIMEOUT)
                 .socketTimeout(SILENCE_MAX))
+        // BucketRequests retries.
+        .overrideConfiguration(c -> c.retryStrategy(AwsRetryStrategy.doNotRetry()))
         // What is uploaded lies in memory, and is signed as a whole.
         .serviceConfiguration(S3Configuration.builder().chunkedEncodingEnabled(false).build())
-        // Others than Amazon do not know all of its checksums; files have their own.
+        // Others than Amazon do not know all of its checksums; uploads carry Content-MD5.
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
   }

@@ -3,33 +3,49 @@ package io.halcyon.backup.store;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /// An object that is uploaded in parts, while it is written; in one piece if it is small. It is not
 /// there before all parts are. Memory: one part.
+///
+/// Every upload carries `Content-MD5`: buckets with Object Lock require a checksum, and this is the
+/// one that all stores know.
 final class ObjectDraft implements FileDraft {
   /// The smallest that is allowed is 5 MiB.
   private static final int PART_BYTES = 8 << 20;
 
   private static final int FIRST_BYTES = 64 << 10;
 
-  private final S3Client client;
+  /// Statuses of `NoSuchUpload`, and of `InvalidPart`, which some servers answer instead.
+  private static final Set<Integer> UPLOAD_GONE = Set.of(400, 404);
+
+  private final BucketRequests requests;
+  private final IncompleteUploads uploads;
   private final String bucket;
   private final String key;
   private final List<CompletedPart> parts = new ArrayList<>();
+  private final List<String> partChecksums = new ArrayList<>();
+  private long uploadedBytes;
   private byte[] part = new byte[FIRST_BYTES];
   private int size;
   private @Nullable String upload;
 
-  ObjectDraft(S3Client client, String bucket, String key) {
-    this.client = client;
+  ObjectDraft(BucketRequests requests, String bucket, String key) {
+    this.requests = requests;
+    this.uploads = new IncompleteUploads(requests, bucket);
     this.bucket = bucket;
     this.key = key;
   }
@@ -60,48 +76,112 @@ final class ObjectDraft implements FileDraft {
     };
   }
 
-  private <T> T asked(Supplier<T> call) throws IOException {
-    return BucketStore.asked("s3://" + bucket + "/" + key, call);
+  private <T> T request(Function<S3Client, T> call) throws IOException {
+    return requests.send("s3://" + bucket + "/" + key, call);
   }
 
   private RequestBody body() {
     return RequestBody.fromRemainingByteBuffer(ByteBuffer.wrap(part, 0, size));
   }
 
-  /// Uploads a part.
-  private void send() throws IOException {
+  /// Returns the value of `Content-MD5` for the first bytes of an array.
+  static String md5(byte[] bytes, int length) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("MD5");
+      digest.update(bytes, 0, length);
+      return Base64.getEncoder().encodeToString(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this JDK has no MD5, which uploads need", e);
+    }
+  }
+
+  private String uploadId() throws IOException {
     String id = upload;
     if (id == null) {
-      id = asked(() -> client.createMultipartUpload(r -> r.bucket(bucket).key(key)).uploadId());
+      id =
+          request(client -> client.createMultipartUpload(r -> r.bucket(bucket).key(key)))
+              .uploadId();
       upload = id;
+      uploads.started(key, id);
     }
-    String known = id;
+    return id;
+  }
+
+  /// Uploads a part.
+  private void send() throws IOException {
     int number = parts.size() + 1;
-    String tag =
-        asked(() ->
-            client
-                .uploadPart(
-                    r -> r.bucket(bucket).key(key).uploadId(known).partNumber(number), body())
-                .eTag());
+    String checksum = md5(part, size);
+    UploadPartRequest header =
+        UploadPartRequest.builder()
+            .bucket(bucket)
+            .key(key)
+            .uploadId(uploadId())
+            .partNumber(number)
+            .contentMD5(checksum)
+            .build();
+    String tag = request(client -> client.uploadPart(header, body())).eTag();
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+    partChecksums.add(checksum);
+    uploadedBytes += size;
     size = 0;
   }
 
   @Override
   public void finish() throws IOException {
-    if (upload == null) {
-      var _ = asked(() -> client.putObject(r -> r.bucket(bucket).key(key), body()));
+    String id = upload;
+    if (id == null) {
+      String checksum = md5(part, size);
+      var _ =
+          request(client ->
+              client.putObject(r -> r.bucket(bucket).key(key).contentMD5(checksum), body()));
       return;
     }
     if (size > 0) {
       send();
     }
-    String id = upload;
-    var _ =
-        asked(() ->
-            client.completeMultipartUpload(
-                r -> r.bucket(bucket).key(key).uploadId(id).multipartUpload(m -> m.parts(parts))));
+    complete(id);
     upload = null;
+    uploads.completed(key);
+  }
+
+  /// Completing is not idempotent: after a lost answer the retry is refused, since the upload is
+  /// gone. Then the object's contents decide.
+  private void complete(String id) throws IOException {
+    try {
+      var _ =
+          request(client -> {
+            String tag =
+                client
+                    .completeMultipartUpload(r ->
+                        r.bucket(bucket).key(key).uploadId(id).multipartUpload(m -> m.parts(parts)))
+                    .eTag();
+            // The status is sent before the parts are assembled, so it alone proves nothing.
+            if (tag == null && !isStored(client)) {
+              throw RetryableException.create("the completion of the upload was not confirmed");
+            }
+            return true;
+          });
+    } catch (IOException e) {
+      if (!BucketRequests.hasStatus(e, UPLOAD_GONE) || !request(this::isStored)) {
+        throw e;
+      }
+    }
+  }
+
+  /// Reads the object back: ETags and metadata are not reliable on every store.
+  private boolean isStored(S3Client client) {
+    if (BucketStore.size(client, bucket, key) != uploadedBytes) {
+      return false;
+    }
+    for (int index = 0; index < partChecksums.size(); index++) {
+      long from = (long) index * PART_BYTES;
+      int length = (int) Math.min(PART_BYTES, uploadedBytes - from);
+      byte[] stored = ObjectInput.range(client, bucket, key, from, length);
+      if (!md5(stored, length).equals(partChecksums.get(index))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override
@@ -109,7 +189,7 @@ final class ObjectDraft implements FileDraft {
     String id = upload;
     if (id != null) {
       upload = null;
-      var _ = asked(() -> client.abortMultipartUpload(r -> r.bucket(bucket).key(key).uploadId(id)));
+      uploads.abandon(key, id);
     }
   }
 }

@@ -3,15 +3,15 @@ package io.halcyon.backup.store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 
-/// Reads an object piece by piece: a piece that breaks off is asked for again by the client.
-/// Memory: one piece. Owned by one thread.
+/// Reads an object piece by piece: a piece that breaks off is asked for again. Memory: one piece.
+/// Owned by one thread.
 final class ObjectInput extends InputStream {
   private static final int PIECE_BYTES = 8 << 20;
 
-  private final S3Client client;
+  private final BucketRequests requests;
   private final String bucket;
   private final String key;
   private final long size;
@@ -19,8 +19,8 @@ final class ObjectInput extends InputStream {
   private int offset;
   private long next;
 
-  ObjectInput(S3Client client, String bucket, String key, long size) {
-    this.client = client;
+  ObjectInput(BucketRequests requests, String bucket, String key, long size) {
+    this.requests = requests;
     this.bucket = bucket;
     this.key = key;
     this.size = size;
@@ -33,25 +33,25 @@ final class ObjectInput extends InputStream {
     if (next >= size) {
       return false;
     }
-    long last = Math.min(size, next + PIECE_BYTES) - 1;
-    GetObjectRequest request =
-        GetObjectRequest.builder()
-            .bucket(bucket)
-            .key(key)
-            .range("bytes=" + next + "-" + last)
-            .build();
+    int length = (int) Math.min(size - next, PIECE_BYTES);
     piece =
-        BucketStore.asked(
-            "s3://" + bucket + "/" + key,
-            () -> client.getObjectAsBytes(request).asByteArrayUnsafe());
-    if (piece.length != last + 1 - next) {
-      throw new IOException(
-          "s3://%s/%s: %d bytes came instead of %d"
-              .formatted(bucket, key, piece.length, last + 1 - next));
-    }
-    next = last + 1;
+        requests.send(
+            "s3://" + bucket + "/" + key, client -> range(client, bucket, key, next, length));
+    next += length;
     offset = 0;
     return true;
+  }
+
+  /// Reads a range of an object in one request.
+  static byte[] range(S3Client client, String bucket, String key, long from, int length) {
+    String range = "bytes=" + from + "-" + (from + length - 1);
+    byte[] bytes =
+        client.getObjectAsBytes(r -> r.bucket(bucket).key(key).range(range)).asByteArrayUnsafe();
+    if (bytes.length != length) {
+      throw RetryableException.create(
+          "%d bytes came instead of %d".formatted(bytes.length, length));
+    }
+    return bytes;
   }
 
   @Override

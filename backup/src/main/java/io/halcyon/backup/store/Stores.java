@@ -3,16 +3,28 @@ package io.halcyon.backup.store;
 import io.halcyon.backup.BackupException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.services.s3.S3Client;
 
 /// Opens places by what people write: a path, or `s3://bucket/prefix`. The client for buckets is
 /// made when the first one is opened. Thread-safe.
 public final class Stores implements AutoCloseable {
   private static final String BUCKET = "s3://";
 
-  private @Nullable S3Client client;
+  private static final Duration PATIENCE_DEFAULT = Duration.ofMinutes(1);
+
+  private final Duration patience;
+  private @Nullable BucketRequests client;
+
+  public Stores() {
+    this(PATIENCE_DEFAULT);
+  }
+
+  /// @param patience how long a request to an object store is retried, from its first failure
+  public Stores(Duration patience) {
+    this.patience = patience;
+  }
 
   static boolean isBucket(String place) {
     return place.startsWith(BUCKET);
@@ -37,11 +49,11 @@ public final class Stores implements AutoCloseable {
         client(), this, bucket, BucketStore.normal(slash < 0 ? "" : rest.substring(slash + 1)));
   }
 
-  private synchronized S3Client client() {
-    S3Client made = client;
+  private synchronized BucketRequests client() {
+    BucketRequests made = client;
     if (made == null) {
       try {
-        made = BucketClient.open();
+        made = new BucketRequests(BucketClient.open(), patience);
       } catch (SdkException e) {
         throw new BackupException("object stores cannot be reached: " + e.getMessage(), e);
       }

@@ -38,6 +38,8 @@ class StoreTest {
     server.start();
     Map.of(
             "aws.endpointUrl", "http://127.0.0.1:" + server.getPort(),
+            "aws.region", "us-east-1",
+            "aws.disableEc2Metadata", "true",
             "aws.accessKeyId", "somebody",
             "aws.secretAccessKey", "secret")
         .forEach(System::setProperty);
@@ -46,7 +48,12 @@ class StoreTest {
   @AfterAll
   static void stop() throws Exception {
     server.stop();
-    List.of("aws.endpointUrl", "aws.accessKeyId", "aws.secretAccessKey")
+    List.of(
+            "aws.endpointUrl",
+            "aws.region",
+            "aws.disableEc2Metadata",
+            "aws.accessKeyId",
+            "aws.secretAccessKey")
         .forEach(System::clearProperty);
   }
 

@@ -110,7 +110,7 @@ public final class BackupCommand implements Runnable {
     @Override
     public Integer call() throws IOException, InterruptedException {
       try (places;
-          var connection = options.connect();
+          var connection = options.connect(places.patience());
           var progress = new Progress(terminal, "records")) {
         BackupDirectory target = places.at(to);
         BackupDirectory earlier = base == null ? null : places.at(base);

@@ -23,13 +23,6 @@ final class BackupOptions {
   @Mixin private RouterOptions shared = new RouterOptions();
 
   @Option(
-      names = "--patience",
-      paramLabel = "TIME",
-      defaultValue = "60s",
-      description = "How long to repeat a call that fails for the moment (${DEFAULT-VALUE}).")
-  private Duration patience = Duration.ZERO;
-
-  @Option(
       names = "--prefix",
       paramLabel = "PREFIX",
       description = "Only the key-value pairs whose keys begin with it; nothing of SQL.")
@@ -38,7 +31,7 @@ final class BackupOptions {
   @Option(names = "--hex", description = "The prefix is written in hexadecimal.")
   private boolean hex;
 
-  BackupConnection connect() {
+  BackupConnection connect(Duration patience) {
     try {
       return new BackupConnection(shared.routers(), patience);
     } catch (IllegalArgumentException e) {

@@ -5,13 +5,23 @@ import io.halcyon.backup.format.BackupKey;
 import io.halcyon.backup.store.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Opens the places of backups, with the key that they are encrypted with. To be closed by the
 /// command.
 final class PlaceOptions implements AutoCloseable {
-  private final Stores stores = new Stores();
+  private @Nullable Stores stores;
+
+  @Option(
+      names = "--patience",
+      paramLabel = "TIME",
+      defaultValue = "60s",
+      description =
+          "How long to retry a call to the cluster or the object store that fails for the moment"
+              + " (${DEFAULT-VALUE}).")
+  private Duration patience = Duration.ZERO;
 
   @Option(
       names = "--encrypt-key-file",
@@ -22,13 +32,22 @@ final class PlaceOptions implements AutoCloseable {
       })
   private @Nullable Path keyFile;
 
+  Duration patience() {
+    return patience;
+  }
+
   /// @param place a directory, or `s3://BUCKET/PATH`
   BackupDirectory at(String place) throws IOException {
+    if (stores == null) {
+      stores = new Stores(patience);
+    }
     return new BackupDirectory(stores.at(place), keyFile == null ? null : BackupKey.read(keyFile));
   }
 
   @Override
   public void close() {
-    stores.close();
+    if (stores != null) {
+      stores.close();
+    }
   }
 }

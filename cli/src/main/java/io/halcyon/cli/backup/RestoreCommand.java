@@ -84,7 +84,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throw options.wrong("--table and --prefix exclude each other");
     }
     try (places;
-        var connection = options.connect();
+        var connection = options.connect(places.patience());
         var progress = new Progress(terminal, "records")) {
       BackupDirectory backup = newest.of(places.at(from));
       RestoreRun.Request request =

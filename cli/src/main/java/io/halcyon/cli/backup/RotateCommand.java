@@ -73,7 +73,7 @@ final class RotateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (places;
-        BackupConnection connection = options.connect();
+        BackupConnection connection = options.connect(places.patience());
         var progress = new Progress(terminal, "records")) {
       Series series = new Series(places.at(place));
       String cluster = connection.begin(BeginExportRequest.getDefaultInstance()).getClusterId();

@@ -1,0 +1,153 @@
+package io.halcyon.backup.store;
+
+import io.halcyon.core.hlc.SystemClock;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.xml.stream.XMLStreamException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/// Sends requests to an object store, and retries temporary failures with exponential backoff. The
+/// bound is a time, where the SDK's own retries know only a count.
+///
+/// Thread-safe.
+final class BucketRequests implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(BucketRequests.class);
+
+  private static final BackoffStrategy BACKOFF =
+      BackoffStrategy.exponentialDelayHalfJitter(Duration.ofMillis(100), Duration.ofSeconds(5));
+
+  /// Single failures are normal, and not worth a warning.
+  private static final int ATTEMPT_WARNED = 4;
+
+  private static final Duration CLEANUP_PATIENCE = Duration.ofSeconds(2);
+  private static final Set<Integer> TEMPORARY_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
+
+  /// These come with other statuses, even with 200. `BadDigest` is an upload damaged in transit.
+  private static final Set<String> TEMPORARY_CODES =
+      Set.of(
+          "BadDigest",
+          "IncompleteBody",
+          "InternalError",
+          "OperationAborted",
+          "RequestTimeout",
+          "ServiceUnavailable");
+
+  private final S3Client client;
+  private final Duration patience;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /// Until the store has answered, an unknown host is taken for a wrong endpoint.
+  private volatile boolean answered;
+
+  /// @param client one that does not retry
+  /// @param patience how long a request is retried, from its first failure
+  BucketRequests(S3Client client, Duration patience) {
+    this.client = client;
+    this.patience = patience;
+  }
+
+  /// Sends requests that are safe to repeat.
+  ///
+  /// @param about names the object or place in messages
+  /// @throws IOException caused by the SDK's last exception
+  <T> T send(String about, Function<S3Client, T> requests) throws IOException {
+    return send(about, patience, requests);
+  }
+
+  /// Like {@link #send}, but does not wait long again for a store that has just failed.
+  <T> T cleanUp(String about, Function<S3Client, T> requests) throws IOException {
+    return send(
+        about, patience.compareTo(CLEANUP_PATIENCE) < 0 ? patience : CLEANUP_PATIENCE, requests);
+  }
+
+  private <T> T send(String about, Duration limit, Function<S3Client, T> requests)
+      throws IOException {
+    long deadlineNanos = 0;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        T result = requests.apply(client);
+        answered = true;
+        return result;
+      } catch (SdkException e) {
+        if (!isTemporary(e)) {
+          throw new IOException(about + ": " + e.rawMessage(), e);
+        }
+        long now = SystemClock.INSTANCE.monotonicNanos();
+        if (attempt == 1) {
+          deadlineNanos = now + limit.toNanos();
+        }
+        if (deadlineNanos - now <= 0) {
+          throw new IOException(
+              "%s: %s; gave up after %d attempts, --patience sets how long to retry"
+                  .formatted(about, e.rawMessage(), attempt),
+              e);
+        }
+        if (attempt == ATTEMPT_WARNED) {
+          log.atWarn()
+              .addKeyValue("object", about)
+              .addKeyValue("problem", e.rawMessage())
+              .log("the object store keeps failing; retrying");
+        }
+        pause(Math.min(deadlineNanos - now, BACKOFF.computeDelay(attempt + 1).toNanos()));
+      }
+    }
+  }
+
+  private boolean isTemporary(SdkException failure) {
+    if (failure instanceof AwsServiceException refusal) {
+      String code =
+          refusal.awsErrorDetails() == null ? null : refusal.awsErrorDetails().errorCode();
+      return TEMPORARY_STATUSES.contains(refusal.statusCode())
+          || (code != null && TEMPORARY_CODES.contains(code))
+          || refusal.isThrottlingException()
+          // The SDK has corrected its clock for the next request.
+          || refusal.isClockSkewException();
+    }
+    boolean broken = failure instanceof RetryableException;
+    for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException
+          || (cause instanceof UnknownHostException && !answered)) {
+        return false;
+      }
+      // An answer that breaks off may surface as malformed XML.
+      broken |= cause instanceof IOException || cause instanceof XMLStreamException;
+    }
+    return broken;
+  }
+
+  private void pause(long nanos) throws IOException {
+    try {
+      if (closed.await(nanos, TimeUnit.NANOSECONDS)) {
+        throw new IOException("the connection to the object store was closed");
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for the object store");
+    }
+  }
+
+  /// Returns whether a failure of {@link #send} is an answer with one of these HTTP statuses.
+  static boolean hasStatus(IOException failure, Set<Integer> statuses) {
+    return failure.getCause() instanceof AwsServiceException refusal
+        && statuses.contains(refusal.statusCode());
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    client.close();
+  }
+}
