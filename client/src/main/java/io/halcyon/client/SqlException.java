@@ -34,6 +34,11 @@ public final class SqlException extends RuntimeException {
     return given(error.getHint());
   }
 
+  /// Returns what was being done, for instance `COPY towns, line 7`.
+  public Optional<String> context() {
+    return given(error.getContext());
+  }
+
   /// Returns where in the statement's text the error is: characters counted from 1, or 0.
   public int position() {
     return error.getPosition();

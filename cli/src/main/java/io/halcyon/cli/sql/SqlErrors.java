@@ -18,6 +18,7 @@ final class SqlErrors {
     }
     error.detail().ifPresent(detail -> err.println("DETAIL:  " + detail));
     error.hint().ifPresent(hint -> err.println("HINT:  " + hint));
+    error.context().ifPresent(context -> err.println("CONTEXT:  " + context));
     if (!error.text().contains(error.sqlState())) {
       err.println("SQLSTATE:  " + error.sqlState());
     }

@@ -6,7 +6,7 @@ import io.halcyon.sql.session.ClientParameters;
 import io.halcyon.sql.session.SessionServices.NamedStatement;
 import io.halcyon.sql.session.SqlSession;
 import io.halcyon.sql.text.BinaryFormats;
-import io.halcyon.sql.text.ClientText;
+import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +56,13 @@ final class Binding {
   }
 
   private static Object parameter(SqlType type, byte[] bytes, int format, SqlSession session) {
+    Encoding encoding = session.settings().clientEncoding();
     return ClientParameters.byCurrentType(
         type,
         session,
         current ->
             format == 1
-                ? BinaryFormats.read(current, bytes)
-                : ClientParameters.value(current, ClientText.of(bytes), session));
+                ? BinaryFormats.read(current, bytes, encoding)
+                : ClientParameters.value(current, encoding.decode(bytes), session));
   }
 }

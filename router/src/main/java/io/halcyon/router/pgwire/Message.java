@@ -2,7 +2,7 @@ package io.halcyon.router.pgwire;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.text.ClientText;
+import io.halcyon.sql.text.Encoding;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
 final class Message {
   private final char type;
   private final ByteBuffer bytes;
+  private final Encoding encoding;
   private final @Nullable SqlError refusal;
 
-  Message(char type, byte[] bytes) {
-    this(type, bytes, null);
+  Message(char type, byte[] bytes, Encoding encoding) {
+    this(type, bytes, encoding, null);
   }
 
-  private Message(char type, byte[] bytes, @Nullable SqlError refusal) {
+  private Message(char type, byte[] bytes, Encoding encoding, @Nullable SqlError refusal) {
+    this.encoding = encoding;
     this.type = type;
     this.bytes = ByteBuffer.wrap(bytes);
     this.refusal = refusal;
@@ -25,7 +27,7 @@ final class Message {
 
   /// Returns a message whose body was passed over: to read of it fails.
   static Message refused(char type, SqlError why) {
-    return new Message(type, new byte[0], why);
+    return new Message(type, new byte[0], Encoding.UTF8, why);
   }
 
   char type() {
@@ -68,7 +70,7 @@ final class Message {
       throw violation();
     }
     bytes.position(end + 1);
-    return ClientText.of(bytes.array(), start, end - start);
+    return encoding.decode(bytes.array(), start, end - start);
   }
 
   /// Reads a length and as many bytes; null if the length is -1.

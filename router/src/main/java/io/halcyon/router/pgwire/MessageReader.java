@@ -2,6 +2,7 @@ package io.halcyon.router.pgwire;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.Encoding;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -23,6 +24,7 @@ final class MessageReader {
   private final DataInputStream in;
   private final ClientPace pace;
   private final int bytesMax;
+  private Encoding encoding = Encoding.UTF8;
 
   private static final class Buffer extends BufferedInputStream {
     Buffer(InputStream in) {
@@ -30,7 +32,7 @@ final class MessageReader {
     }
 
     /// Returns the message that begins so many bytes ahead; null unless all of it is here.
-    @Nullable Message peek(int ahead) {
+    @Nullable Message peek(int ahead, Encoding encoding) {
       int body = pos + ahead + HEADER_BYTES;
       if (body > count) {
         return null;
@@ -39,7 +41,9 @@ final class MessageReader {
       return length < LENGTH_BYTES || length - LENGTH_BYTES > count - body
           ? null
           : new Message(
-              (char) buf[pos + ahead], Arrays.copyOfRange(buf, body, body + length - LENGTH_BYTES));
+              (char) buf[pos + ahead],
+              Arrays.copyOfRange(buf, body, body + length - LENGTH_BYTES),
+              encoding);
     }
 
     /// Unlike `available`, asks the socket only if the buffer has nothing: that is a system call.
@@ -53,6 +57,11 @@ final class MessageReader {
     this.buffered = new Buffer(pace.watch(in));
     this.in = new DataInputStream(buffered);
     this.bytesMax = bytesMax;
+  }
+
+  /// Sets the encoding of the texts in the messages that follow.
+  void encoding(Encoding ofClient) {
+    encoding = ofClient;
   }
 
   /// Reads a message without a type, as the first ones are.
@@ -90,7 +99,7 @@ final class MessageReader {
     }
     byte[] bytes = new byte[length - LENGTH_BYTES];
     in.readFully(bytes);
-    return new Message(type, bytes);
+    return new Message(type, bytes, encoding);
   }
 
   /// Returns whether the next message is here already, and of a type.
@@ -109,7 +118,7 @@ final class MessageReader {
   Supplier<@Nullable Message> ahead() {
     int[] passed = {0};
     return () -> {
-      Message message = buffered.peek(passed[0]);
+      Message message = buffered.peek(passed[0], encoding);
       passed[0] += message == null ? 0 : HEADER_BYTES + message.size();
       return message;
     };

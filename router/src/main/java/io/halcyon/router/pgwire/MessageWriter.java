@@ -1,9 +1,9 @@
 package io.halcyon.router.pgwire;
 
 import io.halcyon.sql.session.Client.ClientGone;
+import io.halcyon.sql.text.Encoding;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /// Writes messages, gathered until there is enough or somebody waits for them. Owned by the
@@ -18,6 +18,7 @@ final class MessageWriter {
   private int length;
   private int start;
   private boolean unfinished;
+  private Encoding encoding = Encoding.UTF8;
 
   MessageWriter(OutputStream out) {
     this.out = out;
@@ -56,9 +57,22 @@ final class MessageWriter {
     return this;
   }
 
+  /// @throws io.halcyon.sql.error.SqlError if the client's encoding lacks a character
   MessageWriter text(String text) {
-    bytes(text.getBytes(StandardCharsets.UTF_8));
-    return int8(0);
+    return bytes(encoding.encode(text)).int8(0);
+  }
+
+  /// Writes the text of a report, which must get through in any encoding.
+  MessageWriter reportText(String text) {
+    return bytes(encoding.encodeLeniently(text)).int8(0);
+  }
+
+  Encoding encoding() {
+    return encoding;
+  }
+
+  void encoding(Encoding ofClient) {
+    encoding = ofClient;
   }
 
   MessageWriter bytes(byte[] bytes) {

@@ -148,7 +148,7 @@ final class PostgresConnection implements OpenSession.Control {
 
   private void fatal(SqlError error) {
     try {
-      WireClient client = new WireClient(reader, writer, this::noContext);
+      WireClient client = new WireClient(reader, writer, this::noContext, writer::encoding);
       client.error("FATAL", error, "");
       client.flush();
     } catch (ClientGone e) {
@@ -216,7 +216,8 @@ final class PostgresConnection implements OpenSession.Control {
       SqlSession opened = open.session();
       session = opened;
       pace.serves(open);
-      WireClient client = new WireClient(reader, writer, opened::context);
+      WireClient client =
+          new WireClient(reader, writer, opened::context, opened.settings()::clientEncoding);
       greet(client, opened.settings());
       Deliveries deliveries =
           new Deliveries(
@@ -233,6 +234,7 @@ final class PostgresConnection implements OpenSession.Control {
 
   private void greet(WireClient client, Settings settings) {
     writer.begin('R').int32(0).end();
+    client.followEncoding();
     settings.tell(client);
     writer.begin('K').int32(processId).int32(secret).end();
     client.ready('I');
@@ -380,6 +382,7 @@ final class PostgresConnection implements OpenSession.Control {
         failed(message, SqlError.unexpected(e), sql);
       }
       if (isLast(message)) {
+        client.followEncoding();
         session.settings().tell(client);
         open.idle(extended.hasCursors());
         deliveries.ready(state());

@@ -9,13 +9,13 @@ import io.halcyon.sql.session.Client;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.UnsentRows;
 import io.halcyon.sql.text.BinaryFormats;
+import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,16 +25,29 @@ final class WireClient implements Client {
   private final MessageReader reader;
   private final MessageWriter writer;
   private final Supplier<SessionContext> context;
+  private final Supplier<Encoding> encoding;
   private boolean describes = true;
   private int[] formats = new int[0];
   private long rowsLeft = Long.MAX_VALUE;
   private @Nullable UnsentRows unsent;
   private boolean skipsToSync;
 
-  WireClient(MessageReader reader, MessageWriter writer, Supplier<SessionContext> context) {
+  WireClient(
+      MessageReader reader,
+      MessageWriter writer,
+      Supplier<SessionContext> context,
+      Supplier<Encoding> encoding) {
+    this.encoding = encoding;
     this.reader = reader;
     this.writer = writer;
     this.context = context;
+  }
+
+  /// Goes by `client_encoding` as it is now, in both directions.
+  void followEncoding() {
+    Encoding now = encoding.get();
+    reader.encoding(now);
+    writer.encoding(now);
   }
 
   /// Sets in which formats rows are sent, and whether they are described before.
@@ -110,8 +123,8 @@ final class WireClient implements Client {
         SqlType type = columns.get(i).type();
         byte[] bytes =
             format(formats, i) == 1
-                ? BinaryFormats.write(type, value)
-                : TextFormats.write(type, value, session).getBytes(StandardCharsets.UTF_8);
+                ? BinaryFormats.write(type, value, writer.encoding())
+                : writer.encoding().encode(TextFormats.write(type, value, session));
         writer.int32(bytes.length).bytes(bytes);
       }
       writer.end();
@@ -120,6 +133,7 @@ final class WireClient implements Client {
 
   @Override
   public void done(String tag) {
+    followEncoding();
     if (unsent != null) {
       unsent.done(tag);
     }
@@ -157,6 +171,7 @@ final class WireClient implements Client {
     field('H', error.hint());
     int position = error.position(sql);
     field('P', position == 0 || sql.isEmpty() ? null : Integer.toString(position));
+    field('W', error.context());
     SqlError.Subject subject = error.subject();
     if (subject != null) {
       field('s', subject.schema());
@@ -180,13 +195,13 @@ final class WireClient implements Client {
 
   private void field(char name, @Nullable String value) {
     if (value != null) {
-      writer.int8(name).text(value.replace('\0', ' '));
+      writer.int8(name).reportText(value.replace('\0', ' '));
     }
   }
 
   @Override
   public void setting(String name, String value) {
-    writer.begin('S').text(name).text(value).end();
+    writer.begin('S').text(name).reportText(value).end();
   }
 
   @Override

@@ -18,6 +18,7 @@ final class Errors {
             .setPosition(error.position(sql));
     set(error.detail(), detail::setDetail);
     set(error.hint(), detail::setHint);
+    set(error.context(), detail::setContext);
     SqlError.Subject subject = error.subject();
     if (subject != null) {
       set(subject.schema(), detail::setSchema);

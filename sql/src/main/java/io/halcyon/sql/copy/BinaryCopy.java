@@ -2,6 +2,7 @@ package io.halcyon.sql.copy;
 
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.text.BinaryFormats;
+import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.value.Batch;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -18,10 +19,12 @@ public final class BinaryCopy {
   static final byte[] SIGNATURE = {'P', 'G', 'C', 'O', 'P', 'Y', '\n', (byte) 0xFF, '\r', '\n', 0};
 
   private final List<OutputColumn> columns;
+  private final Encoding encoding;
   // The header goes with the first row, where clients expect it.
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-  public BinaryCopy(List<OutputColumn> columns) {
+  public BinaryCopy(List<OutputColumn> columns, Encoding encoding) {
+    this.encoding = encoding;
     this.columns = columns;
     out.writeBytes(SIGNATURE);
     number(0, Integer.BYTES);
@@ -38,7 +41,7 @@ public final class BinaryCopy {
         if (value == null) {
           number(-1, Integer.BYTES);
         } else {
-          byte[] bytes = BinaryFormats.write(columns.get(i).type(), value);
+          byte[] bytes = BinaryFormats.write(columns.get(i).type(), value, encoding);
           number(bytes.length, Integer.BYTES);
           out.writeBytes(bytes);
         }

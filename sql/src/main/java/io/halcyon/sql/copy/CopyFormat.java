@@ -3,6 +3,7 @@ package io.halcyon.sql.copy;
 import io.halcyon.sql.ast.Option;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.text.Encoding;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param binary whether rows are as {@link BinaryCopy} has them; then nothing else counts
 /// @param nullText what stands for NULL
-/// @param header whether the first line has the names of the columns
 /// @param quote of CSV
 /// @param escape of CSV: what precedes a quote inside of quotes
 public record CopyFormat(
@@ -21,12 +21,24 @@ public record CopyFormat(
     boolean csv,
     char delimiter,
     String nullText,
-    boolean header,
+    Header header,
     char quote,
-    char escape) {
+    char escape,
+    Encoding encoding) {
 
+  /// Whether the first line has the names of the columns.
+  public enum Header {
+    NONE,
+    /// It is written, or skipped.
+    PRESENT,
+    /// It must name the columns that are read.
+    MATCH
+  }
+
+  /// @param in whether rows are read, rather than written
+  /// @param ofClient the encoding unless an option names one
   /// @throws SqlError if the options do not go together
-  public static CopyFormat of(List<Option> options) {
+  public static CopyFormat of(List<Option> options, boolean in, Encoding ofClient) {
     boolean csv = false;
     boolean binary = false;
     for (Option option : options) {
@@ -47,7 +59,8 @@ public record CopyFormat(
     }
     char delimiter = csv ? ',' : '\t';
     String nullText = csv ? "" : "\\N";
-    boolean header = false;
+    Header header = Header.NONE;
+    Encoding encoding = ofClient;
     char quote = '"';
     Character escape = null;
     for (Option option : options) {
@@ -63,24 +76,29 @@ public record CopyFormat(
         }
         case "delimiter" -> delimiter = single(option);
         case "null" -> nullText = text(option);
-        case "header" -> header = option.value() == null || isTrue(option);
+        case "header" -> header = header(option, in);
         case "quote" -> quote = single(option);
         case "escape" -> escape = single(option);
         case "freeze" -> {
           // A wish for speed that changes nothing that can be seen.
         }
-        case "encoding" -> {
-          String encoding = text(option).replaceAll("[^A-Za-z0-9]", "");
-          if (!encoding.equalsIgnoreCase("UTF8")) {
-            throw SqlError.unsupported("COPY with encoding " + text(option));
-          }
-        }
+        case "encoding" ->
+            encoding =
+                Encoding.named(
+                    text(option), "argument to option \"encoding\" must be a valid encoding name");
         default -> throw SqlError.unsupported("COPY option " + option.name());
       }
     }
     requireHeeded(options, csv);
     return new CopyFormat(
-            binary, csv, delimiter, nullText, header, quote, escape == null ? quote : escape)
+            binary,
+            csv,
+            delimiter,
+            nullText,
+            header,
+            quote,
+            escape == null ? quote : escape,
+            encoding)
         .unambiguous();
   }
 
@@ -133,11 +151,19 @@ public record CopyFormat(
     };
   }
 
-  private static boolean isTrue(Option option) {
-    return switch (text(option).toLowerCase(Locale.ROOT)) {
-      case "true", "on", "1" -> true;
-      case "false", "off", "0" -> false;
-      default -> throw SqlError.unsupported("HEADER " + text(option));
+  private static Header header(Option option, boolean in) {
+    return switch (option.value() == null ? "on" : text(option).toLowerCase(Locale.ROOT)) {
+      case "true", "on", "1" -> Header.PRESENT;
+      case "false", "off", "0" -> Header.NONE;
+      case "match" -> {
+        if (!in) {
+          throw new SqlError(
+              SqlState.FEATURE_NOT_SUPPORTED, "cannot use \"match\" with HEADER in COPY TO");
+        }
+        yield Header.MATCH;
+      }
+      default ->
+          throw new SqlError(SqlState.SYNTAX_ERROR, "header requires a Boolean value or \"match\"");
     };
   }
 

@@ -2,12 +2,12 @@ package io.halcyon.sql.copy;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.text.ClientText;
+import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Takes bytes apart into rows of texts, however the bytes come in pieces. A row that is not
@@ -16,30 +16,50 @@ public final class CopyReader {
   /// A row is copied several times on its way into fields.
   private static final long ROW_BYTES_MAX = Math.min(64 << 20, ValueLimit.BYTES_MAX / 4);
 
+  /// Takes what is read. A field is null for NULL.
+  public interface Rows {
+    /// Takes the first line, if it is to match the columns.
+    default void header(List<@Nullable String> names) {}
+
+    /// @param line on which the row begins, counted from 1
+    void row(List<@Nullable String> fields, long line);
+  }
+
   private final CopyFormat format;
   private final Forced forced;
-  private final Consumer<List<@Nullable String>> rows;
+  private final Rows rows;
+  private final BiFunction<SqlError, Long, SqlError> located;
+  private final CopyInput input;
   private byte[] buffer = new byte[8 * 1024];
   private int length;
   private int scanned;
   private boolean quoted;
   // What lines end with, as the first one has told; 0 before.
   private byte lineEnd;
-  private boolean skipsHeader;
   private boolean ended;
-  private long line;
+  private long ignoredFrom;
+  // Where the row that is being read begins.
+  private long line = 1;
+  private boolean inRows;
 
-  /// @param rows is given each row; NULL is null
-  public CopyReader(CopyFormat format, Forced forced, Consumer<List<@Nullable String>> rows) {
+  /// @param located adds its line to an error about the data
+  public CopyReader(
+      CopyFormat format, Forced forced, Rows rows, BiFunction<SqlError, Long, SqlError> located) {
     this.forced = forced;
     this.format = format;
     this.rows = rows;
-    this.skipsHeader = format.header();
+    this.located = located;
+    this.input = new CopyInput(format.encoding(), this::append);
   }
 
-  /// Returns the number of the line that was read last.
-  public long line() {
-    return line;
+  /// Returns whether the data began with a byte-order mark.
+  public boolean skippedMark() {
+    return input.skippedMark();
+  }
+
+  /// Returns the first line with data behind the end-of-data marker; 0 if there is none.
+  public long ignoredFrom() {
+    return ignoredFrom;
   }
 
   static void requireRowFits(long bytes) {
@@ -53,6 +73,19 @@ public final class CopyReader {
 
   /// Takes more bytes.
   public void add(byte[] bytes) {
+    locating(() -> input.add(bytes, false));
+  }
+
+  private void locating(Runnable reading) {
+    try {
+      reading.run();
+    } catch (SqlError e) {
+      // Errors of the receiver may be about earlier rows.
+      throw inRows ? e : located.apply(e, line);
+    }
+  }
+
+  private void append(byte[] bytes) {
     if (buffer.length - length < bytes.length) {
       buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + bytes.length));
     }
@@ -64,7 +97,14 @@ public final class CopyReader {
 
   /// There are no more bytes.
   public void finish() {
-    if (quoted) {
+    locating(() -> {
+      input.add(new byte[0], true);
+      lastRow();
+    });
+  }
+
+  private void lastRow() {
+    if (quoted && !ended) {
       throw malformed("unterminated CSV quoted field");
     }
     if (length > 0) {
@@ -113,21 +153,46 @@ public final class CopyReader {
   }
 
   private void row(int from, int to) {
-    line++;
     int end = to > from && buffer[to - 1] == '\r' && !isEscaped(from, to - 1) ? to - 1 : to;
-    if (ended) {
+    if (!ended) {
+      deliver(decode(from, end));
+    } else if (ignoredFrom == 0 && end > from) {
+      ignoredFrom = line;
+    }
+    line++;
+    for (int i = from; i < end; i++) {
+      line += buffer[i] == (lineEnd == 0 ? '\n' : lineEnd) ? 1 : 0;
+    }
+  }
+
+  private String decode(int from, int to) {
+    try {
+      return Encoding.UTF8.decode(buffer, from, to - from);
+    } catch (SqlError e) {
+      throw e.withHint(
+          e.message().endsWith("0x00")
+              ? "Text cannot hold a zero byte. If the file is UTF-16, save it as UTF-8."
+              : "Name the encoding of the file, for instance with ENCODING 'WIN1252'.");
+    }
+  }
+
+  private void deliver(String text) {
+    boolean header = line == 1 && format.header() != CopyFormat.Header.NONE;
+    if (header && format.header() != CopyFormat.Header.MATCH) {
       return;
     }
-    if (skipsHeader) {
-      skipsHeader = false;
-      return;
-    }
-    String text = ClientText.of(buffer, from, end - from);
-    if (text.equals("\\.")) {
+    if (!header && text.equals("\\.")) {
       ended = true;
       return;
     }
-    rows.accept(format.csv() ? csv(text) : plain(text));
+    List<@Nullable String> fields = format.csv() ? csv(text) : plain(text);
+    inRows = true;
+    if (header) {
+      rows.header(fields);
+    } else {
+      rows.row(fields, line);
+    }
+    inRows = false;
   }
 
   /// Returns whether a place in a line follows a backslash that is not itself escaped.

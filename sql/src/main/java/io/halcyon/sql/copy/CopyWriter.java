@@ -4,15 +4,15 @@ import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.value.Batch;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes rows as `COPY TO` does. Stateless but for its settings.
+/// Writes rows as `COPY TO` does. Owned by one thread.
 public final class CopyWriter {
   private final CopyFormat format;
   private final Forced forced;
   private final List<OutputColumn> columns;
+  private boolean begun;
 
   public CopyWriter(CopyFormat format, Forced forced, List<OutputColumn> columns) {
     this.forced = forced;
@@ -27,7 +27,7 @@ public final class CopyWriter {
       text.append(i == 0 ? "" : String.valueOf(format.delimiter()));
       field(columns.get(i).name(), false, text);
     }
-    return text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
+    return line(text);
   }
 
   /// Returns the lines of rows.
@@ -45,15 +45,23 @@ public final class CopyWriter {
           field(written, forced.quote().contains(i), text);
         }
       }
-      lines.add(text.append('\n').toString().getBytes(StandardCharsets.UTF_8));
+      lines.add(line(text));
     }
     return lines;
   }
 
+  private byte[] line(StringBuilder text) {
+    begun = true;
+    return format.encoding().encode(text.append('\n').toString());
+  }
+
   private void field(String value, boolean quoted, StringBuilder text) {
+    // At the start of the data it would be read as a byte-order mark.
+    boolean marked = !begun && text.isEmpty() && value.startsWith("\uFEFF");
     if (format.csv()) {
-      csv(value, quoted, text);
+      csv(value, quoted || marked, text);
     } else {
+      text.append(marked ? "\\" : "");
       plain(value, text);
     }
   }

@@ -3,6 +3,7 @@ package io.halcyon.sql.engine;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /// A sink whose failures are errors of SQL.
@@ -14,10 +15,10 @@ record GuardedSink(StoredSession session, Callers callers, Callers.Caller statem
   }
 
   @Override
-  public void add(Batch rows) {
+  public void add(Batch rows, IntFunction<String> places) {
     var _ =
         guarded(() -> {
-          sink.add(rows);
+          sink.add(rows, places);
           return true;
         });
   }

@@ -19,6 +19,7 @@ import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Writes rows to where no committed catalog leads: to a table that the transaction has made or
@@ -40,6 +41,8 @@ public final class RowLoad implements AutoCloseable {
   /// What it takes to remember a row's reference, and to look for its parent in the end.
   private static final int CHECK_BYTES = 256;
 
+  private record Gathered(Batch rows, UnaryOperator<SqlError> explain) {}
+
   private enum Purpose {
     INSERT,
     REPLACE,
@@ -56,7 +59,7 @@ public final class RowLoad implements AutoCloseable {
 
   private boolean mayLoad;
   // Until there are enough.
-  private List<Batch> first = new ArrayList<>();
+  private List<Gathered> first = new ArrayList<>();
   private int count;
   private long bytes;
   private @Nullable TableLoad load;
@@ -153,16 +156,16 @@ public final class RowLoad implements AutoCloseable {
   ///
   /// @throws io.halcyon.sql.error.SqlError if a row may not be there
   public void add(Batch rows) {
-    TableLoad loading = load;
-    if (loading != null) {
-      write(rows, loading);
+    add(rows, UnaryOperator.identity());
+  }
+
+  /// @param explain is given the error if these rows cannot be written, now or in a later call
+  void add(Batch rows, UnaryOperator<SqlError> explain) {
+    if (load != null || !mayLoad) {
+      write(new Gathered(rows, explain));
       return;
     }
-    if (!mayLoad) {
-      write(rows);
-      return;
-    }
-    first.add(rows);
+    first.add(new Gathered(rows, explain));
     count += rows.size();
     bytes += Footprint.of(rows);
     boolean replaces = purpose == Purpose.REPLACE;
@@ -190,8 +193,22 @@ public final class RowLoad implements AutoCloseable {
   }
 
   private void writeGathered() {
-    first.forEach(this::write);
+    List<Gathered> gathered = first;
     first = new ArrayList<>();
+    gathered.forEach(this::write);
+  }
+
+  private void write(Gathered gathered) {
+    TableLoad loading = load;
+    try {
+      if (loading == null) {
+        write(gathered.rows());
+      } else {
+        write(gathered.rows(), loading);
+      }
+    } catch (SqlError e) {
+      throw gathered.explain().apply(e);
+    }
   }
 
   private void write(Batch rows) {
@@ -240,7 +257,7 @@ public final class RowLoad implements AutoCloseable {
     transaction.drafts().add(number);
     transaction.edit().put(after);
     transaction.catalogChanged();
-    TableLoad loading =
+    load =
         new TableLoad(
             storage,
             transaction.layout(table),
@@ -248,10 +265,7 @@ public final class RowLoad implements AutoCloseable {
             context,
             transaction.bytesMax(),
             () -> Long.MAX_VALUE);
-    load = loading;
-    List<Batch> gathered = first;
-    first = new ArrayList<>();
-    gathered.forEach(rows -> write(rows, loading));
+    writeGathered();
   }
 
   /// Writes what is left, and waits until all is there.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.UserCalls;
@@ -10,6 +11,7 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.Folding;
@@ -18,12 +20,17 @@ import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.table.Generated;
+import io.halcyon.sql.table.RowConditions;
 import io.halcyon.sql.table.TableLayout;
+import io.halcyon.sql.table.Triggers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Inserts rows that come from outside, batch by batch.
@@ -35,6 +42,7 @@ final class TableSink implements RowSink {
   // Of a table that had no rows before the transaction.
   private final @Nullable RowLoad load;
   private final boolean rowByRow;
+  private final FailingRow failing = new FailingRow(this::check);
   private long count;
 
   private TableSink(
@@ -125,28 +133,80 @@ final class TableSink implements RowSink {
   }
 
   @Override
-  public void add(Batch rows) {
-    if (rowByRow) {
-      rows.forEachRow(this::insert);
-    } else {
-      insert(rows);
+  public void add(Batch rows, IntFunction<String> places) {
+    if (!rowByRow) {
+      insert(withDefaults(rows), places);
+      return;
+    }
+    for (int row = 0; row < rows.size(); row++) {
+      insert(withDefaults(rows.between(row, row + 1)), from(row, places));
     }
   }
 
-  private void insert(Batch rows) {
+  private static IntFunction<String> from(int first, IntFunction<String> places) {
+    return row -> places.apply(first + row);
+  }
+
+  private void insert(Batch rows, IntFunction<String> places) {
+    if (load != null) {
+      Batch whole = locating(rows, places, () -> Generated.fill(layout, rows, context));
+      load.add(whole, error -> failing.locate(error, whole, places));
+      count += rows.size();
+      return;
+    }
+    int first = 0;
+    for (Batch portion : transaction.changes().triggered().portions(layout.table(), rows)) {
+      write(portion, from(first, places));
+      first += portion.size();
+    }
+  }
+
+  private void write(Batch rows, IntFunction<String> places) {
     TableDescriptor table = layout.table();
+    Triggers triggers = transaction.changes().triggered();
+    // A trigger may refuse or drop a row, which the place of each must survive.
+    int step =
+        Lists.any(table.triggers(), each -> each.before() && each.eachRow()) ? 1 : rows.size();
+    List<Batch> kept = new ArrayList<>();
+    IntStream.Builder origins = IntStream.builder();
+    for (int first = 0; first < rows.size(); first += step) {
+      Batch part = step == rows.size() ? rows : rows.between(first, first + step);
+      Batch proposed = locating(part, from(first, places), () -> triggers.proposed(table, part));
+      kept.add(proposed);
+      IntStream.range(first, first + proposed.size()).forEach(origins);
+    }
+    Batch all = Batches.concat(kept, table.relation("").outputs());
+    int[] origin = origins.build().toArray();
+    count +=
+        locating(
+            all,
+            row -> places.apply(origin[row]),
+            () -> {
+              triggers.add(table, all);
+              return all.size();
+            });
+  }
+
+  private <T> T locating(Batch rows, IntFunction<String> places, Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (SqlError e) {
+      throw failing.locate(e, rows, places);
+    }
+  }
+
+  private void check(Batch row) {
+    String schema = transaction.snapshot().schemaName(layout.table().schema());
+    RowConditions.all(layout, schema, context).require(Generated.fill(layout, row, context));
+  }
+
+  private Batch withDefaults(Batch rows) {
     List<Vector> columns = new ArrayList<>();
-    for (int i = 0; i < table.columns().size(); i++) {
+    for (int i = 0; i < layout.table().columns().size(); i++) {
       int at = given.indexOf(i);
       columns.add(at >= 0 ? rows.columns().get(at) : defaultOf(i, rows.size()));
     }
-    Batch wide = new Batch(rows.size(), columns);
-    if (load == null) {
-      count += transaction.changes().triggered().insert(table, wide, _ -> {}).size();
-    } else {
-      load.add(Generated.fill(layout, wide, context));
-      count += rows.size();
-    }
+    return new Batch(rows.size(), columns);
   }
 
   private Vector defaultOf(int ordinal, int size) {

@@ -14,6 +14,8 @@ public final class SqlError extends RuntimeException {
   private final @Nullable String hint;
   private final transient @Nullable Position at;
   private final @Nullable Subject subject;
+  private final @Nullable String context;
+  private final int row;
 
   /// What of the schema an error is about; null where it is about nothing of the kind.
   public record Subject(
@@ -30,21 +32,25 @@ public final class SqlError extends RuntimeException {
       @Nullable String detail,
       @Nullable String hint,
       @Nullable Position at,
-      @Nullable Subject subject) {
+      @Nullable Subject subject,
+      @Nullable String context,
+      int row) {
     super(message, null, false, false);
     this.sqlState = sqlState;
     this.detail = detail;
     this.hint = hint;
     this.at = at;
     this.subject = subject;
+    this.context = context;
+    this.row = row;
   }
 
   public SqlError(String sqlState, String message) {
-    this(sqlState, message, null, null, null, null);
+    this(sqlState, message, null, null, null, null, null, -1);
   }
 
   public SqlError(String sqlState, String message, Position at) {
-    this(sqlState, message, null, null, at, null);
+    this(sqlState, message, null, null, at, null, null, -1);
   }
 
   /// Returns the error of what PostgreSQL can do and Halcyon cannot.
@@ -63,25 +69,47 @@ public final class SqlError extends RuntimeException {
   }
 
   public SqlError withDetail(@Nullable String text) {
-    return new SqlError(sqlState, message(), text, hint, at, subject);
+    return new SqlError(sqlState, message(), text, hint, at, subject, context, row);
   }
 
   public SqlError withHint(String text) {
-    return new SqlError(sqlState, message(), detail, text, at, subject);
+    return new SqlError(sqlState, message(), detail, text, at, subject, context, row);
   }
 
   public SqlError about(Subject newSubject) {
-    return new SqlError(sqlState, message(), detail, hint, at, newSubject);
+    return new SqlError(sqlState, message(), detail, hint, at, newSubject, context, row);
+  }
+
+  /// Returns this error with what was being done, such as the line of a `COPY`.
+  public SqlError withContext(String text) {
+    return new SqlError(sqlState, message(), detail, hint, at, subject, text, -1);
+  }
+
+  /// Returns this error as one about a row of the batch that is being written.
+  public SqlError inRow(int index) {
+    return new SqlError(sqlState, message(), detail, hint, at, subject, context, index);
+  }
+
+  /// Returns what was being done; null if the statement says it all.
+  public @Nullable String context() {
+    return context;
+  }
+
+  /// Returns the index that {@link #inRow} has given it; -1 if it has none.
+  public int row() {
+    return row;
   }
 
   /// Returns this error at a place of the statement, unless it has one already.
   public SqlError at(Position place) {
-    return at == null ? new SqlError(sqlState, message(), detail, hint, place, subject) : this;
+    return at == null
+        ? new SqlError(sqlState, message(), detail, hint, place, subject, context, row)
+        : this;
   }
 
   /// Returns this error as one of what stands in no statement.
   public SqlError nowhere() {
-    return new SqlError(sqlState, message(), detail, hint, null, subject);
+    return new SqlError(sqlState, message(), detail, hint, null, subject, context, row);
   }
 
   /// Returns what of the schema it is about; null if that is nothing.

@@ -3,6 +3,7 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.BytesText;
+import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.value.Bytes;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -122,17 +123,16 @@ final class BytesFunctions {
   private static void encodings(KernelTable table) {
     table.two("binary_encode", BytesFunctions::encode);
     table.two("binary_decode", BytesFunctions::decode);
+    table.two("pg_convert_from", (Bytes a, String encoding) -> source(encoding).decode(a.array()));
     table.two(
-        "pg_convert_from", (Bytes a, String encoding) -> Encodings.decode(a.array(), encoding));
-    table.two(
-        "pg_convert_to", (String a, String encoding) -> new Bytes(Encodings.encode(a, encoding)));
+        "pg_convert_to", (String a, String encoding) -> new Bytes(destination(encoding).encode(a)));
     table.three(
         "pg_convert",
         (Bytes a, String from, String to) ->
-            new Bytes(Encodings.encode(Encodings.decode(a.array(), from), to)));
+            new Bytes(destination(to).encode(source(from).decode(a.array()))));
     table.two(
         "length_in_encoding",
-        (Bytes a, String encoding) -> Strings.length(Encodings.decode(a.array(), encoding)));
+        (Bytes a, String encoding) -> Strings.length(source(encoding).decode(a.array())));
   }
 
   private static String encode(Bytes bytes, String format) {
@@ -155,5 +155,13 @@ final class BytesFunctions {
       case "escape" -> BytesText.readEscaped(text);
       default -> throw unknownEncoding(format);
     };
+  }
+
+  private static Encoding source(String name) {
+    return Encoding.named(name, "invalid source encoding name \"%s\"");
+  }
+
+  private static Encoding destination(String name) {
+    return Encoding.named(name, "invalid destination encoding name \"%s\"");
   }
 }

@@ -12,6 +12,7 @@ import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.session.SessionServices.Measured;
 import io.halcyon.sql.system.FunctionText;
 import io.halcyon.sql.text.AclText;
+import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -224,11 +225,8 @@ final class CatalogFunctions {
   }
 
   private static int encoding(String name) {
-    return switch (name.toUpperCase(java.util.Locale.ROOT)) {
-      case "UTF8", "UNICODE" -> 6;
-      case "SQL_ASCII" -> 0;
-      default -> -1;
-    };
+    Encoding found = Encoding.find(name);
+    return found == null ? -1 : found.number();
   }
 
   private static void ofFunction(

@@ -6,6 +6,7 @@ import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SettingValues;
 import io.halcyon.sql.session.SnapshotName;
+import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.Carrier;
 import io.halcyon.sql.type.SqlType;
@@ -96,7 +97,10 @@ final class SessionFunctions {
                 Timestamps.addZoned(session.services().nowMicros(), time, session.zone()),
                 session));
     table.oneIn("pg_sleep_until(timestamp with time zone)", SessionFunctions::sleepUntil);
-    table.any("pg_client_encoding", (_, _) -> "UTF8");
+    table.any(
+        "pg_client_encoding",
+        (_, session) ->
+            Objects.requireNonNullElse(session.services().setting("client_encoding"), "UTF8"));
     table.any("getdatabaseencoding", (_, _) -> "UTF8");
     table.any("pg_is_in_recovery", (_, _) -> false);
     // There are no rules, partitions, tablespaces and extended statistics, and nobody
@@ -113,7 +117,8 @@ final class SessionFunctions {
       table.any(definition, (_, _) -> null);
     }
     table.any("pg_relation_is_publishable", (_, _) -> false);
-    table.any("PG_encoding_to_char", (_, _) -> "UTF8");
+    table.any(
+        "PG_encoding_to_char", (a, _) -> Objects.toString(Encoding.find((Integer) of(a[0])), ""));
     table.any(
         "current_schemas",
         (a, session) -> {

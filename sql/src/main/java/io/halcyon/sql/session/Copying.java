@@ -7,13 +7,10 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TableRef;
-import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.copy.BinaryCopy;
-import io.halcyon.sql.copy.BinaryCopyReader;
 import io.halcyon.sql.copy.CopyFormat;
-import io.halcyon.sql.copy.CopyReader;
 import io.halcyon.sql.copy.CopyWriter;
 import io.halcyon.sql.copy.Forced;
 import io.halcyon.sql.engine.Prepared;
@@ -21,12 +18,7 @@ import io.halcyon.sql.engine.RowSink;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.text.BinaryFormats;
-import io.halcyon.sql.text.TextFormats;
-import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Vector;
-import io.halcyon.sql.value.VectorBuilder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -50,7 +42,8 @@ final class Copying {
       throw new SqlError(SqlState.INSUFFICIENT_PRIVILEGE, "COPY to or from a file of the server")
           .withHint("Use COPY ... STDIN or STDOUT, or psql's \\copy.");
     }
-    CopyFormat format = CopyFormat.of(copy.options());
+    CopyFormat format =
+        CopyFormat.of(copy.options(), copy.from(), session.settings().clientEncoding());
     Set<String> seen = new HashSet<>();
     for (String column : copy.columns()) {
       if (!seen.add(column)) {
@@ -75,9 +68,9 @@ final class Copying {
     try (Rows rows = session.engine().execute(prepared, new @Nullable Object[0], context)) {
       Forced forced = Forced.of(copy.options(), format, false, rows.columns());
       CopyWriter writer = new CopyWriter(format, forced, rows.columns());
-      BinaryCopy binary = new BinaryCopy(rows.columns());
+      BinaryCopy binary = new BinaryCopy(rows.columns(), format.encoding());
       client.copyOut(rows.columns().size(), format.binary());
-      if (format.header()) {
+      if (format.header() != CopyFormat.Header.NONE) {
         client.copyData(List.of(writer.header()));
       }
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
@@ -139,101 +132,6 @@ final class Copying {
     List<String> name = java.util.Objects.requireNonNull(copy.table()).parts();
     RowSink sink = session.engine().insertInto(name, copy.columns(), context);
     Forced forced = Forced.of(copy.options(), format, true, sink.columns());
-    client.copyIn(sink.columns().size(), format.binary());
-    Filling filling = new Filling(sink, context, name.getLast());
-    if (format.binary()) {
-      BinaryCopyReader reader = new BinaryCopyReader(client::copyData, sink.columns().size());
-      for (var row = reader.row(); row != null; row = reader.row()) {
-        filling.add(row);
-      }
-    } else {
-      CopyReader reader = new CopyReader(format, forced, filling::add);
-      filling.reader = reader;
-      for (byte[] bytes = client.copyData(); bytes != null; bytes = client.copyData()) {
-        reader.add(bytes);
-      }
-      reader.finish();
-    }
-    filling.flush();
-    return "COPY " + sink.finish();
-  }
-
-  /// Gathers rows to batches. A field is a text, the bytes of the binary format, or null.
-  private static final class Filling {
-    private static final int BATCH_BYTES_MAX = 4 << 20;
-
-    private final RowSink sink;
-    private final SessionContext context;
-    private final String table;
-    private final List<OutputColumn> columns;
-    private final List<List<?>> rows = new ArrayList<>();
-    private @Nullable CopyReader reader;
-    private long bytes;
-
-    Filling(RowSink sink, SessionContext context, String table) {
-      this.sink = sink;
-      this.context = context;
-      this.table = table;
-      this.columns = sink.columns();
-    }
-
-    void add(List<?> row) {
-      if (row.size() > columns.size()) {
-        throw new SqlError(SqlState.BAD_COPY_FILE_FORMAT, "extra data after last expected column");
-      }
-      if (row.size() < columns.size()) {
-        throw new SqlError(
-            SqlState.BAD_COPY_FILE_FORMAT,
-            "missing data for column \"%s\"".formatted(columns.get(row.size()).name()));
-      }
-      rows.add(row);
-      for (Object field : row) {
-        bytes +=
-            field instanceof String text
-                ? text.length()
-                : field instanceof byte[] binary ? binary.length : 0;
-      }
-      if (rows.size() == Batch.ROWS || bytes >= BATCH_BYTES_MAX) {
-        flush();
-      }
-    }
-
-    void flush() {
-      if (rows.isEmpty()) {
-        return;
-      }
-      List<Vector> vectors = new ArrayList<>();
-      for (int i = 0; i < columns.size(); i++) {
-        OutputColumn column = columns.get(i);
-        VectorBuilder builder = new VectorBuilder(column.type().carrier(), rows.size());
-        for (List<?> row : rows) {
-          Object field = row.get(i);
-          builder.add(field == null ? null : value(column, field));
-        }
-        vectors.add(builder.build());
-      }
-      Batch batch = new Batch(rows.size(), vectors);
-      rows.clear();
-      bytes = 0;
-      sink.add(batch);
-    }
-
-    private Object value(OutputColumn column, Object field) {
-      SqlType type = column.type();
-      try {
-        Object read =
-            field instanceof String text
-                ? TextFormats.read(type, column.modifier(), text, context)
-                : BinaryFormats.read(type, (byte[]) field);
-        return Fitted.to(type, column.modifier(), read, context);
-      } catch (SqlError e) {
-        String where =
-            reader == null
-                ? "COPY %s, column %s".formatted(table, column.name())
-                : "COPY %s, line %d or before, column %s: \"%s\""
-                    .formatted(table, reader.line(), column.name(), field);
-        throw e.detail() == null ? e.withDetail(where) : e;
-      }
-    }
+    return "COPY " + new CopyFrom(session, client, format, sink, name.getLast()).run(forced);
   }
 }

@@ -3,6 +3,7 @@ package io.halcyon.sql.session;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.engine.TransactionMode;
 import io.halcyon.sql.lexer.QuotedName;
+import io.halcyon.sql.text.Encoding;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,8 @@ record ParsedSettings(
     int extraFloatDigits,
     List<String> searchPath,
     TransactionMode mode,
-    long statementTimeoutMillis) {
+    long statementTimeoutMillis,
+    Encoding clientEncoding) {
   static ParsedSettings of(Settings settings, Acting acting) {
     return new ParsedSettings(
         acting,
@@ -26,7 +28,8 @@ record ParsedSettings(
         Integer.parseInt(settings.get("extra_float_digits")),
         path(settings.get("search_path"), acting),
         Modes.ofSettings(settings),
-        Long.parseLong(settings.get("statement_timeout")));
+        Long.parseLong(settings.get("statement_timeout")),
+        Encoding.valueOf(settings.get("client_encoding")));
   }
 
   private static List<String> path(String text, Acting acting) {

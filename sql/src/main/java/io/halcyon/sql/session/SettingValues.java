@@ -4,6 +4,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.search.Configuration;
+import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.text.Trigrams;
 import java.math.BigDecimal;
 import java.util.Collections;
@@ -211,7 +212,8 @@ public final class SettingValues {
   /// @throws SqlError 22023 if it is none of that setting, 0A000 if it cannot be honoured
   static String checked(String name, String text, String before) {
     return switch (name) {
-      case "client_encoding" -> encoding(text);
+      case "client_encoding" ->
+          Encoding.named(text, "invalid value for parameter \"client_encoding\": \"%s\"").name();
       case "datestyle" -> dateStyle(text, before);
       case "timezone" -> zone(text);
       case "intervalstyle" ->
@@ -272,17 +274,6 @@ public final class SettingValues {
       throw invalid("client_min_messages", text);
     }
     return level;
-  }
-
-  private static String encoding(String text) {
-    String plain = text.replaceAll("[^A-Za-z0-9]", "").toUpperCase(Locale.ROOT);
-    return switch (plain) {
-      case "UTF8", "UNICODE" -> "UTF8";
-      case "SQLASCII" -> "SQL_ASCII";
-      default ->
-          throw SqlError.unsupported("client encoding \"" + text + "\"")
-              .withHint("Only UTF8 is supported.");
-    };
   }
 
   private static String dateStyle(String text, String before) {

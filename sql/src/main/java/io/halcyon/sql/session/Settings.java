@@ -5,6 +5,7 @@ import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.role.SetRole;
 import io.halcyon.sql.storage.Savepoints;
+import io.halcyon.sql.text.Encoding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -81,6 +82,11 @@ public final class Settings {
       throw unknown(name);
     }
     return value;
+  }
+
+  /// Returns the encoding of the text that the client sends and receives.
+  public Encoding clientEncoding() {
+    return parsed().clientEncoding();
   }
 
   /// Returns a name with the capitals that the setting has.

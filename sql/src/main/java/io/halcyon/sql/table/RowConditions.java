@@ -67,12 +67,12 @@ public final class RowConditions {
   }
 
   /// Returns those of rows that are written.
-  static RowConditions all(TableLayout layout, String schema, EvaluationContext context) {
+  public static RowConditions all(TableLayout layout, String schema, EvaluationContext context) {
     return new RowConditions(layout, schema, context, _ -> true, _ -> true);
   }
 
   /// Requires them of rows that are about to be written.
-  void require(Batch rows) {
+  public void require(Batch rows) {
     Flaw flaw = flaw(rows);
     if (flaw == null) {
       return;

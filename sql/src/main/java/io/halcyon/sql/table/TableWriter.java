@@ -431,7 +431,7 @@ final class TableWriter {
   }
 
   private SqlError duplicate(Entries entries, Batch rows, int row) {
-    return duplicate(entries.layout(), values(entries, rows, row));
+    return duplicate(entries.layout(), values(entries, rows, row)).inRow(row);
   }
 
   /// Returns what a row's key is made of.

@@ -28,7 +28,6 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -48,7 +47,8 @@ public final class BinaryFormats {
   private BinaryFormats() {}
 
   /// @throws SqlError if the type has no binary format here (0A000)
-  public static byte[] write(SqlType type, Object value) {
+  public static byte[] write(SqlType type, Object value, Encoding encoding) {
+    requireUtf8(type, encoding);
     return switch (value) {
       case Boolean truth -> new byte[] {(byte) (truth ? 1 : 0)};
       case Integer number ->
@@ -57,14 +57,14 @@ public final class BinaryFormats {
               : ByteBuffer.allocate(4).putInt(number).array();
       case Long number -> ofLong(type, number);
       case Double place when type.kind() == SqlType.Kind.ENUM ->
-          write(type, type.labels().text(place));
+          write(type, type.labels().text(place), encoding);
       case Double number ->
           type.equals(Types.FLOAT4)
               ? ByteBuffer.allocate(4).putFloat(number.floatValue()).array()
               : ByteBuffer.allocate(8).putDouble(number).array();
       case String text when type.equals(Types.CHAR) ->
           new byte[] {text.isEmpty() ? 0 : (byte) text.charAt(0)};
-      case String text -> text.getBytes(StandardCharsets.UTF_8);
+      case String text -> encoding.encode(text);
       case Bytes bytes when Types.isNetwork(type) -> network(type, Network.of(bytes));
       case Bytes(byte[] bytes) -> bytes;
       case UUID uuid ->
@@ -77,14 +77,14 @@ public final class BinaryFormats {
           ByteBuffer.allocate(16).putLong(micros).putInt(days).putInt(months).array();
       case TimeWithZone(long micros, int zone) ->
           ByteBuffer.allocate(12).putLong(micros).putInt(zone).array();
-      case Json json -> versioned(JsonText.write(json));
-      case SqlArray array -> array(array);
-      case Row row -> row(row);
-      case Ranges ranges -> BinaryRanges.write(RangeType.of(type), ranges);
+      case Json json -> versioned(encoding.encode(JsonText.write(json)));
+      case SqlArray array -> array(array, encoding);
+      case Row row -> row(row, encoding);
+      case Ranges ranges -> BinaryRanges.write(RangeType.of(type), ranges, encoding);
       case BitString bits -> bits(bits);
       case TsVector vector -> SearchBytes.write(vector);
       case TsQuery query -> SearchBytes.write(query);
-      case JsonPath path -> versioned(path.toString());
+      case JsonPath path -> versioned(encoding.encode(path.toString()));
       default -> throw SqlError.unsupported("type " + type + " in binary format");
     };
   }
@@ -100,8 +100,7 @@ public final class BinaryFormats {
         : ByteBuffer.allocate(4).putInt((int) value).array();
   }
 
-  private static byte[] versioned(String value) {
-    byte[] text = value.getBytes(StandardCharsets.UTF_8);
+  private static byte[] versioned(byte[] text) {
     return ByteBuffer.allocate(text.length + 1).put(VERSION).put(text).array();
   }
 
@@ -114,12 +113,12 @@ public final class BinaryFormats {
     return ByteBuffer.allocate(4 + bytes.length).putInt(digits.length()).put(bytes).array();
   }
 
-  private static byte[] row(Row row) {
+  private static byte[] row(Row row, Encoding encoding) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     writeInt(row.values().length, out);
     for (int i = 0; i < row.values().length; i++) {
       writeInt(row.types().get(i).oid(), out);
-      writePart(row.types().get(i), row.values()[i], out);
+      writePart(row.types().get(i), row.values()[i], encoding, out);
     }
     return out.toByteArray();
   }
@@ -128,8 +127,9 @@ public final class BinaryFormats {
     out.writeBytes(ByteBuffer.allocate(4).putInt(value).array());
   }
 
-  static void writePart(SqlType type, @Nullable Object part, ByteArrayOutputStream out) {
-    byte[] bytes = part == null ? null : write(type, part);
+  static void writePart(
+      SqlType type, @Nullable Object part, Encoding encoding, ByteArrayOutputStream out) {
+    byte[] bytes = part == null ? null : write(type, part, encoding);
     writeInt(bytes == null ? -1 : bytes.length, out);
     if (bytes != null) {
       out.writeBytes(bytes);
@@ -164,7 +164,7 @@ public final class BinaryFormats {
     return out.array();
   }
 
-  private static byte[] array(SqlArray array) {
+  private static byte[] array(SqlArray array, Encoding encoding) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     boolean nulls = false;
     for (Object element : array.elements()) {
@@ -177,16 +177,16 @@ public final class BinaryFormats {
     }
     out.writeBytes(head.array());
     for (Object element : array.elements()) {
-      writePart(array.elementType(), element, out);
+      writePart(array.elementType(), element, encoding, out);
     }
     return out.toByteArray();
   }
 
   /// @throws SqlError if the bytes are no value of the type (22P03)
-  public static Object read(SqlType type, byte[] bytes) {
+  public static Object read(SqlType type, byte[] bytes, Encoding encoding) {
     try {
       ByteBuffer in = ByteBuffer.wrap(bytes);
-      Object value = read(type, in);
+      Object value = read(type, in, encoding);
       if (in.hasRemaining()) {
         throw malformed();
       }
@@ -200,22 +200,23 @@ public final class BinaryFormats {
     return new SqlError(SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
   }
 
-  private static Object read(SqlType type, ByteBuffer in) {
+  private static Object read(SqlType type, ByteBuffer in, Encoding encoding) {
     if (type.isArray()) {
-      return readArray(type, in);
+      return readArray(type, in, encoding);
     }
     if (type.kind() == SqlType.Kind.RANGE) {
-      return BinaryRanges.readRange(RangeType.of(type), in);
+      return BinaryRanges.readRange(RangeType.of(type), in, encoding);
     }
     if (type.kind() == SqlType.Kind.MULTIRANGE) {
-      return BinaryRanges.readMultirange(RangeType.of(type), in);
+      return BinaryRanges.readMultirange(RangeType.of(type), in, encoding);
     }
     if (type.isComposite()) {
-      return readRow(type, in);
+      return readRow(type, in, encoding);
     }
     if (type.kind() == SqlType.Kind.ENUM || type.equals(Types.JSON)) {
-      return TextFormats.read(type, -1, utf8(in), SessionContext.FOR_TEXTS);
+      return TextFormats.read(type, -1, encoding.decode(rest(in)), SessionContext.FOR_TEXTS);
     }
+    requireUtf8(type, encoding);
     return switch (type.name()) {
       case "bool" -> in.get() != 0;
       case "int2" -> (int) in.getShort();
@@ -235,10 +236,11 @@ public final class BinaryFormats {
           "regrole",
           "regconfig" ->
           in.getInt() & 0xFFFF_FFFFL;
-      case "text", "varchar", "bpchar", "unknown", "citext", "refcursor" -> utf8(in);
+      case "text", "varchar", "bpchar", "unknown", "citext", "refcursor" ->
+          encoding.decode(rest(in));
       case "tsvector" -> SearchBytes.readVector(in);
       case "tsquery" -> SearchBytes.readQuery(in);
-      case "name" -> StringText.name(utf8(in));
+      case "name" -> StringText.name(encoding.decode(rest(in)));
       case "char" -> readChar(in);
       case "bytea" -> new Bytes(rest(in));
       case "inet", "cidr" -> readNetwork(type, in);
@@ -247,13 +249,13 @@ public final class BinaryFormats {
       case "interval" -> BinaryTimes.interval(in);
       case "timetz" -> BinaryTimes.timeWithZone(in);
       case "bit", "varbit" -> readBits(in);
-      case "jsonb" -> JsonText.read(readVersioned(in));
-      case "jsonpath" -> JsonPath.parse(readVersioned(in));
+      case "jsonb" -> JsonText.read(readVersioned(in, encoding));
+      case "jsonpath" -> JsonPath.parse(readVersioned(in, encoding));
       default -> throw SqlError.unsupported("type " + type + " in binary format");
     };
   }
 
-  private static Row readRow(SqlType type, ByteBuffer in) {
+  private static Row readRow(SqlType type, ByteBuffer in, Encoding encoding) {
     List<TypeDetails.Field> fields = type.fields();
     if (in.getInt() != fields.size()) {
       throw malformed();
@@ -264,7 +266,7 @@ public final class BinaryFormats {
       if (in.getInt() != field.type().oid()) {
         throw malformed();
       }
-      Object value = readPart(field.type(), in);
+      Object value = readPart(field.type(), in, encoding);
       values[i] =
           value == null
               ? null
@@ -274,7 +276,7 @@ public final class BinaryFormats {
   }
 
   /// Reads an element or a field, behind its length.
-  static @Nullable Object readPart(SqlType type, ByteBuffer in) {
+  static @Nullable Object readPart(SqlType type, ByteBuffer in, Encoding encoding) {
     int length = in.getInt();
     if (length > in.remaining()) {
       throw malformed();
@@ -284,7 +286,7 @@ public final class BinaryFormats {
     }
     byte[] bytes = new byte[length];
     in.get(bytes);
-    return read(type, bytes);
+    return read(type, bytes, encoding);
   }
 
   private static String readChar(ByteBuffer in) {
@@ -292,11 +294,11 @@ public final class BinaryFormats {
     return value == 0 ? "" : String.valueOf((char) value);
   }
 
-  private static String readVersioned(ByteBuffer in) {
+  private static String readVersioned(ByteBuffer in, Encoding encoding) {
     if (in.get() != VERSION) {
       throw malformed();
     }
-    return utf8(in);
+    return encoding.decode(rest(in));
   }
 
   private static BitString readBits(ByteBuffer in) {
@@ -354,8 +356,11 @@ public final class BinaryFormats {
     return bytes;
   }
 
-  private static String utf8(ByteBuffer in) {
-    return ClientText.of(rest(in));
+  /// The binary format of text search has its words inside of it, and only in UTF-8.
+  private static void requireUtf8(SqlType type, Encoding encoding) {
+    if (!encoding.isUtf8() && (type.name().equals("tsvector") || type.name().equals("tsquery"))) {
+      throw SqlError.unsupported("type " + type + " in binary format with encoding " + encoding);
+    }
   }
 
   private static Numeric readNumeric(ByteBuffer in) {
@@ -394,7 +399,7 @@ public final class BinaryFormats {
     return Numeric.of(sign == NEGATIVE ? value.negate() : value);
   }
 
-  private static SqlArray readArray(SqlType type, ByteBuffer in) {
+  private static SqlArray readArray(SqlType type, ByteBuffer in, Encoding encoding) {
     SqlType element = Types.elementOf(type);
     int dimensions = in.getInt();
     var _ = in.getInt();
@@ -417,7 +422,7 @@ public final class BinaryFormats {
     ValueLimit.requireParts(size);
     @Nullable Object[] elements = new @Nullable Object[(int) size];
     for (int i = 0; i < elements.length; i++) {
-      elements[i] = readPart(element, in);
+      elements[i] = readPart(element, in, encoding);
     }
     return new SqlArray(element, lengths, bounds, elements);
   }

@@ -24,18 +24,18 @@ final class BinaryRanges {
 
   private BinaryRanges() {}
 
-  static byte[] write(RangeType type, Ranges value) {
+  static byte[] write(RangeType type, Ranges value, Encoding encoding) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     switch (value) {
       case Multirange(var parts) -> {
         BinaryFormats.writeInt(parts.size(), out);
-        parts.forEach(part -> BinaryFormats.writePart(type.range(), part, out));
+        parts.forEach(part -> BinaryFormats.writePart(type.range(), part, encoding, out));
       }
       case Range range -> {
         out.write(range.isEmpty() ? EMPTY : flags(range));
         Stream.of(range.lower().value(), range.upper().value())
             .filter(Objects::nonNull)
-            .forEach(bound -> BinaryFormats.writePart(type.subtype(), bound, out));
+            .forEach(bound -> BinaryFormats.writePart(type.subtype(), bound, encoding, out));
       }
     }
     return out.toByteArray();
@@ -48,31 +48,31 @@ final class BinaryRanges {
         | (range.upper().value() == null ? NO_UPPER : 0);
   }
 
-  static Range readRange(RangeType type, ByteBuffer in) {
+  static Range readRange(RangeType type, ByteBuffer in, Encoding encoding) {
     int flags = in.get();
     if ((flags & EMPTY) != 0) {
       return Range.EMPTY;
     }
-    Object lower = (flags & NO_LOWER) != 0 ? null : part(type.subtype(), in);
-    Object upper = (flags & NO_UPPER) != 0 ? null : part(type.subtype(), in);
+    Object lower = (flags & NO_LOWER) != 0 ? null : part(type.subtype(), in, encoding);
+    Object upper = (flags & NO_UPPER) != 0 ? null : part(type.subtype(), in, encoding);
     return RangeBounds.range(
         type,
         Cut.lower(lower, (flags & INCLUDES_LOWER) != 0),
         Cut.upper(upper, (flags & INCLUDES_UPPER) != 0));
   }
 
-  static Multirange readMultirange(RangeType type, ByteBuffer in) {
+  static Multirange readMultirange(RangeType type, ByteBuffer in, Encoding encoding) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining()) {
       throw BinaryFormats.malformed();
     }
     ValueLimit.requireParts(count);
     return Multirange.of(
-        Stream.generate(() -> (Range) part(type.range(), in)).limit(count).toList());
+        Stream.generate(() -> (Range) part(type.range(), in, encoding)).limit(count).toList());
   }
 
-  private static Object part(SqlType type, ByteBuffer in) {
-    Object part = BinaryFormats.readPart(type, in);
+  private static Object part(SqlType type, ByteBuffer in, Encoding encoding) {
+    Object part = BinaryFormats.readPart(type, in, encoding);
     if (part == null) {
       throw BinaryFormats.malformed();
     }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.copy.CopyFormat.Header;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
@@ -29,9 +31,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyFormatTest {
   private static final Forced UNFORCED = new Forced(Set.of(), Set.of(), Set.of());
-  private static final CopyFormat TEXT = CopyFormat.of(List.of());
-  private static final CopyFormat CSV = new CopyFormat(false, true, ',', "", false, '"', '"');
-  private static final CopyFormat ODD = new CopyFormat(false, true, ';', "nil", false, '\'', '\\');
+  private static final CopyFormat TEXT = CopyFormat.of(List.of(), true, Encoding.UTF8);
+  private static final CopyFormat CSV =
+      new CopyFormat(false, true, ',', "", Header.NONE, '"', '"', Encoding.UTF8);
+  private static final CopyFormat ODD =
+      new CopyFormat(false, true, ';', "nil", Header.NONE, '\'', '\\', Encoding.UTF8);
   private static final SessionContext SESSION =
       new SessionContext(
           ZoneOffset.UTC,
@@ -46,7 +50,8 @@ class CopyFormatTest {
 
   private static List<List<@Nullable String>> read(CopyFormat format, byte[] bytes, int piece) {
     List<List<@Nullable String>> rows = new ArrayList<>();
-    CopyReader reader = new CopyReader(format, UNFORCED, rows::add);
+    CopyReader reader =
+        new CopyReader(format, UNFORCED, (row, _) -> rows.add(row), (error, _) -> error);
     for (int at = 0; at < bytes.length; at += piece) {
       reader.add(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + piece)));
     }
@@ -87,7 +92,7 @@ class CopyFormatTest {
     if (random.nextInt(8) == 0) {
       return null;
     }
-    String alphabet = "ab\t\n\r\\\"',;N.é\b ";
+    String alphabet = "ab\t\n\r\\\"',;N.é\b \uFEFF";
     StringBuilder text = new StringBuilder();
     for (int i = random.nextInt(6); i > 0; i--) {
       text.append(alphabet.charAt(random.nextInt(alphabet.length())));
@@ -123,7 +128,12 @@ class CopyFormatTest {
   @Test
   void columnsThatAreForcedDoNotGoByTheirQuotes() {
     List<List<@Nullable String>> rows = new ArrayList<>();
-    CopyReader reader = new CopyReader(CSV, new Forced(Set.of(), Set.of(0), Set.of(1)), rows::add);
+    CopyReader reader =
+        new CopyReader(
+            CSV,
+            new Forced(Set.of(), Set.of(0), Set.of(1)),
+            (row, _) -> rows.add(row),
+            (error, _) -> error);
     reader.add(",\"\",,\"\"\n".getBytes(StandardCharsets.UTF_8));
     assertThat(rows).containsExactly(Arrays.asList("", null, null, ""));
 
@@ -138,7 +148,8 @@ class CopyFormatTest {
   @ParameterizedTest
   @ValueSource(strings = {"\n", "\r\n", "\r"})
   void linesEndAsTheFirstOneDoes(String end) {
-    CopyFormat headed = new CopyFormat(false, true, ',', "", true, '"', '"');
+    CopyFormat headed =
+        new CopyFormat(false, true, ',', "", Header.PRESENT, '"', '"', Encoding.UTF8);
     byte[] bytes =
         String.join(end, "a,b", "1,\"x\ry\nz\"", "2,", "").getBytes(StandardCharsets.UTF_8);
 

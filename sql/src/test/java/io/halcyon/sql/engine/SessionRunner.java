@@ -17,9 +17,12 @@ import io.halcyon.sql.session.Timeouts;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.TypeNames;
 import io.halcyon.sql.value.Batch;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /// A session over keys in memory, with what its client is told.
@@ -28,6 +31,12 @@ public final class SessionRunner implements Client {
   private final List<List<@Nullable String>> texts = new ArrayList<>();
   final List<String> notices = new ArrayList<>();
   final InMemoryStorage storage;
+
+  /// What the next `COPY FROM` is given.
+  final Queue<byte[]> toCopy = new ArrayDeque<>();
+
+  /// What `COPY TO` has sent.
+  final ByteArrayOutputStream copied = new ByteArrayOutputStream();
 
   /// Is run at each notice.
   Runnable noticed = () -> {};
@@ -176,14 +185,16 @@ public final class SessionRunner implements Client {
 
   @Override
   public byte @Nullable [] copyData() {
-    return null;
+    return toCopy.poll();
   }
 
   @Override
   public void copyOut(int columns, boolean binary) {}
 
   @Override
-  public void copyData(List<byte[]> rows) {}
+  public void copyData(List<byte[]> rows) {
+    rows.forEach(copied::writeBytes);
+  }
 
   @Override
   public void copyDone() {}

@@ -35,8 +35,11 @@ class BinaryRangesTest {
   void theBytesArePostgresqls(String type, String text, String hex) {
     Object value = TextFormats.read(type(type), -1, text, SessionContext.FOR_TEXTS);
 
-    assertThat(BinaryFormats.write(type(type), value)).asHexString().isEqualToIgnoringCase(hex);
-    assertThat(BinaryFormats.read(type(type), HexFormat.of().parseHex(hex))).isEqualTo(value);
+    assertThat(BinaryFormats.write(type(type), value, Encoding.UTF8))
+        .asHexString()
+        .isEqualToIgnoringCase(hex);
+    assertThat(BinaryFormats.read(type(type), HexFormat.of().parseHex(hex), Encoding.UTF8))
+        .isEqualTo(value);
   }
 
   @ParameterizedTest
@@ -49,7 +52,8 @@ class BinaryRangesTest {
     "int4multirange, 00000001ffffffff, 22P03",
   })
   void whatIsNoRangeIsRefused(String type, String hex, String sqlState) {
-    assertThatThrownBy(() -> BinaryFormats.read(type(type), HexFormat.of().parseHex(hex)))
+    assertThatThrownBy(
+            () -> BinaryFormats.read(type(type), HexFormat.of().parseHex(hex), Encoding.UTF8))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo(sqlState));
   }
 }

@@ -26,8 +26,11 @@ class NetworkFormatsTest {
   })
   void theBytesArePostgresqls(String type, String text, String hex) {
     Object value = NetworkText.read(type(type), text);
-    assertThat(BinaryFormats.write(type(type), value)).asHexString().isEqualToIgnoringCase(hex);
-    assertThat(BinaryFormats.read(type(type), HexFormat.of().parseHex(hex))).isEqualTo(value);
+    assertThat(BinaryFormats.write(type(type), value, Encoding.UTF8))
+        .asHexString()
+        .isEqualToIgnoringCase(hex);
+    assertThat(BinaryFormats.read(type(type), HexFormat.of().parseHex(hex), Encoding.UTF8))
+        .isEqualTo(value);
   }
 
   @ParameterizedTest
@@ -40,7 +43,8 @@ class NetworkFormatsTest {
     "cidr, 0218010401020304",
   })
   void whatIsNoAddressIsRefused(String type, String hex) {
-    assertThatThrownBy(() -> BinaryFormats.read(type(type), HexFormat.of().parseHex(hex)))
+    assertThatThrownBy(
+            () -> BinaryFormats.read(type(type), HexFormat.of().parseHex(hex), Encoding.UTF8))
         .isInstanceOfSatisfying(SqlError.class, e -> assertThat(e.sqlState()).isEqualTo("22P03"));
   }
 }

@@ -65,6 +65,28 @@ class WireProtocolIT {
   }
 
   @Test
+  void textIsConvertedFromAndToTheClientsEncoding() throws IOException {
+    byte[] latin = {'R', (byte) 0xe9};
+    try (RawSession session = raw()) {
+      assertThat(session.ask(query("set client_encoding = 'windows-1252'; select chr(8364)")))
+          .containsExactly("C", "T", "D 80", "C", "S client_encoding=WIN1252", "Z");
+      byte[] sql = "select 'é', ascii('é')\0".getBytes(StandardCharsets.ISO_8859_1);
+      assertThat(session.ask(message('Q', (Object) sql))).contains("D e9 233");
+      assertThat(
+              session.ask(
+                  parse("select $1::text, array[$1], convert_to($1, 'UTF8')"),
+                  bind("", true, latin),
+                  execute("", 0),
+                  SYNC))
+          .contains("D 52e9 00000001000000000000001900000001000000010000000252e9 52c3a9");
+      assertThat(session.ask(query("select chr(26085)"))).containsExactly("T", "E 22P05", "Z");
+      assertThat(session.ask(query("select chr(26085)::int"))).contains("E 22P02");
+      assertThat(session.ask(query("begin; set client_encoding = utf8; rollback; select chr(233)")))
+          .contains("D e9");
+    }
+  }
+
+  @Test
   void anErrorIsHeardWithoutASync() throws IOException {
     try (RawSession session = raw()) {
       session.send(parse("selec"), FLUSH);
