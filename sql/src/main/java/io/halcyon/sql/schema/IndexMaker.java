@@ -164,7 +164,7 @@ final class IndexMaker {
   /// Returns the text of an expression, which must give the same whenever an entry is looked for.
   private String kept(Expression written, BoundExpression bound, String what, Position at) {
     if (!Immutable.is(bound)) {
-      throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, notImmutable(what), at);
+      throw new SqlError(SqlState.INVALID_OBJECT_DEFINITION, notImmutable(what));
     }
     return Texts.of(written, bound, schema.view());
   }
