@@ -7,7 +7,9 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.session.SessionContext;
+import io.halcyon.sql.session.SessionServices;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What PostgreSQL has as views for people: `pg_tables` and its kin, and `pg_sequence`. Stateless.
 final class PgViews {
@@ -129,8 +131,19 @@ final class PgViews {
                 .set("max_value", sequence.max())
                 .set("increment_by", sequence.increment())
                 .set("cycle", sequence.cycle())
-                .set("cache_size", sequence.cache());
+                .set("cache_size", sequence.cache())
+                .set("last_value", lastValue(sequence, session));
       }
     }
+  }
+
+  /// Returns null for a sequence that is unused, or that the reader may not look at.
+  private static @Nullable Long lastValue(SequenceDescriptor sequence, SessionContext session) {
+    SessionServices services = session.services();
+    if (!services.may(null, SessionServices.Asked.SEQUENCE, (long) sequence.id(), "select, usage")) {
+      return null;
+    }
+    SessionServices.SequencePosition position = services.sequencePosition(sequence.id());
+    return position.called() ? position.last() : null;
   }
 }
