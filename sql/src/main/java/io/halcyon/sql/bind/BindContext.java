@@ -60,7 +60,7 @@ final class BindContext {
     this.catalog = catalog;
     this.session = session;
     this.parameters = parameters;
-    this.coercion = new Coercion(session, parameters);
+    this.coercion = new Coercion(catalog, session, parameters);
     this.operators = new OperatorBinder(catalog, coercion);
     this.types = new TypeBinder(catalog);
   }
@@ -69,6 +69,11 @@ final class BindContext {
   /// variables: not that of a view, a default or a check.
   @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
     return targets == null || view != 0 ? null : session.services().variable(name, required, at);
+  }
+
+  /// Returns whether what is being bound is a statement's own text, and none that a catalog keeps.
+  boolean isOwnText() {
+    return targets != null && view == 0;
   }
 
   /// Returns the transition table that a name means, as far as variables are known; else null.

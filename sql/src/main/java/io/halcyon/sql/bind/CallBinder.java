@@ -192,7 +192,10 @@ final class CallBinder {
               || (pathway instanceof Casts.Pathway.InputOutput
                   && !(operand.type().isRow() && target.category() == 'S'));
     }
-    return isCast ? coercion.toTarget(operand, target, -1, Cast.Context.EXPLICIT, call.at()) : null;
+    int modifier = target.domain() == null ? -1 : target.domain().modifier();
+    return isCast
+        ? coercion.toDeclared(operand, target, modifier, Cast.Context.EXPLICIT, call.at())
+        : null;
   }
 
   private @Nullable Function exact(QualifiedName name, Given given) {
@@ -406,8 +409,7 @@ final class CallBinder {
   }
 
   static SqlError polymorphicError(Polymorphism.Failure failure, Position at) {
-    SqlError error = new SqlError(SqlState.DATATYPE_MISMATCH, failure.message());
-    return failure.detail() == null ? error : error.withDetail(failure.detail());
+    return failure.error();
   }
 
   static String signature(String name, List<SqlType> types) {

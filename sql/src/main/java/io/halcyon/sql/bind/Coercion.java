@@ -19,18 +19,19 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Converts bound expressions to types: `coerce_type` and its kin of PostgreSQL's `parse_coerce.c`.
-/// Owned by the binding of one statement.
+/// Converts bound expressions to types. Owned by the binding of one statement.
 final class Coercion {
   private final SessionContext session;
   private final ParameterTypes parameters;
+  private final Catalog catalog;
   private BiConsumer<String, BoundExpression.Constant> literals = (_, _) -> {};
 
   /// The slot of all placeholders: each stands right in what provides its value, so that none is
   /// mistaken for another, and what is written alike is equal.
   static final int SLOT = 0;
 
-  Coercion(SessionContext session, ParameterTypes parameters) {
+  Coercion(Catalog catalog, SessionContext session, ParameterTypes parameters) {
+    this.catalog = catalog;
     this.session = session;
     this.parameters = parameters;
   }
@@ -55,6 +56,27 @@ final class Coercion {
     return withModifier(converted, target, modifier, context == Cast.Context.EXPLICIT, at);
   }
 
+  /// As {@link #toTarget}, and makes the value one of the target's domain, or no longer one of its
+  /// own.
+  @Nullable BoundExpression toDeclared(
+      BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
+    BoundExpression value = toTarget(operand, target.declaredAs(null), modifier, context, at);
+    if (value == null || (value.type().domain() == null && target.domain() == null)) {
+      return value;
+    }
+    if (target.domain() == null) {
+      return new BoundExpression.Relabel(at, target, value.modifier(), value);
+    }
+    return value.type().declaredOid() == target.declaredOid()
+        ? value
+        : new BoundExpression.DomainValue(
+            at,
+            target,
+            value.modifier(),
+            value,
+            RowExpressions.conditions(target, catalog, session));
+  }
+
   /// Converts implicitly to a type to which there is a way.
   BoundExpression implicit(BoundExpression operand, SqlType target) {
     return convert(operand, target, -1, Cast.Context.IMPLICIT, operand.at());
@@ -63,7 +85,9 @@ final class Coercion {
   private BoundExpression convert(
       BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
     SqlType from = operand.type();
-    if (from.equals(target) || isOpen(target)) {
+    if (from.equals(target)
+        || isOpen(target)
+        || (from.isComposite() && target.equals(Types.RECORD))) {
       return operand;
     }
     if (from.equals(Types.UNKNOWN)) {
@@ -89,7 +113,7 @@ final class Coercion {
     return follow(pathway, operand, target, modifier, context == Cast.Context.EXPLICIT, at);
   }
 
-  /// `coerce_record_to_complex`.
+  /// Converts a row field by field.
   private BoundExpression row(
       BoundExpression.RowConstructor row, SqlType target, Cast.Context context, Position at) {
     List<TypeDetails.Field> fields = target.fields();
@@ -103,7 +127,8 @@ final class Coercion {
     List<BoundExpression> converted = new ArrayList<>();
     for (TypeDetails.Field field : fields) {
       BoundExpression given = row.fields().get(converted.size());
-      BoundExpression value = toTarget(given, field.type(), field.modifier(), context, given.at());
+      BoundExpression value =
+          toDeclared(given, field.type(), field.modifier(), context, given.at());
       if (value == null) {
         throw new SqlError(SqlState.CANNOT_COERCE, refusal, at)
             .withDetail(
@@ -158,7 +183,8 @@ final class Coercion {
             new BoundExpression.Placeholder(at, Types.elementOf(operand.type()), -1, SLOT);
         SqlType elementType = Types.elementOf(target);
         BoundExpression made = follow(element, placeholder, elementType, modifier, explicit, at);
-        if (made instanceof BoundExpression.Relabel) {
+        if (element instanceof Pathway.Relabel
+            && placeholder.type().carrier() == elementType.carrier()) {
           yield new BoundExpression.Relabel(at, target, -1, operand);
         }
         made = withModifier(made, elementType, modifier, explicit, at);
@@ -194,7 +220,7 @@ final class Coercion {
     return new BoundExpression.Call(at, function, target, made, List.copyOf(arguments), false);
   }
 
-  /// Makes a value fit a modifier: `coerce_type_typmod`.
+  /// Makes a value fit a modifier.
   BoundExpression withModifier(
       BoundExpression operand, SqlType type, int modifier, boolean explicit, Position at) {
     if (modifier == operand.modifier()) {
@@ -223,12 +249,12 @@ final class Coercion {
     return function == null ? operand : cast(function, operand, type, modifier, explicit, at);
   }
 
-  /// Requires a condition: `coerce_to_boolean`.
+  /// Requires a condition.
   BoundExpression condition(BoundExpression operand, String construct) {
     return assignable(operand, Types.BOOL, construct);
   }
 
-  /// Requires a value of a type, as if it were stored: `coerce_to_specific_type`.
+  /// Requires a value of a type, as if it were stored.
   BoundExpression assignable(BoundExpression operand, SqlType type, String construct) {
     if (operand.type().equals(type)) {
       return operand;

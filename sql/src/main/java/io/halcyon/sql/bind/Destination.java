@@ -56,6 +56,7 @@ record Destination(
     } else {
       scope.addComputed(name, schema, named.outputs(), columns, rows.columns().size());
     }
+    scope.typeRows(named.row());
   }
 
   /// Returns those of the table's rows that the views show.

@@ -1,21 +1,23 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Accessor;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundExpression.ContextValue;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.Function;
 import io.halcyon.sql.text.NumericText;
-import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.BitString;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds expressions of one clause of one query: `transformExpr` of PostgreSQL's `parse_expr.c`.
@@ -117,16 +119,17 @@ final class ExpressionBinder {
     return List.copyOf(bound);
   }
 
-  /// Binds the fields of a row, where `item.*` is all columns of an item.
+  /// Binds the fields of a row, where `item.*` and `(row).*` are all their columns.
   List<BoundExpression> bindFields(List<Expression> fields) {
     List<BoundExpression> bound = new ArrayList<>(fields.size());
     for (Expression field : fields) {
+      Expression starred = RowFields.starred(field);
       List<Scope.Named> columns =
           field instanceof Expression.ColumnRef reference
                   && reference.star()
                   && !reference.parts().isEmpty()
               ? star(reference)
-              : null;
+              : starred == null ? null : RowFields.all(bind(starred));
       if (columns == null) {
         bound.add(bind(field));
       } else {
@@ -166,6 +169,11 @@ final class ExpressionBinder {
   /// Returns where this expression stands in the query that is `levels` levels up.
   Clause clauseAt(int levels) {
     return levels == 0 ? clause : scope.clauseAt(levels);
+  }
+
+  /// Binds a subscript of an array.
+  BoundExpression index(Expression expression) {
+    return values.index(expression);
   }
 
   /// Binds what must be a condition.
@@ -266,12 +274,12 @@ final class ExpressionBinder {
   private List<Expression> spread(List<Expression> row) {
     List<Expression> cells = new ArrayList<>(row.size());
     for (Expression cell : row) {
-      if (cell instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star)
-          && star) {
-        for (Scope.Named field : RowFields.all(bind(cell))) {
+      Expression starred = RowFields.starred(cell);
+      if (starred != null) {
+        for (Scope.Named field : RowFields.all(bind(starred))) {
           cells.add(
-              new Expression.ColumnRef(
-                  at, Stream.concat(parts.stream(), Stream.of(field.name())).toList(), false));
+              new Expression.Indirection(
+                  cell.at(), starred, List.of(new Accessor.Field(field.name()))));
         }
       } else {
         cells.add(cell);
@@ -293,9 +301,7 @@ final class ExpressionBinder {
       case Expression.Case expression -> values.caseOf(expression);
       case Expression.Cast(Position at, Expression operand, var type) -> {
         TypeBinder.Typed target = context.types.bind(type);
-        yield operand instanceof Expression.ArrayConstructor array && target.type().isArray()
-            ? cast(values.array(array, target.type()), target, at)
-            : cast(bind(operand), target, at);
+        yield cast(values.operandOfCast(operand, target.type().declaredAs(null)), target, at);
       }
       case Expression.Default(Position at) ->
           throw new SqlError(SqlState.SYNTAX_ERROR, "DEFAULT is not allowed in this context", at);
@@ -316,33 +322,23 @@ final class ExpressionBinder {
 
   private BoundExpression cast(BoundExpression operand, TypeBinder.Typed target, Position at) {
     @Nullable BoundExpression converted =
-        context.coercion.toTarget(
-            operand, target.type().declaredAs(null), target.modifier(), Cast.Context.EXPLICIT, at);
+        context.coercion.toDeclared(
+            operand, target.type(), target.modifier(), Cast.Context.EXPLICIT, at);
     if (converted == null) {
       throw new SqlError(
           SqlState.CANNOT_COERCE,
           "cannot cast type %s to %s".formatted(operand.type(), target.type()),
           at);
     }
-    return declared(converted, target.type(), at);
-  }
-
-  /// Makes a value that has been converted one of a domain, or no longer one.
-  private BoundExpression declared(BoundExpression value, SqlType type, Position at) {
-    Domain from = value.type().domain();
-    Domain to = type.domain();
-    if (from == null ? to == null : to != null && from.oid() == to.oid()) {
-      return value;
-    }
-    return to == null
-        ? new BoundExpression.Relabel(at, type, value.modifier(), value)
-        : new BoundExpression.DomainValue(
-            at, type, value.modifier(), value, RowExpressions.conditions(type, context));
+    return converted;
   }
 
   private BoundExpression column(Expression.ColumnRef reference) {
     List<String> parts = reference.parts();
     Position at = reference.at();
+    if (reference.star() && parts.size() == 2 && scope.star(parts, at) != null) {
+      return column(new Expression.ColumnRef(at, List.of(parts.getLast()), true));
+    }
     if (reference.star() && parts.size() != 1) {
       throw new SqlError(
           SqlState.SYNTAX_ERROR, "row expansion via \"*\" is not supported here", at);
@@ -373,6 +369,16 @@ final class ExpressionBinder {
       }
     } else if (!scope.hasSource(parts.get(parts.size() - 2))) {
       throw noSource(parts.get(parts.size() - 2), at);
+    } else if (parts.size() == 2
+        && context.isOwnText()
+        && takesRow(parts.getFirst(), parts.getLast(), at)) {
+      Expression row = new Expression.ColumnRef(at, List.of(parts.getFirst()), true);
+      var arguments =
+          new Expression.Arguments(
+              Expression.CallQuantifier.NONE, List.of(row), false, List.of(), false);
+      return calls.bind(
+          new Expression.Call(
+              at, new QualifiedName(at, List.of(parts.getLast())), arguments, null, null));
     }
     String name = parts.size() == 1 ? "\"" + parts.getFirst() + "\"" : String.join(".", parts);
     SqlError error =
@@ -381,6 +387,30 @@ final class ExpressionBinder {
     throw suggestion == null
         ? error
         : error.withHint("Perhaps you meant to reference the column \"" + suggestion + "\".");
+  }
+
+  /// Returns whether `item.function` is a call with the item's row.
+  private boolean takesRow(String item, String function, Position at) {
+    BoundExpression row = scope.wholeRow(item, at);
+    return row != null
+        && row.type().isRow()
+        && Lists.any(
+            context.catalog.functions(List.of(function)),
+            each ->
+                each.kind() == Function.Kind.FUNCTION
+                    && each.arguments().size() == 1
+                    && (each.arguments().getFirst().isRow()
+                        ? each.arguments().getFirst().equals(row.type())
+                            || each.arguments().getFirst().equals(Types.RECORD)
+                        : each.arguments().getFirst().equals(Types.ANYELEMENT)));
+  }
+
+  /// Returns whether an expression is the name of a `FROM` item, which stands for its row.
+  boolean namesItem(Expression expression) {
+    return expression instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star)
+        && parts.size() == 1
+        && scope.hasSource(parts.getFirst())
+        && (star || (scope.find(parts, at) == null && context.variable(parts, false, at) == null));
   }
 
   private SqlError noSource(String name, Position at) {

@@ -236,6 +236,7 @@ final class FromBinder {
     List<OutputColumn> named = named(columns, relation.alias(), found.name());
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
+    scope.typeRows(found.row());
     RowLock lock = locking.of(known);
     if (lock != null) {
       context.catalog.locked(found, context.view);
@@ -286,30 +287,18 @@ final class FromBinder {
 
   private BoundQuery functions(TableRef.Functions functions) {
     TableRef.@Nullable Alias alias = functions.alias();
-    boolean declared = alias != null && !alias.typedColumns().isEmpty();
-    if (functions.items().stream().anyMatch(item -> !item.columns().isEmpty())
-        || (declared && (functions.items().size() > 1 || functions.ordinality()))) {
-      throw SqlError.unsupported(
-          "a column definition list in ROWS FROM or WITH ORDINALITY", functions.at());
-    }
+
     ExpressionBinder expressions =
         new ExpressionBinder(context, new Scope(scope), Clause.FROM_FUNCTION, queries);
-    if (alias != null && declared) {
-      Expression call = functions.items().getFirst().call();
-      BoundQuery rows =
-          scope.within(
-              Clause.FROM_FUNCTION,
-              () -> new JsonRecords(context, expressions).rows(call, alias.typedColumns()));
-      scope.add(alias.name() == null ? ColumnNames.of(call) : alias.name(), null, rows.columns());
-      return rows;
-    }
+
     List<BoundExpression> calls = new ArrayList<>();
     List<OutputColumn> columns = new ArrayList<>();
     String name = ColumnNames.of(functions.items().getFirst().call());
-    List<TableRef.FunctionItem> items = apart(functions.items());
+    List<TableRef.FunctionItem> items = apart(ColumnDefinitions.items(functions));
     for (TableRef.FunctionItem item : items) {
       BoundExpression call =
           scope.within(Clause.FROM_FUNCTION, () -> expressions.bind(item.call()));
+      call = ColumnDefinitions.applied(call, item.columns(), context.types);
       calls.add(call);
       @Nullable String single = items.size() == 1 ? aliasName(alias) : null;
       String columnName = single == null ? ColumnNames.of(item.call()) : single;
@@ -324,6 +313,8 @@ final class FromBinder {
     boolean value =
         named.size() == 1 && !(calls.getFirst().type().details() instanceof TypeDetails.Fields);
     scope.add(known, null, named, value ? Scope.Shape.VALUE : Scope.Shape.ROW);
+    scope.typeRows(
+        calls.size() > 1 || functions.ordinality() ? null : WholeRow.of(calls.getFirst().type()));
     return new BoundQuery.FunctionScan(named, List.copyOf(calls), functions.ordinality());
   }
 
@@ -333,7 +324,8 @@ final class FromBinder {
     for (TableRef.FunctionItem item : items) {
       if (item.call() instanceof Expression.Call call
           && call.function().last().equals("unnest")
-          && call.arguments().values().size() > 1) {
+          && call.arguments().values().size() > 1
+          && item.columns().isEmpty()) {
         for (Expression array : call.arguments().values()) {
           Expression.Arguments one =
               new Expression.Arguments(

@@ -38,8 +38,8 @@ final class PredicateBinder {
     if (binary.left() instanceof Expression.Row row
         && binary.right() instanceof Expression.ScalarQuery subquery) {
       BoundQuery query = expressions.rows(subquery.query());
-      RowFields.requireWidth(query, row.fields().size(), at);
-      List<BoundExpression> fields = expressions.bindAll(row.fields());
+      List<BoundExpression> fields = expressions.bindFields(row.fields());
+      RowFields.requireWidth(query, fields.size(), at);
       return rows(binary.operator(), fields, RowFields.ofOnlyRow(query, at), at);
     }
     return compare(binary.operator(), binary.left(), binary.right(), at);
@@ -50,8 +50,8 @@ final class PredicateBinder {
     if (left instanceof Expression.Row leftRow && right instanceof Expression.Row rightRow) {
       return rows(
           operator,
-          expressions.bindAll(leftRow.fields()),
-          expressions.bindAll(rightRow.fields()),
+          expressions.bindFields(leftRow.fields()),
+          expressions.bindFields(rightRow.fields()),
           at);
     }
     return operators.call(operator, expressions.bind(left), expressions.bind(right), at);
@@ -90,13 +90,12 @@ final class PredicateBinder {
   private BoundExpression anyRow(
       Expression left, OperatorName operator, boolean all, Query query, Position at) {
     if (left instanceof Expression.Row row) {
-      if (!operator.symbol().equals(all ? "<>" : "=")) {
-        throw SqlError.unsupported("comparing a row with the rows of a subquery", at);
-      }
-      BoundExpression any =
-          RowMembership.test(
-              expressions.bindAll(row.fields()), expressions.rows(query), coercion, at);
-      return all ? new BoundExpression.Not(at, any) : any;
+      List<BoundExpression> fields = expressions.bindFields(row.fields());
+      BoundQuery rows = expressions.rows(query);
+      RowFields.requireWidth(rows, fields.size(), at);
+      // Fails as the comparison with one of the rows would.
+      var _ = rows(operator, fields, RowFields.columnsOf(rows, at), at);
+      return RowMembership.test(fields, operator.symbol(), all, rows, coercion, at);
     }
     return operators.quantified(
         operator, expressions.bind(left), expressions.arrayOfRows(query, at), all, at);
@@ -169,15 +168,15 @@ final class PredicateBinder {
 
   private BoundExpression distinctRows(
       Expression.DistinctFrom distinct, Expression.Row left, Expression.Row right) {
-    requireSameSize(left.fields().size(), right.fields().size(), distinct.at());
+    List<BoundExpression> lefts = expressions.bindFields(left.fields());
+    List<BoundExpression> rights = expressions.bindFields(right.fields());
+    requireSameSize(lefts.size(), rights.size(), distinct.at());
+    if (lefts.isEmpty()) {
+      return new BoundExpression.Constant(distinct.at(), Types.BOOL, -1, distinct.negated());
+    }
     List<BoundExpression> tests = new ArrayList<>();
-    for (int i = 0; i < left.fields().size(); i++) {
-      tests.add(
-          distinct(
-              expressions.bind(left.fields().get(i)),
-              expressions.bind(right.fields().get(i)),
-              false,
-              distinct.at()));
+    for (int i = 0; i < lefts.size(); i++) {
+      tests.add(distinct(lefts.get(i), rights.get(i), false, distinct.at()));
     }
     BoundExpression any = anyOf(tests, distinct.at());
     return distinct.negated() ? new BoundExpression.Not(distinct.at(), any) : any;
@@ -320,7 +319,7 @@ final class PredicateBinder {
     }
   }
 
-  /// Compares rows: `make_row_comparison_op`.
+  /// Compares rows field by field.
   private BoundExpression rows(
       OperatorName operator, List<BoundExpression> left, List<BoundExpression> right, Position at) {
     requireSameSize(left.size(), right.size(), at);

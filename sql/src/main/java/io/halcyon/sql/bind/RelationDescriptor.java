@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param kind what its rows are made of
 /// @param key where the columns of its primary key are; empty if it has none
 /// @param definition a view's query, to be bound in its place; null for others
+/// @param row null if its rows have no type of their own
 public record RelationDescriptor(
     long id,
     long version,
@@ -23,13 +24,36 @@ public record RelationDescriptor(
     List<Column> columns,
     List<Integer> key,
     Kind kind,
-    @Nullable Query definition) {
+    @Nullable Query definition,
+    @Nullable WholeRow row) {
   public RelationDescriptor {
     columns = List.copyOf(columns);
     key = List.copyOf(key);
     if ((kind == Kind.VIEW) != (definition != null)) {
       throw new IllegalArgumentException("a view, and nothing else, has a definition");
     }
+  }
+
+  /// What has the type of its rows that follows from its columns.
+  public RelationDescriptor(
+      long id,
+      long version,
+      String schema,
+      String name,
+      List<Column> columns,
+      List<Integer> key,
+      Kind kind,
+      @Nullable Query definition) {
+    this(
+        id,
+        version,
+        schema,
+        name,
+        columns,
+        key,
+        kind,
+        definition,
+        kind.computed() ? null : WholeRow.of(id, schema, name, columns));
   }
 
   /// What has no primary key.
@@ -53,7 +77,7 @@ public record RelationDescriptor(
       shown.add(
           new Column(column.name(), column.type(), column.modifier(), column.notNull(), hidden));
     }
-    return new RelationDescriptor(id, version, schema, name, shown, key, kind, definition);
+    return new RelationDescriptor(id, version, schema, name, shown, key, kind, definition, row);
   }
 
   /// Returns the columns as those of rows; hidden ones have a name that nothing can mean.

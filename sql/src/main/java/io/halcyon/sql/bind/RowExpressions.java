@@ -108,16 +108,15 @@ public final class RowExpressions {
   /// Binds the conditions of the domain that a type is declared as, if it is: over rows that are
   /// nothing but the value.
   public List<BoundExpression> conditions(SqlType type) {
-    return conditions(type, context);
+    return conditions(type, context.catalog, context.session);
   }
 
-  static List<BoundExpression> conditions(SqlType type, BindContext within) {
+  static List<BoundExpression> conditions(SqlType type, Catalog catalog, SessionContext session) {
     Domain domain = type.domain();
     if (domain == null || domain.checks().isEmpty()) {
       return List.of();
     }
-    RowExpressions ofValue =
-        ofValue(type.declaredAs(null), domain.modifier(), within.catalog, within.session);
+    RowExpressions ofValue = ofValue(type.declaredAs(null), domain.modifier(), catalog, session);
     return domain.checks().stream()
         .map(check ->
             ofValue.condition(new Parser(ParserConfig.DEFAULT).expression(check.condition())))
@@ -147,7 +146,8 @@ public final class RowExpressions {
   /// Returns a value made to fit a modifier of its type, as it is when it is stored.
   public static BoundExpression fitted(
       BoundExpression value, SqlType type, int modifier, SessionContext session) {
-    Coercion coercion = new Coercion(session, new ParameterTypes(List.of(), true));
+    Coercion coercion =
+        new Coercion(Catalog.BUILT_IN, session, new ParameterTypes(List.of(), true));
     return coercion.withModifier(value, type, modifier, false, value.at());
   }
 

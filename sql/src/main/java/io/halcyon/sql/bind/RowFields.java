@@ -1,10 +1,13 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.ast.Accessor;
+import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.TypeDetails.Field;
 import io.halcyon.sql.type.Types;
@@ -15,7 +18,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Rows as values, and their fields. Stateless.
-final class RowFields {
+public final class RowFields {
   private static final Function FIELD =
       Function.internal(
           "field",
@@ -41,6 +44,25 @@ final class RowFields {
         Coercion.SLOT,
         List.of(new BoundExpression.When(new BoundExpression.IsNull(at, known, false), none)),
         row);
+  }
+
+  /// Returns the row of `item.*` or `(row).*`; null for any other expression.
+  static @Nullable Expression starred(Expression expression) {
+    if (expression instanceof Expression.Indirection(Position at, Expression base, var path)
+        && path.getLast() instanceof Accessor.AllFields) {
+      return path.size() == 1
+          ? base
+          : new Expression.Indirection(at, base, path.subList(0, path.size() - 1));
+    }
+    return expression instanceof Expression.ColumnRef reference && reference.star()
+        ? expression
+        : null;
+  }
+
+  /// Returns the type that a value has as a field. A literal is text, unless the row is converted
+  /// before it is made.
+  public static SqlType typeOfField(BoundExpression value) {
+    return value.type().equals(Types.UNKNOWN) ? Types.TEXT : value.type();
   }
 
   /// Returns what makes the fields of a row; null if nothing here does.
@@ -118,8 +140,14 @@ final class RowFields {
   }
 
   static BoundExpression row(List<BoundExpression> fields, Position at) {
+    List<String> names = Row.defaultNames(fields.size());
+    List<Field> known =
+        IntStream.range(0, fields.size())
+            .mapToObj(
+                i -> new Field(names.get(i), typeOfField(fields.get(i)), fields.get(i).modifier()))
+            .toList();
     return new BoundExpression.RowConstructor(
-        at, Types.RECORD, -1, List.copyOf(fields), Row.defaultNames(fields.size()));
+        at, Types.RECORD.withFields(known), -1, List.copyOf(fields), names);
   }
 
   /// @throws SqlError 42601 unless a subquery has so many columns

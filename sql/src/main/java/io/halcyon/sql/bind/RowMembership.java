@@ -13,19 +13,33 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `(a, b) IN (SELECT …)`: whether a row is among those of a query, which are first made an array.
-/// Stateless.
+/// `(a, b) IN (SELECT …)`, and other comparisons of a row with `ANY` or `ALL` of those of a query,
+/// which are first made an array. Stateless.
 public final class RowMembership {
   private static final SqlType ROWS = Objects.requireNonNull(Types.arrayOf(Types.RECORD));
   private static final Function MEMBER =
       Function.internal(
           "in", "row_member", true, Function.Volatility.IMMUTABLE, List.of(Types.RECORD, ROWS));
 
+  private static final Function QUANTIFIED =
+      Function.internal(
+          "any",
+          "row_quantified",
+          true,
+          Function.Volatility.IMMUTABLE,
+          List.of(Types.RECORD, ROWS, Types.TEXT, Types.BOOL));
+
   private RowMembership() {}
 
+  /// @param symbol one of the six comparisons
+  /// @param query of as many columns as there are fields
   static BoundExpression test(
-      List<BoundExpression> fields, BoundQuery query, Coercion coercion, Position at) {
-    RowFields.requireWidth(query, fields.size(), at);
+      List<BoundExpression> fields,
+      String symbol,
+      boolean all,
+      BoundQuery query,
+      Coercion coercion,
+      Position at) {
     List<BoundExpression> columns = RowFields.columnsOf(query, at);
     List<BoundExpression> left = new ArrayList<>();
     List<BoundExpression> right = new ArrayList<>();
@@ -40,8 +54,19 @@ public final class RowMembership {
     BoundExpression array =
         new BoundExpression.Subquery(
             at, ROWS, -1, BoundExpression.Subquery.SubqueryKind.ARRAY, rows);
-    return new BoundExpression.Call(
-        at, MEMBER, Types.BOOL, -1, List.of(RowFields.row(left, at), array), false);
+    BoundExpression row = RowFields.row(left, at);
+    if (symbol.equals(all ? "<>" : "=")) {
+      BoundExpression member =
+          new BoundExpression.Call(at, MEMBER, Types.BOOL, -1, List.of(row, array), false);
+      return all ? new BoundExpression.Not(at, member) : member;
+    }
+    List<BoundExpression> arguments =
+        List.of(
+            row,
+            array,
+            new BoundExpression.Constant(at, Types.TEXT, -1, symbol),
+            new BoundExpression.Constant(at, Types.BOOL, -1, all));
+    return new BoundExpression.Call(at, QUANTIFIED, Types.BOOL, -1, arguments, false);
   }
 
   /// Returns what follows from such a condition for its first field, which an index may serve: `a

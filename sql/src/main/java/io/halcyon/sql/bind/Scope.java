@@ -46,13 +46,25 @@ public final class Scope {
       int first,
       Shape shape,
       long table,
-      @Nullable List<BoundExpression> computed) {
+      @Nullable List<BoundExpression> computed,
+      @Nullable WholeRow row) {
+    Source(
+        String name,
+        @Nullable String schema,
+        List<OutputColumn> columns,
+        int first,
+        Shape shape,
+        long table,
+        @Nullable List<BoundExpression> computed) {
+      this(name, schema, columns, first, shape, table, computed, null);
+    }
+
     Source optional() {
-      return new Source(name, schema, columns, first, Shape.OPTIONAL_ROW, table, computed);
+      return new Source(name, schema, columns, first, Shape.OPTIONAL_ROW, table, computed, row);
     }
 
     Source shifted(int offset) {
-      return new Source(name, schema, columns, first + offset, shape, table, computed);
+      return new Source(name, schema, columns, first + offset, shape, table, computed, row);
     }
   }
 
@@ -118,6 +130,21 @@ public final class Scope {
     add(
         new Source(name, schema, List.copyOf(columns), width, Shape.ROW, oid, null),
         columns.size());
+  }
+
+  /// Says what the rows of the item added last are as values; null leaves them records.
+  void typeRows(@Nullable WholeRow row) {
+    Source last = sources.removeLast();
+    sources.add(
+        new Source(
+            last.name(),
+            last.schema(),
+            last.columns(),
+            last.first(),
+            last.shape(),
+            last.table(),
+            last.computed(),
+            row));
   }
 
   /// Adds an item whose columns are expressions over `added` columns that have no names.
@@ -347,7 +374,12 @@ public final class Scope {
     if (source.shape() == Shape.VALUE) {
       return reference(source, 0, 0, at);
     }
-    return ifFound(source, row(source, at, column -> !column.name().isEmpty()));
+    WholeRow typed = source.row();
+    return ifFound(
+        source,
+        typed == null
+            ? row(source, at, column -> !column.name().isEmpty())
+            : typed.value(place -> reference(source, place, 0, at), at));
   }
 
   /// Returns what is a value, but NULL where an outer join has found no row of an item.

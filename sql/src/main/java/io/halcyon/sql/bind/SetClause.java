@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
@@ -39,18 +40,18 @@ final class SetClause {
       List<DataStatement.Target> columns = assignment.targets();
       if (!assignment.row()) {
         assign(columns.getFirst(), assignment.value());
+      } else if (assignment.value() instanceof Expression.Row row
+          && Lists.any(row.fields(), field -> RowFields.starred(field) != null)) {
+        assignAll(assignment, changes.expressions(scope, Clause.UPDATE).bindFields(row.fields()));
       } else if (assignment.value() instanceof Expression.Row row) {
         requireWidth(assignment, row.fields().size());
         for (int i = 0; i < columns.size(); i++) {
           assign(columns.get(i), row.fields().get(i));
         }
       } else if (assignment.value() instanceof Expression.ScalarQuery(Position at, var query)) {
-        List<BoundExpression> fields =
-            RowFields.ofOnlyRow(changes.expressions(scope, Clause.UPDATE).rows(query), at);
-        requireWidth(assignment, fields.size());
-        for (int i = 0; i < columns.size(); i++) {
-          assignWhole(columns.get(i), fields.get(i));
-        }
+        assignAll(
+            assignment,
+            RowFields.ofOnlyRow(changes.expressions(scope, Clause.UPDATE).rows(query), at));
       } else {
         throw new SqlError(
             SqlState.FEATURE_NOT_SUPPORTED,
@@ -75,35 +76,42 @@ final class SetClause {
     return aim.named().ordinal(aim.named().place(column), "update");
   }
 
-  private void assignWhole(DataStatement.Target column, BoundExpression value) {
-    if (!column.path().isEmpty()) {
-      throw SqlError.unsupported("assigning a subquery's column to a part of one", column.at());
+  private void assignAll(DataStatement.Assignment assignment, List<BoundExpression> values) {
+    requireWidth(assignment, values.size());
+    for (int i = 0; i < values.size(); i++) {
+      DataStatement.Target column = assignment.targets().get(i);
+      requirePlain(ordinal(column));
+      assign(column, values.get(i));
     }
-    int ordinal = ordinal(column);
-    requirePlain(ordinal);
-    bound.put(ordinal, changes.assigned(value, aim, ordinal));
   }
 
   private void assign(DataStatement.Target column, Expression value) {
     int ordinal = ordinal(column);
-    boolean whole = column.path().isEmpty();
-    BoundExpression assigned;
-    if (whole && value instanceof Expression.Default) {
-      assigned = ChangeBinder.orNull(target.defaults().get(ordinal), target, ordinal, column.at());
-    } else {
-      requirePlain(ordinal);
-      ExpressionBinder expressions = changes.expressions(scope, Clause.UPDATE);
-      // Several parts of one column may be assigned to, one after the other.
-      BoundExpression given =
-          whole
-              ? expressions.bind(value)
-              : new PartAssignment(context, expressions)
-                  .bind(bound.getOrDefault(ordinal, stored(ordinal, column.at())), column, value);
-      assigned = changes.assigned(given, aim, ordinal);
+    if (column.path().isEmpty() && value instanceof Expression.Default) {
+      if (target.kinds().get(ordinal) != Target.Kind.GENERATED) {
+        bound.put(
+            ordinal,
+            ChangeBinder.orNull(target.defaults().get(ordinal), target, ordinal, column.at()));
+      }
+      return;
     }
-    if (target.kinds().get(ordinal) != Target.Kind.GENERATED) {
-      bound.put(ordinal, assigned);
-    }
+    requirePlain(ordinal);
+    assign(column, parts().value(column, value));
+  }
+
+  private void assign(DataStatement.Target column, BoundExpression value) {
+    int ordinal = ordinal(column);
+    // Several parts of one column may be assigned to, one after the other.
+    BoundExpression whole =
+        column.path().isEmpty()
+            ? value
+            : parts()
+                .bind(bound.getOrDefault(ordinal, stored(ordinal, column.at())), column, value);
+    bound.put(ordinal, changes.assigned(whole, aim, ordinal));
+  }
+
+  private PartAssignment parts() {
+    return new PartAssignment(context, changes.expressions(scope, Clause.UPDATE));
   }
 
   /// Only parts of a column may be assigned to more than once.

@@ -11,7 +11,7 @@ import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
-import io.halcyon.sql.value.Row;
+import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +82,9 @@ final class ValueBinder {
       BoundExpression bound =
           element instanceof Expression.ArrayConstructor inner
               ? array(inner, wanted)
-              : expressions.bind(element);
+              : wanted == null
+                  ? expressions.bind(element)
+                  : operandOfCast(element, Types.elementOf(wanted));
       nested |= element instanceof Expression.ArrayConstructor || bound.type().isArray();
       elements.add(bound);
     }
@@ -126,10 +128,34 @@ final class ValueBinder {
   BoundExpression row(Expression.Row row) {
     List<BoundExpression> fields = new ArrayList<>();
     for (BoundExpression field : expressions.bindFields(row.fields())) {
-      fields.add(field.type().equals(Types.UNKNOWN) ? coercion.implicit(field, Types.TEXT) : field);
+      // A literal waits for the type that the row may be converted to.
+      boolean open =
+          field.type().equals(Types.UNKNOWN) && !(field instanceof BoundExpression.Constant);
+      fields.add(open ? coercion.implicit(field, Types.TEXT) : field);
     }
-    return new BoundExpression.RowConstructor(
-        row.at(), Types.RECORD, -1, List.copyOf(fields), Row.defaultNames(fields.size()));
+    return RowFields.row(fields, row.at());
+  }
+
+  /// Binds what is cast. The elements of an array and the fields of a row get their types from the
+  /// target.
+  BoundExpression operandOfCast(Expression operand, SqlType target) {
+    if (operand instanceof Expression.ArrayConstructor array && target.isArray()) {
+      return array(array, target);
+    }
+    if (operand instanceof Expression.Row row && target.isComposite()) {
+      return RowFields.row(expressions.bindFields(row.fields()), row.at());
+    }
+    BoundExpression bound = expressions.bind(operand);
+    if (!target.isComposite()
+        || bound.type().equals(target)
+        || !bound.type().isComposite()
+        || !expressions.namesItem(operand)) {
+      return bound;
+    }
+    // Unlike in PostgreSQL, a table's row may be cast to any type that its fields fit.
+    return bound instanceof BoundExpression.RowConstructor row
+        ? RowFields.row(row.fields(), row.at())
+        : new BoundExpression.Relabel(bound.at(), Types.RECORD, -1, bound);
   }
 
   /// Binds subscripts.
@@ -146,6 +172,13 @@ final class ValueBinder {
     }
     BoundExpression base = expressions.bind(indirection.base());
     BoundExpression.RowConstructor row = RowFields.constructor(base);
+    if (row != null
+        && path.getFirst() instanceof Accessor.Field(String column)
+        && indirection.base() instanceof Expression.ColumnRef item
+        && expressions.namesItem(item)) {
+      return expressions.bind(
+          new Expression.ColumnRef(item.at(), List.of(item.parts().getFirst(), column), false));
+    }
     if (row != null
         && indirection.path().size() == 1
         && indirection.path().getFirst() instanceof Accessor.Field(String field)
@@ -189,7 +222,7 @@ final class ValueBinder {
   }
 
   private BoundExpression subscript(BoundExpression base, List<Accessor> subscripts, Position at) {
-    SqlType container = base.type();
+    SqlType container = base.type().declaredAs(null);
     // Of a name only the first byte is ever asked for, by pg_dump: to know the types of arrays.
     if (container.equals(Types.NAME)
         && subscripts.size() == 1
@@ -220,18 +253,13 @@ final class ValueBinder {
                 throw new IllegalStateException("not a subscript");
           });
     }
-    if (bounds.size() > 6) {
-      throw new SqlError(
-          SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "number of array dimensions (%d) exceeds the maximum allowed (6)"
-              .formatted(bounds.size()));
-    }
+    SqlArray.requireDimensions(bounds.size());
     SqlType type = slice ? container : Types.elementOf(container);
     return new BoundExpression.Subscript(
         at, type, base.modifier(), base, List.copyOf(bounds), slice);
   }
 
-  private BoundExpression index(Expression expression) {
+  BoundExpression index(Expression expression) {
     BoundExpression index = expressions.bind(expression);
     @Nullable BoundExpression converted =
         coercion.toTarget(index, Types.INT4, -1, Cast.Context.ASSIGNMENT, index.at());
@@ -277,7 +305,7 @@ final class ValueBinder {
     return expressions.calls().builtIn("jsonb_extract_path", arguments, at);
   }
 
-  private static Position sliceAt(Accessor subscript, Position at) {
+  static Position sliceAt(Accessor subscript, Position at) {
     return subscript
             instanceof Accessor.Slice(@Nullable Expression lower, @Nullable Expression upper)
         ? upper != null ? upper.at() : lower != null ? lower.at() : at

@@ -240,10 +240,9 @@ public final class CatalogView implements Catalog {
     // As PostgreSQL names the types of arrays.
     List<String> element = new ArrayList<>(name);
     element.set(name.size() - 1, name.getLast().substring(1));
-    OwnType of = name.getLast().startsWith("_") ? ownType(element) : null;
-    return of == null || of instanceof DomainDescriptor
-        ? null
-        : Types.arrayOf(snapshot.type(of.id()));
+    boolean array = name.getLast().startsWith("_") && !element.getLast().isEmpty();
+    SqlType of = array ? type(element) : null;
+    return of == null || of.domain() != null ? null : Types.arrayOf(of);
   }
 
   /// Returns the type of a name that users have made; null if there is none.

@@ -3,7 +3,6 @@ package io.halcyon.sql.catalog;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
-import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Polymorphism;
 import io.halcyon.sql.type.SqlType;
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param signature as the binder sees it
 /// @param parameters all of them, with their names and types
 /// @param results its one column or several; those of parameters, if any go out
+/// @param returnsRow whether these are the fields of its result, however few they are
 /// @param reach with that of all that it may call
 /// @param definer the role whose rights it runs with; null for its caller's
 public record Routine(
@@ -23,6 +23,7 @@ public record Routine(
     Function signature,
     List<OutputColumn> parameters,
     List<OutputColumn> results,
+    boolean returnsRow,
     Reach reach,
     @Nullable String definer) {
   /// Returns whether it is one that triggers call.
@@ -33,26 +34,20 @@ public record Routine(
   /// Returns it with the types that its polymorphic ones stand for in a call.
   ///
   /// @param given the types of the arguments, as the binder has converted them
-  /// @throws SqlError 0A000 for rows that it cannot give
+
   public Routine taking(List<SqlType> given) {
     if (!Lists.any(signature.arguments(), Polymorphism::isPolymorphic)) {
       return this;
     }
     List<OutputColumn> columns = Lists.map(results, each -> resolved(each, given));
-    for (OutputColumn column : columns) {
-      if (column.type().isRow()) {
-        if (descriptor.givesParameters() || column.type().fields().size() < 2) {
-          throw SqlError.unsupported(
-              "the type %s among the results of a function".formatted(column.type()));
-        }
-        columns = OutputColumn.fieldsOf(column.type());
-      }
-    }
+    SqlType first = columns.getFirst().type();
+    boolean row = !returnsRow && !descriptor.givesParameters() && first.isComposite();
     return new Routine(
         descriptor,
         signature,
         Lists.map(parameters, each -> resolved(each, given)),
-        columns,
+        row ? OutputColumn.fieldsOf(first) : columns,
+        returnsRow || row,
         reach,
         definer);
   }

@@ -114,6 +114,12 @@ public final class Routines {
         .collect(Collectors.joining(",", QuotedName.of(function.name()) + "(", ")"));
   }
 
+  /// Returns the type that one is declared to return.
+  public SqlType resultOf(FunctionDescriptor function) {
+    SqlType rows = RowTypes.of(catalog.find(function.rowsOf()), catalog);
+    return rows == null ? catalog.type(function.result()) : rows;
+  }
+
   private Routine resolve(FunctionDescriptor function) {
     List<OutputColumn> parameters = new ArrayList<>();
     List<OutputColumn> inputs = new ArrayList<>();
@@ -143,7 +149,7 @@ public final class Routines {
           .forEach(column ->
               outputs.add(new OutputColumn(column.name(), column.type(), column.modifier())));
     }
-    SqlType result = catalog.type(function.result());
+    SqlType result = resultOf(function);
     if (outputs.isEmpty()) {
       outputs.addAll(OutputColumn.fieldsOf(result));
     }
@@ -159,9 +165,9 @@ public final class Routines {
             function.strict(),
             function.returnsSet(),
             function.volatility(),
-            results.size() == 1
-                ? plain(results.getFirst())
-                : result.isComposite() ? result : Types.RECORD,
+            result.isComposite()
+                ? result
+                : results.size() == 1 ? plain(results.getFirst()) : Types.RECORD,
             Lists.map(inputs, Routines::plain),
             Lists.map(outputs, each -> new Function.Output(each.name(), plain(each))),
             Lists.map(inputs, OutputColumn::name),
@@ -172,6 +178,7 @@ public final class Routines {
         signature,
         List.copyOf(parameters),
         List.copyOf(results),
+        results.size() > 1 || (result.isComposite() && !function.givesParameters()),
         reach(function),
         function.definer() ? catalog.owner(function.id()).name() : null);
   }

@@ -42,12 +42,14 @@ public final class RowTypes {
     List<TypeDetails.Field> fields = new ArrayList<>();
     if (object instanceof TableDescriptor table) {
       Lists.filter(table.columns(), column -> !column.hidden())
-          .forEach(column -> fields.add(field(column.name(), column.sqlType(), column.modifier())));
+          .forEach(column ->
+              fields.add(
+                  new TypeDetails.Field(column.name(), column.sqlType(), column.modifier())));
     }
     if (object instanceof ViewDescriptor view) {
       for (int i = 0; i < view.columns().size(); i++) {
         fields.add(
-            field(
+            new TypeDetails.Field(
                 view.columns().get(i), catalog.type(view.types().get(i)), view.modifiers().get(i)));
       }
     }
@@ -61,9 +63,12 @@ public final class RowTypes {
         : Types.compositeOf(oid(object), object.name(), ARRAYS_FROM + object.id(), List.of());
   }
 
-  /// Nothing would check a domain there.
-  private static TypeDetails.Field field(String name, SqlType type, int modifier) {
-    return new TypeDetails.Field(name, type.declaredAs(null), modifier);
+  /// Returns the type of the rows of a lasting table or view; null if it has none.
+  public static @Nullable SqlType of(
+      long id, String schema, String name, List<TypeDetails.Field> fields) {
+    return id >= RANGE || schema.equals(SchemaDescriptor.TEMPORARY.name())
+        ? null
+        : Types.compositeOf(ROWS_FROM + (int) id, name, ARRAYS_FROM + (int) id, fields);
   }
 
   static @Nullable SqlType find(int oid, CatalogSnapshot catalog) {

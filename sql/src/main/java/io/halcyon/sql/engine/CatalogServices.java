@@ -4,6 +4,7 @@ import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
@@ -49,7 +50,9 @@ abstract class CatalogServices implements SessionServices {
     if (table != null && table.index(parts.getLast()) != null) {
       return (long) Objects.requireNonNull(table.index(parts.getLast())).id();
     }
-    return null;
+    return view().ownType(parts) instanceof CompositeDescriptor type
+        ? (Long) (long) type.relationId()
+        : null;
   }
 
   @Override
@@ -71,7 +74,10 @@ abstract class CatalogServices implements SessionServices {
         boolean searched = system.schema().equals("pg_catalog");
         return searched ? system.name() : system.schema() + "." + system.name();
       }
-      return SystemTexts.nameOfIndex(oid, seen.searchPath(), seen.snapshot());
+      CompositeDescriptor type = CompositeDescriptor.ofRelation((int) oid, seen.snapshot());
+      return type != null
+          ? typeName(type.id(), -1)
+          : SystemTexts.nameOfIndex(oid, seen.searchPath(), seen.snapshot());
     }
     boolean visible = relation.equals(seen.find(List.of(relation.name())));
     SchemaDescriptor schema = (SchemaDescriptor) seen.snapshot().find(relation.schema());

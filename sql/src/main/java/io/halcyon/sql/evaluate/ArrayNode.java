@@ -1,5 +1,6 @@
 package io.halcyon.sql.evaluate;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Carrier;
@@ -50,27 +51,11 @@ record ArrayNode(List<Node> elements, SqlType type, boolean nested) implements N
       return SqlArray.empty(elementType);
     }
     SqlArray first = arrays.getFirst();
-    if (first.dimensions() >= SqlArray.DIMENSIONS_MAX) {
+    if (arrays.size() != parts.length || Lists.any(arrays, array -> !array.sameShape(first))) {
       throw new SqlError(
-          SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "number of array dimensions (%d) exceeds the maximum allowed (%d)"
-              .formatted(first.dimensions() + 1, SqlArray.DIMENSIONS_MAX));
+          SqlState.ARRAY_SUBSCRIPT_ERROR,
+          "multidimensional arrays must have array expressions with matching dimensions");
     }
-    List<@Nullable Object> all = new ArrayList<>();
-    for (SqlArray array : arrays) {
-      if (!array.sameShape(first) || arrays.size() != parts.length) {
-        throw new SqlError(
-            SqlState.ARRAY_SUBSCRIPT_ERROR,
-            "multidimensional arrays must have array expressions with matching dimensions");
-      }
-      all.addAll(array.list());
-    }
-    int[] lengths = new int[first.dimensions() + 1];
-    int[] lowerBounds = new int[lengths.length];
-    lengths[0] = arrays.size();
-    lowerBounds[0] = 1;
-    System.arraycopy(first.lengths(), 0, lengths, 1, first.dimensions());
-    System.arraycopy(first.lowerBounds(), 0, lowerBounds, 1, first.dimensions());
-    return new SqlArray(elementType, lengths, lowerBounds, all.toArray());
+    return SqlArray.ofArrays(elementType, arrays);
   }
 }

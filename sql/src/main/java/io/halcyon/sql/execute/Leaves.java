@@ -139,7 +139,7 @@ final class Leaves {
     }
     return switch (value) {
       case null -> new @Nullable Object[fields];
-      case Row row -> row.values();
+      case Row row -> call.type().isComposite() ? row.values() : row.valuesAs(call.type());
       default -> (@Nullable Object[]) value;
     };
   }

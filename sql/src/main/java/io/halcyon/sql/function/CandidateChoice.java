@@ -1,5 +1,6 @@
 package io.halcyon.sql.function;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -8,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses among functions or operators of one name by the types of their arguments.
 ///
-/// Follows `func_match_argtypes` and `func_select_candidate` of PostgreSQL's `parse_func.c`: the
-/// steps of sections 10.2 and 10.3 of its documentation.
+/// The steps are those of sections 10.2 and 10.3 of PostgreSQL's manual.
 public final class CandidateChoice {
   private CandidateChoice() {}
 
@@ -94,73 +94,32 @@ public final class CandidateChoice {
     return matches;
   }
 
-  /// Decides a category for each unknown argument, string if any candidate takes strings there, and
-  /// keeps who accepts these categories, and of them who has the preferred types.
+  /// Keeps the candidates that take the likeliest kind of type at every unknown argument; all of
+  /// them if none does.
   private static <T> List<Candidate<T>> byUnknownCategories(
       List<SqlType> actual, List<Candidate<T>> candidates) {
-    char[] categories = new char[actual.size()];
-    boolean[] preferred = new boolean[actual.size()];
-    boolean resolved = false;
+    List<Candidate<T>> kept = candidates;
     for (int i = 0; i < actual.size(); i++) {
-      if (!actual.get(i).equals(Types.UNKNOWN)) {
-        continue;
-      }
-      resolved = true;
-      categories[i] = category(candidates, i);
-      if (categories[i] == 0) {
-        return candidates;
-      }
-      preferred[i] = anyPreferred(candidates, i, categories[i]);
-    }
-    if (!resolved) {
-      return candidates;
-    }
-    List<Candidate<T>> kept = new ArrayList<>();
-    for (Candidate<T> candidate : candidates) {
-      if (accepts(candidate, categories, preferred)) {
-        kept.add(candidate);
+      int position = i;
+      if (actual.get(position).equals(Types.UNKNOWN)) {
+        List<SqlType> likeliest =
+            likeliest(Lists.map(candidates, each -> each.arguments().get(position)));
+        kept = Lists.filter(kept, each -> likeliest.contains(each.arguments().get(position)));
       }
     }
     return kept.isEmpty() ? candidates : kept;
   }
 
-  /// Returns the category that an unknown argument is taken to be of; 0 if that is in conflict.
-  private static char category(List<? extends Candidate<?>> candidates, int index) {
-    char category = 0;
-    boolean conflict = false;
-    for (Candidate<?> candidate : candidates) {
-      char other = candidate.arguments().get(index).category();
-      if (other == 'S') {
-        return other;
-      }
-      conflict |= category != 0 && category != other;
-      category = other;
+  /// Returns which of some types a literal is taken for: the strings, or all if they share a
+  /// category; among these the preferred ones, if there are any. Empty if nothing decides.
+  private static List<SqlType> likeliest(List<SqlType> offered) {
+    List<SqlType> strings = Lists.filter(offered, type -> type.category() == 'S');
+    List<SqlType> chosen = strings.isEmpty() ? offered : strings;
+    if (chosen.stream().map(SqlType::category).distinct().count() > 1) {
+      return List.of();
     }
-    return conflict ? 0 : category;
-  }
-
-  private static boolean anyPreferred(
-      List<? extends Candidate<?>> candidates, int index, char category) {
-    for (Candidate<?> candidate : candidates) {
-      SqlType type = candidate.arguments().get(index);
-      if (type.category() == category && type.preferred()) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static boolean accepts(Candidate<?> candidate, char[] categories, boolean[] preferred) {
-    for (int i = 0; i < categories.length; i++) {
-      if (categories[i] == 0) {
-        continue;
-      }
-      SqlType type = candidate.arguments().get(i);
-      if (type.category() != categories[i] || (preferred[i] && !type.preferred())) {
-        return false;
-      }
-    }
-    return true;
+    List<SqlType> preferred = Lists.filter(chosen, SqlType::preferred);
+    return preferred.isEmpty() ? chosen : preferred;
   }
 
   private static <T> @Nullable Candidate<T> assumingUnknownsAreLikeTheRest(

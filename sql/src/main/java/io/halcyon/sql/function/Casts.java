@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The built-in casts, and the way from one type to another.
 ///
-/// Follows `find_coercion_pathway` of PostgreSQL's `parse_coerce.c`.
+/// As PostgreSQL's manual has it under `CREATE CAST`: a declared cast counts first, arrays are
+/// converted by element, and anything goes to and from strings by way of its text.
 public final class Casts {
   private static final Map<Long, Cast> BY_TYPES = new HashMap<>();
 
@@ -85,7 +86,7 @@ public final class Casts {
     if (source.equals(Types.RECORD) && target.isComposite()) {
       return new Pathway.InputOutput();
     }
-    if (isArray(target) && isArray(source) && !Types.isVector(target)) {
+    if (target.isArray() && source.isArray() && !Types.isVector(target)) {
       @Nullable Pathway element =
           pathway(Types.elementOf(source), Types.elementOf(target), context);
       if (element != null) {
@@ -123,10 +124,5 @@ public final class Casts {
     return cast != null
         && cast.method() == Cast.Method.BINARY
         && cast.context() == Cast.Context.IMPLICIT;
-  }
-
-  /// Also `record[]`, which counts among the pseudo-types.
-  private static boolean isArray(SqlType type) {
-    return type.isArray() || type.elementOid() == Types.RECORD.oid();
   }
 }

@@ -3,8 +3,9 @@ package io.halcyon.sql.function;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/// Whether types can be converted: `can_coerce_type` of PostgreSQL's `parse_coerce.c`.
+/// Whether types can be converted.
 public final class Coercibility {
   private Coercibility() {}
 
@@ -19,22 +20,16 @@ public final class Coercibility {
   }
 
   private static boolean all(List<SqlType> actual, List<SqlType> wanted, Cast.Context context) {
-    boolean polymorphic = false;
-    for (int i = 0; i < actual.size(); i++) {
-      SqlType from = actual.get(i);
-      SqlType to = wanted.get(i);
-      if (from.equals(to) || to.equals(Types.ANY)) {
-        continue;
-      }
-      if (Polymorphism.isPolymorphic(to)) {
-        polymorphic = true;
-        continue;
-      }
-      boolean possible = from.equals(Types.UNKNOWN) || Casts.pathway(from, to, context) != null;
-      if (!possible) {
-        return false;
-      }
-    }
-    return !polymorphic || Polymorphism.consistent(actual, wanted);
+    return IntStream.range(0, actual.size())
+            .allMatch(i -> fits(actual.get(i), wanted.get(i), context))
+        && (actual.equals(wanted) || Polymorphism.consistent(actual, wanted));
+  }
+
+  /// A polymorphic type takes anything by itself: its arguments are judged together.
+  private static boolean fits(SqlType from, SqlType to, Cast.Context context) {
+    return from.equals(Types.UNKNOWN)
+        || to.equals(Types.ANY)
+        || Polymorphism.isPolymorphic(to)
+        || Casts.pathway(from, to, context) != null;
   }
 }

@@ -1,12 +1,13 @@
 package io.halcyon.sql.function;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The type that several values are brought to, in `CASE`, `UNION`, `VALUES` and the like:
-/// `select_common_type` of PostgreSQL's `parse_coerce.c`, section 10.5 of its documentation.
+/// The type that several values are brought to, in `CASE`, `UNION`, `VALUES` and the like: the
+/// steps of section 10.5 of PostgreSQL's manual.
 public final class CommonType {
   private CommonType() {}
 
@@ -41,7 +42,7 @@ public final class CommonType {
     SqlType chosen = types.getFirst();
     boolean alike = !chosen.equals(Types.UNKNOWN) && types.stream().allMatch(chosen::equals);
     if (alike) {
-      return new Choice(chosen, -1, chosen);
+      return new Choice(withSharedFields(chosen, types), -1, chosen);
     }
     for (int i = 1; i < types.size(); i++) {
       SqlType next = types.get(i);
@@ -50,10 +51,9 @@ public final class CommonType {
       }
       if (chosen.equals(Types.UNKNOWN)) {
         chosen = next;
-      } else if (!chosen.fields().isEmpty()
-          && !next.fields().isEmpty()
-          && chosen.isComposite() != next.isComposite()) {
-        // The row of a table in FROM, or from a function, is a record, unlike in PostgreSQL.
+      } else if ((chosen.isComposite() && next.isLabelledRecord())
+          || (next.isComposite() && chosen.isLabelledRecord())) {
+        // The row of a temporary table, or in a variable, may be a record, unlike in PostgreSQL.
         chosen = chosen.isComposite() ? chosen : next;
       } else if (chosen.category() != next.category()) {
         return new Choice(null, i, chosen);
@@ -63,7 +63,20 @@ public final class CommonType {
         chosen = next;
       }
     }
-    SqlType type = chosen.equals(Types.UNKNOWN) ? Types.TEXT : chosen;
+    SqlType type = chosen.equals(Types.UNKNOWN) ? Types.TEXT : withSharedFields(chosen, types);
     return new Choice(type, -1, type);
+  }
+
+  /// Returns `record` or `record[]` without what is known of its fields, unless all agree on that.
+  private static SqlType withSharedFields(SqlType chosen, List<SqlType> types) {
+    SqlType row = chosen.isArray() ? Types.elementOf(chosen) : chosen;
+    boolean disputed =
+        row.equals(Types.RECORD)
+            && Lists.any(
+                types,
+                type ->
+                    type.equals(chosen)
+                        && !row.hasFieldsOf(type.isArray() ? Types.elementOf(type) : type));
+    return disputed ? Types.byOid(chosen.oid()) : chosen;
   }
 }

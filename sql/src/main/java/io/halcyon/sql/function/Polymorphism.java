@@ -1,54 +1,107 @@
 package io.halcyon.sql.function;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Polymorphic types: `anyelement` and its kin. Follows `check_generic_type_consistency` and
-/// `enforce_generic_type_consistency` of PostgreSQL's `parse_coerce.c`; without
-/// `anycompatiblerange`.
+/// Polymorphic types, by the rules of section 38.2.5 of PostgreSQL's manual.
+///
+/// Each stands for its family's element type in some shape. Every argument implies an element type;
+/// those of a family are unified, and the result is put back in each parameter's shape.
 public final class Polymorphism {
+  private enum Family {
+    /// All arguments imply the same element type.
+    EXACT,
+    /// The arguments are converted to a common element type.
+    COMPATIBLE
+  }
+
+  private enum Shape {
+    ELEMENT,
+    NON_ARRAY,
+    ENUM,
+    ARRAY,
+    RANGE,
+    MULTIRANGE;
+
+    /// Returns the element type that an argument implies; null if it has another shape.
+    @Nullable SqlType element(SqlType given) {
+      return switch (this) {
+        case ELEMENT, NON_ARRAY, ENUM -> given;
+        case ARRAY -> given.isArray() ? Types.elementOf(given) : null;
+        case RANGE -> given.kind() == SqlType.Kind.RANGE ? RangeType.of(given).subtype() : null;
+        case MULTIRANGE ->
+            given.kind() == SqlType.Kind.MULTIRANGE ? RangeType.of(given).subtype() : null;
+      };
+    }
+
+    boolean allows(SqlType element) {
+      return switch (this) {
+        case NON_ARRAY -> !element.isArray();
+        case ENUM -> element.kind() == SqlType.Kind.ENUM;
+        case ELEMENT, ARRAY, RANGE, MULTIRANGE -> true;
+      };
+    }
+  }
+
+  private record Pseudo(Family family, Shape shape) {}
+
+  private static final Map<SqlType, Pseudo> PSEUDO =
+      Map.ofEntries(
+          Map.entry(Types.ANYELEMENT, new Pseudo(Family.EXACT, Shape.ELEMENT)),
+          Map.entry(Types.ANYNONARRAY, new Pseudo(Family.EXACT, Shape.NON_ARRAY)),
+          Map.entry(Types.ANYENUM, new Pseudo(Family.EXACT, Shape.ENUM)),
+          Map.entry(Types.ANYARRAY, new Pseudo(Family.EXACT, Shape.ARRAY)),
+          Map.entry(Types.ANYRANGE, new Pseudo(Family.EXACT, Shape.RANGE)),
+          Map.entry(Types.ANYMULTIRANGE, new Pseudo(Family.EXACT, Shape.MULTIRANGE)),
+          Map.entry(Types.ANYCOMPATIBLE, new Pseudo(Family.COMPATIBLE, Shape.ELEMENT)),
+          Map.entry(Types.ANYCOMPATIBLENONARRAY, new Pseudo(Family.COMPATIBLE, Shape.NON_ARRAY)),
+          Map.entry(Types.ANYCOMPATIBLEARRAY, new Pseudo(Family.COMPATIBLE, Shape.ARRAY)),
+          Map.entry(Types.ANYCOMPATIBLERANGE, new Pseudo(Family.COMPATIBLE, Shape.RANGE)),
+          Map.entry(
+              Types.ANYCOMPATIBLEMULTIRANGE, new Pseudo(Family.COMPATIBLE, Shape.MULTIRANGE)));
+
   private Polymorphism() {}
 
   /// The types that stand for the polymorphic ones in a call.
   ///
-  /// @param arguments types to convert the arguments to; `unknown` where it stays open
+  /// @param arguments types to convert the arguments to
   public record Solution(List<SqlType> arguments, SqlType result) {}
 
-  /// Why a call has no solution, in PostgreSQL's words.
-  public record Failure(String message, @Nullable String detail, boolean indeterminate) {}
+  /// Why a call has no solution.
+  ///
+  /// @param indeterminate whether the arguments fit, but do not say enough
+  public record Failure(String sqlState, String message, boolean indeterminate) {
+    public SqlError error() {
+      return new SqlError(sqlState, message);
+    }
+  }
 
   /// Returns whether a type stands for others.
   public static boolean isPolymorphic(SqlType type) {
-    return isFirstFamily(type) || isCompatibleFamily(type);
+    return PSEUDO.containsKey(type);
   }
 
   /// Returns whether an argument declared as one type tells what another stands for.
   public static boolean determines(SqlType argument, SqlType result) {
     return isRange(result)
         ? isRange(argument)
-        : isPolymorphic(argument) && isFirstFamily(argument) == isFirstFamily(result);
+        : isPolymorphic(argument) && family(argument) == family(result);
   }
 
-  private static boolean isFirstFamily(SqlType type) {
-    return type.equals(Types.ANYELEMENT)
-        || type.equals(Types.ANYARRAY)
-        || type.equals(Types.ANYNONARRAY)
-        || type.equals(Types.ANYENUM)
-        || type.equals(Types.ANYRANGE)
-        || type.equals(Types.ANYMULTIRANGE);
-  }
-
-  private static boolean isCompatibleFamily(SqlType type) {
-    return type.equals(Types.ANYCOMPATIBLE)
-        || type.equals(Types.ANYCOMPATIBLEARRAY)
-        || type.equals(Types.ANYCOMPATIBLENONARRAY)
-        || type.equals(Types.ANYCOMPATIBLERANGE)
-        || type.equals(Types.ANYCOMPATIBLEMULTIRANGE);
+  private static @Nullable Family family(SqlType type) {
+    Pseudo pseudo = PSEUDO.get(type);
+    return pseudo == null ? null : pseudo.family();
   }
 
   /// Returns whether a type is `anyrange` or `anymultirange`.
@@ -65,206 +118,125 @@ public final class Polymorphism {
 
   /// Returns whether the given types fit the polymorphic ones among those wanted.
   static boolean consistent(List<SqlType> actual, List<SqlType> wanted) {
-    Record outcome = solve(actual, wanted, Types.VOID);
-    // with unknown arguments alone everything is still possible
-    return outcome instanceof Solution || (outcome instanceof Failure(_, _, boolean open) && open);
+    return !(solve(actual, wanted, Types.VOID) instanceof Failure failure)
+        || failure.indeterminate();
   }
 
   /// Returns what stands for the polymorphic types: a `Solution` or a `Failure`.
   public static Record solve(List<SqlType> actual, List<SqlType> wanted, SqlType result) {
-    Solver solver = new Solver(actual, wanted);
-    @Nullable Failure failure = solver.gather();
-    return failure != null ? failure : solver.finish(result);
+    if (!isPolymorphic(result) && !Lists.any(wanted, Polymorphism::isPolymorphic)) {
+      return new Solution(wanted, result);
+    }
+    Map<Family, SqlType> elements = new EnumMap<>(Family.class);
+    for (Family family : Family.values()) {
+      List<SqlType> implied = new ArrayList<>();
+      for (int i = 0; i < wanted.size(); i++) {
+        Pseudo pseudo = PSEUDO.get(wanted.get(i));
+        if (pseudo != null && pseudo.family() == family && !actual.get(i).equals(Types.UNKNOWN)) {
+          SqlType element = pseudo.shape().element(actual.get(i));
+          if (element == null) {
+            return mismatch(
+                "argument declared %s cannot be of type %s", wanted.get(i), actual.get(i));
+          }
+          implied.add(element);
+        }
+      }
+      SqlType unified = unified(family, implied);
+      if (unified != null) {
+        elements.put(family, unified);
+      } else if (!implied.isEmpty()) {
+        return mismatch(
+            "polymorphic arguments of types %s and %s do not match",
+            implied.getFirst(), implied.getLast());
+      }
+    }
+    return substituted(actual, wanted, result, elements);
   }
 
-  /// The unknowns of one call.
-  private static final class Solver {
-    private final List<SqlType> actual;
-    private final List<SqlType> wanted;
-    private @Nullable SqlType element;
-    private @Nullable SqlType array;
-    private @Nullable RangeType range;
-    private final List<SqlType> compatibles = new ArrayList<>();
-    private boolean anyPolymorphic;
-    private boolean nonArray;
-    private boolean anEnum;
-    private boolean compatible;
-    private boolean compatibleNonArray;
+  private static Failure mismatch(String message, SqlType first, SqlType second) {
+    return new Failure(SqlState.DATATYPE_MISMATCH, message.formatted(first, second), false);
+  }
 
-    Solver(List<SqlType> actual, List<SqlType> wanted) {
-      this.actual = actual;
-      this.wanted = wanted;
+  /// Returns the element type of a family; null if its arguments disagree or say nothing.
+  private static @Nullable SqlType unified(Family family, List<SqlType> implied) {
+    if (implied.isEmpty()) {
+      return family == Family.COMPATIBLE ? Types.TEXT : null;
     }
-
-    @Nullable Failure gather() {
-      for (int i = 0; i < wanted.size(); i++) {
-        SqlType want = wanted.get(i);
-        SqlType have = actual.get(i);
-        anyPolymorphic |= isFirstFamily(want);
-        nonArray |= want.equals(Types.ANYNONARRAY);
-        anEnum |= want.equals(Types.ANYENUM);
-        compatible |= isCompatibleFamily(want);
-        compatibleNonArray |= want.equals(Types.ANYCOMPATIBLENONARRAY);
-        if (have.equals(Types.UNKNOWN)) {
-          continue;
-        }
-        @Nullable Failure failure = one(want, have);
-        if (failure != null) {
-          return failure;
-        }
-      }
-      return null;
+    if (family == Family.COMPATIBLE) {
+      return CommonType.of(implied);
     }
+    SqlType chosen =
+        implied.stream().filter(SqlType::isComposite).findFirst().orElse(implied.getFirst());
+    // The row of a temporary table, or in a variable, may be a record, unlike in PostgreSQL.
+    boolean alike =
+        implied.stream()
+            .allMatch(each ->
+                each.equals(chosen) || (each.isLabelledRecord() && each.hasFieldsOf(chosen)));
+    return alike ? chosen : null;
+  }
 
-    private @Nullable Failure one(SqlType want, SqlType have) {
-      if (want.equals(Types.ANYELEMENT)
-          || want.equals(Types.ANYNONARRAY)
-          || want.equals(Types.ANYENUM)) {
-        if (element == null || element.equals(have) || standsFor(element, have)) {
-          element = have;
-        } else if (!standsFor(have, element)) {
-          return notAlike("anyelement", element, have);
-        }
-      } else if (want.equals(Types.ANYARRAY)) {
-        if (array != null && !array.equals(have)) {
-          return notAlike("anyarray", array, have);
-        }
-        array = have;
-      } else if (isRange(want)) {
-        return range(want, have);
-      } else if (want.equals(Types.ANYCOMPATIBLEARRAY)) {
-        if (!have.isArray()) {
-          return notAnArray("anycompatiblearray", have);
-        }
-        compatibles.add(Types.elementOf(have));
-      } else if (isCompatibleFamily(want)) {
-        compatibles.add(have);
+  private static Record substituted(
+      List<SqlType> actual, List<SqlType> wanted, SqlType result, Map<Family, SqlType> elements) {
+    List<SqlType> declared = Stream.concat(wanted.stream(), Stream.of(result)).toList();
+    for (SqlType type : declared) {
+      Pseudo pseudo = PSEUDO.get(type);
+      SqlType element = pseudo == null ? null : elements.get(pseudo.family());
+      if (pseudo != null && element != null && !pseudo.shape().allows(element)) {
+        return mismatch("type matched to %s cannot be %s", type, element);
       }
-      return null;
     }
-
-    private @Nullable Failure range(SqlType want, SqlType have) {
-      if (have.kind()
-          != (want.equals(Types.ANYRANGE) ? SqlType.Kind.RANGE : SqlType.Kind.MULTIRANGE)) {
-        return new Failure(
-            "argument declared " + want + " is not a range type but type " + have, null, false);
-      }
-      if (range != null && range != RangeType.of(have)) {
-        return notAlike(want.name(), range.range(), have);
-      }
-      range = RangeType.of(have);
-      return one(Types.ANYELEMENT, range.subtype());
-    }
-
-    /// The row of a table in `FROM`, or from a function, is a record, unlike in PostgreSQL.
-    private static boolean standsFor(SqlType row, SqlType named) {
-      return row.equals(Types.RECORD) && named.isComposite() && row.hasFieldsOf(named);
-    }
-
-    private static Failure notAlike(String name, SqlType first, SqlType second) {
-      return new Failure(
-          "arguments declared \"" + name + "\" are not all alike",
-          first + " versus " + second,
-          false);
-    }
-
-    private static Failure notAnArray(String name, SqlType have) {
-      return new Failure(
-          "argument declared " + name + " is not an array but type " + have, null, false);
-    }
-
-    Record finish(SqlType result) {
-      if (anyPolymorphic || isFirstFamily(result)) {
-        @Nullable Failure failure = firstFamily(result);
-        if (failure != null) {
-          return failure;
-        }
-      }
-      @Nullable SqlType common = null;
-      if (compatible) {
-        common = commonType();
-        if (common == null) {
-          return new Failure(
-              "arguments of anycompatible family cannot be cast to a common type", null, false);
-        }
-        if (compatibleNonArray && common.isArray()) {
-          return new Failure(
-              "type matched to anycompatiblenonarray is an array type: " + common, null, false);
-        }
-      }
-      if (range == null && Lists.any(wanted, Polymorphism::isRange)) {
-        return new Failure(
-            "could not determine polymorphic type anyrange because input has type unknown",
-            null,
-            true);
-      }
-      List<SqlType> arguments = new ArrayList<>(wanted.size());
-      for (int i = 0; i < wanted.size(); i++) {
-        @Nullable SqlType type = replaced(wanted.get(i), common);
-        arguments.add(type == null ? actual.get(i) : type);
-      }
-      @Nullable SqlType resultType = replaced(result, common);
-      if (resultType == null) {
-        return new Failure(
-            "could not determine polymorphic type because input has type unknown", null, true);
-      }
-      return new Solution(List.copyOf(arguments), resultType);
-    }
-
-    private @Nullable Failure firstFamily(SqlType result) {
-      if (array != null) {
-        if (!array.isArray()) {
-          return notAnArray("anyarray", array);
-        }
-        SqlType itsElement = Types.elementOf(array);
-        if (element == null) {
-          element = itsElement;
-        } else if (!element.equals(itsElement)) {
-          return new Failure(
-              "argument declared anyarray is not consistent with argument declared anyelement",
-              array + " versus " + element,
-              false);
-        }
-      }
+    List<SqlType> solved = new ArrayList<>();
+    for (SqlType type : declared) {
+      Pseudo pseudo = PSEUDO.get(type);
+      SqlType element = pseudo == null ? type : elements.get(pseudo.family());
       if (element == null) {
-        // every polymorphic argument is unknown: nothing says what they are
-        return new Failure(
-            "could not determine polymorphic type because input has type unknown", null, true);
+        return undetermined("");
       }
-      if (nonArray && element.isArray()) {
-        return new Failure("type matched to anynonarray is an array type: " + element, null, false);
+      SqlType shaped = pseudo == null ? type : shaped(pseudo, element, actual, wanted);
+      if (shaped == null) {
+        return isRange(type)
+            ? undetermined(" anyrange")
+            : new Failure(
+                SqlState.UNDEFINED_OBJECT,
+                "could not find array type for data type " + element,
+                true);
       }
-      if (anEnum && element.kind() != SqlType.Kind.ENUM) {
-        return new Failure("type matched to anyenum is not an enum type: " + element, null, false);
-      }
-      return null;
+      solved.add(shaped);
     }
+    return new Solution(List.copyOf(solved.subList(0, wanted.size())), solved.getLast());
+  }
 
-    private @Nullable SqlType commonType() {
-      return compatibles.isEmpty() ? Types.TEXT : CommonType.of(compatibles);
-    }
+  private static Failure undetermined(String which) {
+    return new Failure(
+        SqlState.DATATYPE_MISMATCH,
+        "could not determine polymorphic type%s because input has type unknown".formatted(which),
+        true);
+  }
 
-    private @Nullable SqlType replaced(SqlType type, @Nullable SqlType common) {
-      if (type.equals(Types.ANYELEMENT)
-          || type.equals(Types.ANYNONARRAY)
-          || type.equals(Types.ANYENUM)) {
-        return element;
-      }
-      if (type.equals(Types.ANYARRAY)) {
-        return array != null ? array : element == null ? null : Types.arrayOf(element);
-      }
-      if (type.equals(Types.ANYCOMPATIBLEARRAY)) {
-        return common == null ? null : Types.arrayOf(common);
-      }
-      if (type.equals(Types.ANYCOMPATIBLE) || type.equals(Types.ANYCOMPATIBLENONARRAY)) {
-        return common;
-      }
-      if (isRange(type)) {
-        return range == null
-            ? null
-            : type.equals(Types.ANYRANGE) ? range.range() : range.multirange();
-      }
-      return type;
-    }
+  /// Returns the type of a shape over an element type; null if there is none, or no argument says
+  /// which.
+  private static @Nullable SqlType shaped(
+      Pseudo pseudo, SqlType element, List<SqlType> actual, List<SqlType> wanted) {
+    Stream<SqlType> containers =
+        IntStream.range(0, wanted.size())
+            .filter(i -> family(wanted.get(i)) == pseudo.family())
+            .mapToObj(i -> actual.get(i).declaredAs(null))
+            .filter(given -> !given.equals(element));
+    return switch (pseudo.shape()) {
+      case ELEMENT, NON_ARRAY, ENUM -> element;
+      // The vectors of the catalogs stay what they are.
+      case ARRAY ->
+          containers
+              .filter(given -> pseudo.family() == Family.EXACT && Types.isVector(given))
+              .findFirst()
+              .orElse(Types.arrayOf(element));
+      case RANGE, MULTIRANGE ->
+          containers
+              .filter(SqlType::isRanges)
+              .map(RangeType::of)
+              .map(range -> pseudo.shape() == Shape.RANGE ? range.range() : range.multirange())
+              .findFirst()
+              .orElse(null);
+    };
   }
 }

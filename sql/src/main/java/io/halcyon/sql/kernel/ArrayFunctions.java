@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Functions of arrays: PostgreSQL's `arrayfuncs.c` and `array_userfuncs.c`.
+/// Functions and operators of arrays: section 9.19 of PostgreSQL's manual.
 final class ArrayFunctions {
   private static final int UNSORTED_TESTS_MAX = 16;
 
@@ -102,6 +102,7 @@ final class ArrayFunctions {
     List<@Nullable Object> elements = new ArrayList<>(array.list());
     elements.add(first ? 0 : elements.size(), value);
     int lower = array.lowerBounds()[0];
+    SqlArray.requireBounds(lower, elements.size());
     return new SqlArray(
         element, new int[] {elements.size()}, new int[] {lower}, elements.toArray());
   }
@@ -140,6 +141,7 @@ final class ArrayFunctions {
     }
     int[] lengths = outer.lengths().clone();
     lengths[0] += offset == 0 ? inner.lengths()[0] : 1;
+    SqlArray.requireBounds(outer.lowerBounds()[0], lengths[0]);
     @Nullable Object[] elements = Arrays.copyOf(a.elements(), a.size() + b.size());
     System.arraycopy(b.elements(), 0, elements, a.size(), b.size());
     return new SqlArray(a.elementType(), lengths, outer.lowerBounds(), elements);
@@ -158,36 +160,35 @@ final class ArrayFunctions {
     }
     SqlArray given = (SqlArray) sizes;
     SqlArray lower = (SqlArray) bounds;
-    if (given.dimensions() > 1 || (lower != null && lower.size() != given.size())) {
-      throw new SqlError(SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts");
+    if (given.dimensions() > 1 || (lower != null && lower.dimensions() > 1)) {
+      throw wrongSubscripts("Dimension array must be one dimensional.");
     }
-    int[] lengths = new int[given.size()];
-    int[] lowerBounds = new int[lengths.length];
-    long count = 1;
-    for (int i = 0; i < lengths.length; i++) {
-      if (given.elements()[i] == null || (lower != null && lower.elements()[i] == null)) {
-        throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "dimension values cannot be null");
-      }
-      lengths[i] = (Integer) Objects.requireNonNull(given.elements()[i]);
-      lowerBounds[i] = lower == null ? 1 : (Integer) Objects.requireNonNull(lower.elements()[i]);
-      if (i == SqlArray.DIMENSIONS_MAX || (long) lowerBounds[i] + lengths[i] > Integer.MAX_VALUE) {
-        throw new SqlError(
-            SqlState.PROGRAM_LIMIT_EXCEEDED, "array has too many dimensions, or too large a bound");
-      }
-      count *= Math.max(0, lengths[i]);
-      if (count > SqlArray.ELEMENTS_MAX) {
-        throw new SqlError(
-            SqlState.PROGRAM_LIMIT_EXCEEDED,
-            "array size exceeds the maximum allowed (" + SqlArray.ELEMENTS_MAX + ")");
-      }
+    int[] lengths = integers(given);
+    int[] lowerBounds =
+        lower == null ? Arrays.stream(lengths).map(_ -> 1).toArray() : integers(lower);
+    if (lowerBounds.length != lengths.length) {
+      throw wrongSubscripts("Low bound array has different size than dimensions array.");
     }
-    if (lengths.length == 0 || count == 0) {
-      return SqlArray.empty(element);
-    }
-    ValueLimit.requireParts(count);
-    @Nullable Object[] elements = new @Nullable Object[(int) count];
+    int size = SqlArray.sizeOf(Arrays.stream(lengths).asLongStream().toArray(), lowerBounds);
+    @Nullable Object[] elements = new @Nullable Object[size];
     Arrays.fill(elements, value);
     return new SqlArray(element, lengths, lowerBounds, elements);
+  }
+
+  private static SqlError wrongSubscripts(String detail) {
+    return new SqlError(SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts")
+        .withDetail(detail);
+  }
+
+  private static int[] integers(SqlArray array) {
+    int[] numbers = new int[array.size()];
+    for (int i = 0; i < numbers.length; i++) {
+      if (!(array.elements()[i] instanceof Integer number)) {
+        throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "dimension values cannot be null");
+      }
+      numbers[i] = number;
+    }
+    return numbers;
   }
 
   private static SqlArray trimmed(SqlArray array, Integer count) {
@@ -218,16 +219,13 @@ final class ArrayFunctions {
   }
 
   private static Comparator<Object> order(SqlArray array) {
-    SqlType element = array.elementType();
-    if (!Order.exists(element)) {
-      throw new SqlError(
-          SqlState.UNDEFINED_FUNCTION,
-          "could not identify an equality operator for type " + element);
-    }
-    return Order.of(element);
+    return Order.forEquality(array.elementType());
   }
 
   private static SqlArray without(SqlArray array, @Nullable Object value) {
+    if (array.size() == 0) {
+      return array;
+    }
     if (array.dimensions() > 1) {
       throw SqlErrors.multidimensional("removing elements from multidimensional arrays");
     }
@@ -297,7 +295,7 @@ final class ArrayFunctions {
     }
     SqlArray array = array(a, 0);
     requireOneDimension(array);
-    if (array.size() == 0) {
+    if (array.size() == 0 || (a[1] == null && !array.list().contains(null))) {
       return null;
     }
     int from = 0;
@@ -305,7 +303,8 @@ final class ArrayFunctions {
       if (a[2] == null) {
         throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "initial position must not be null");
       }
-      from = Math.max(0, (Integer) Objects.requireNonNull(a[2]) - array.lowerBounds()[0]);
+      long start = (Integer) Objects.requireNonNull(a[2]);
+      from = Math.clamp(start - array.lowerBounds()[0], 0, array.size());
     }
     Comparator<Object> order = order(array);
     for (int i = from; i < array.size(); i++) {
@@ -420,17 +419,16 @@ final class ArrayFunctions {
       throw new SqlError(
           SqlState.ARRAY_SUBSCRIPT_ERROR, "thresholds must be one-dimensional array");
     }
-    Comparator<Object> order = order(thresholds);
+    if (thresholds.list().contains(null)) {
+      throw new SqlError(
+          SqlState.NULL_VALUE_NOT_ALLOWED, "thresholds array must not contain NULLs");
+    }
+    Comparator<Object> order = Order.of(thresholds.elementType());
     int low = 0;
     int high = thresholds.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      @Nullable Object threshold = thresholds.elements()[middle];
-      if (threshold == null) {
-        throw new SqlError(
-            SqlState.NULL_VALUE_NOT_ALLOWED, "thresholds array must not contain NULLs");
-      }
-      if (order.compare(operand, threshold) < 0) {
+      if (order.compare(operand, Objects.requireNonNull(thresholds.elements()[middle])) < 0) {
         high = middle;
       } else {
         low = middle + 1;

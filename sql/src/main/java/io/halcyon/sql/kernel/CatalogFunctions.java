@@ -16,7 +16,6 @@ import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
-import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -90,25 +89,11 @@ final class CatalogFunctions {
     table.rows("pg_get_keywords", (_, _) -> keywords());
     table.rows("pg_available_extensions", (_, _) -> extensions());
     table.rows("_pg_expandarray(anyarray)", (a, _) -> numbered((SqlArray) of(a[0])));
-    table.typed(
-        "record_field",
-        types -> (a, _) -> field((Row) of(a[0]), (Integer) of(a[1]), types.result()));
-    table.typed("row_member", _ -> RowSet.membership());
+
     table.oneIn("pg_sequence_last_value", CatalogFunctions::lastValue);
     table.oneIn("pg_get_userbyid", CatalogFunctions::roleName);
     table.twoIn("acldefault_sql", CatalogFunctions::defaultPrivileges);
     table.rows("pg_options_to_table", (a, _) -> options((SqlArray) of(a[0])));
-  }
-
-  /// Rows that come by way of `UNION` or `CASE` may have other fields than the first had.
-  private static @Nullable Object field(Row row, int index, SqlType wanted) {
-    SqlType type = index < row.types().size() ? row.types().get(index) : Types.VOID;
-    if (!type.equals(wanted) && !type.equals(Types.UNKNOWN)) {
-      throw new SqlError(
-          SqlState.DATATYPE_MISMATCH,
-          "field %d of a row is not of type %s".formatted(index + 1, wanted));
-    }
-    return row.values()[index];
   }
 
   private static List<Object> extensions() {

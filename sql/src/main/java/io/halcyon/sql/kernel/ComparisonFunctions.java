@@ -64,20 +64,20 @@ final class ComparisonFunctions {
 
   static void define(KernelTable table) {
     ENDINGS.forEach((ending, comparison) -> define(table, ending, comparison));
-    table.two("array_eq", (SqlArray a, SqlArray b) -> arrays(a, b) == 0);
-    table.two("array_ne", (SqlArray a, SqlArray b) -> arrays(a, b) != 0);
-    table.two("array_lt", (SqlArray a, SqlArray b) -> arrays(a, b) < 0);
-    table.two("array_le", (SqlArray a, SqlArray b) -> arrays(a, b) <= 0);
-    table.two("array_gt", (SqlArray a, SqlArray b) -> arrays(a, b) > 0);
-    table.two("array_ge", (SqlArray a, SqlArray b) -> arrays(a, b) >= 0);
-    table.two("oidvectoreq", (SqlArray a, SqlArray b) -> arrays(a, b) == 0);
-    table.two("oidvectorne", (SqlArray a, SqlArray b) -> arrays(a, b) != 0);
-    table.two("record_eq", (Row a, Row b) -> rows(a, b) == 0);
-    table.two("record_ne", (Row a, Row b) -> rows(a, b) != 0);
-    table.two("record_lt", (Row a, Row b) -> rows(a, b) < 0);
-    table.two("record_le", (Row a, Row b) -> rows(a, b) <= 0);
-    table.two("record_gt", (Row a, Row b) -> rows(a, b) > 0);
-    table.two("record_ge", (Row a, Row b) -> rows(a, b) >= 0);
+    table.two("array_eq", (SqlArray a, SqlArray b) -> Order.equal(a, b));
+    table.two("array_ne", (SqlArray a, SqlArray b) -> !Order.equal(a, b));
+    table.two("array_lt", (SqlArray a, SqlArray b) -> Order.arrays(a, b) < 0);
+    table.two("array_le", (SqlArray a, SqlArray b) -> Order.arrays(a, b) <= 0);
+    table.two("array_gt", (SqlArray a, SqlArray b) -> Order.arrays(a, b) > 0);
+    table.two("array_ge", (SqlArray a, SqlArray b) -> Order.arrays(a, b) >= 0);
+    table.two("oidvectoreq", (SqlArray a, SqlArray b) -> Order.equal(a, b));
+    table.two("oidvectorne", (SqlArray a, SqlArray b) -> !Order.equal(a, b));
+    table.two("record_eq", (Row a, Row b) -> Order.equal(a, b));
+    table.two("record_ne", (Row a, Row b) -> !Order.equal(a, b));
+    table.two("record_lt", (Row a, Row b) -> Order.rows(a, b) < 0);
+    table.two("record_le", (Row a, Row b) -> Order.rows(a, b) <= 0);
+    table.two("record_gt", (Row a, Row b) -> Order.rows(a, b) > 0);
+    table.two("record_ge", (Row a, Row b) -> Order.rows(a, b) >= 0);
   }
 
   private static void define(KernelTable table, String ending, Comparison comparison) {
@@ -146,26 +146,5 @@ final class ComparisonFunctions {
 
   private static long utc(long local, SessionContext session) {
     return Calendar.isFinite(local) ? Calendar.toUtc(local, session.zone()) : local;
-  }
-
-  private static int arrays(SqlArray left, SqlArray right) {
-    return Order.arrays(left, right);
-  }
-
-  private static int rows(Row left, Row right) {
-    if (left.types().size() != right.types().size()) {
-      throw new io.halcyon.sql.error.SqlError(
-          io.halcyon.sql.error.SqlState.DATATYPE_MISMATCH,
-          "cannot compare record types with different numbers of columns");
-    }
-    for (int i = 0; i < left.types().size(); i++) {
-      if (!left.types().get(i).equals(right.types().get(i))) {
-        throw new io.halcyon.sql.error.SqlError(
-            io.halcyon.sql.error.SqlState.DATATYPE_MISMATCH,
-            "cannot compare dissimilar column types %s and %s at record column %d"
-                .formatted(left.types().get(i), right.types().get(i), i + 1));
-      }
-    }
-    return Order.rows(left, right);
   }
 }

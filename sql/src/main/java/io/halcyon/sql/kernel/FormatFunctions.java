@@ -20,11 +20,16 @@ final class FormatFunctions {
   private FormatFunctions() {}
 
   static void define(KernelTable table) {
-    table.typed("text_concat", types -> (a, s) -> joined("", texts(types, a, 0, s, true)));
+    table.typed(
+        "text_concat",
+        types -> (a, s) -> isNullArray(types, a) ? null : joined("", texts(types, a, 0, s, true)));
     table.typed(
         "text_concat_ws",
         types ->
-            (a, s) -> a[0] == null ? null : joined((String) a[0], texts(types, a, 1, s, true)));
+            (a, s) ->
+                a[0] == null || isNullArray(types, a)
+                    ? null
+                    : joined((String) a[0], texts(types, a, 1, s, true)));
     table.typed("text_format", types -> (a, s) -> a[0] == null ? null : formatted(types, a, s));
     table.any(
         "text_format_nv", (a, _) -> a[0] == null ? null : Format.apply((String) a[0], List.of()));
@@ -164,5 +169,9 @@ final class FormatFunctions {
           throw new SqlError(
               SqlState.INVALID_PARAMETER_VALUE, "invalid normalization form: " + name);
     };
+  }
+
+  private static boolean isNullArray(CallTypes types, @Nullable Object[] arguments) {
+    return types.variadicArray() && arguments[arguments.length - 1] == null;
   }
 }

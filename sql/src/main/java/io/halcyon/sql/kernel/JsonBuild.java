@@ -18,8 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Makes JSON of values of any type: `datum_to_json` of PostgreSQL's `json.c`, and the same for
-/// `jsonb`.
+/// Makes `json` and `jsonb` of values of any type, as `to_json` and `to_jsonb` do.
 public final class JsonBuild {
   private JsonBuild() {}
 

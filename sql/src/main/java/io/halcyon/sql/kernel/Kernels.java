@@ -41,6 +41,8 @@ public final class Kernels {
     JsonbFunctions.define(TABLE);
     JsonBuildFunctions.define(TABLE);
     PartFunctions.define(TABLE);
+    RowFunctions.define(TABLE);
+    JsonRecordFunctions.define(TABLE);
     BytesFunctions.define(TABLE);
     DigestFunctions.define(TABLE);
     UuidFunctions.define(TABLE);

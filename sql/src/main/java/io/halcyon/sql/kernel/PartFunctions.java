@@ -1,30 +1,20 @@
 package io.halcyon.sql.kernel;
 
-import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.session.Fitted;
-import io.halcyon.sql.session.SessionContext;
-import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Json;
-import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// What the binder makes of assignments to parts of values, and of records made of JSON. SQL cannot
-/// name these functions.
+/// What the binder makes of assignments to parts of values. SQL cannot name these functions.
 public final class PartFunctions {
   /// What a place in an array takes at least.
   private static final int ELEMENT_BYTES = 8;
@@ -34,13 +24,7 @@ public final class PartFunctions {
   static void define(KernelTable table) {
     table.typed("array_assign", types -> (a, _) -> withPart(types.result(), a));
     table.any("jsonb_assign", (a, _) -> withPart(Types.JSONB, a));
-    table.typed(
-        "json_record_member", types -> member(table, types.arguments().getFirst(), types.result()));
-    for (SqlType json : List.of(Types.JSON, Types.JSONB)) {
-      table.typed(
-          json.name() + "_populate_record", types -> populated(table, json, types.result()));
-      table.typedRows(json.name() + "_populate_recordset", type -> populatedSet(table, json, type));
-    }
+    table.typed("array_assign_slice", types -> (a, _) -> withSlice(types.result(), a));
   }
 
   /// Returns an array or a document of `jsonb` with one part replaced.
@@ -51,50 +35,36 @@ public final class PartFunctions {
   }
 
   /// @param a the array, the value, and subscripts
-  private static SqlArray assigned(SqlType type, @Nullable Object[] a) {
-    int[] subscripts = new int[a.length - 2];
-    Arrays.setAll(subscripts, i -> (Integer) subscript(a[i + 2], "array"));
-    if (subscripts.length > SqlArray.DIMENSIONS_MAX) {
-      throw new SqlError(
-          SqlState.PROGRAM_LIMIT_EXCEEDED,
-          "number of array dimensions (%d) exceeds the maximum allowed (%d)"
-              .formatted(subscripts.length, SqlArray.DIMENSIONS_MAX));
+  private static SqlArray assigned(SqlType element, @Nullable Object[] a) {
+    List<ArrayRegion.Span> spans = new ArrayList<>();
+    for (int i = 2; i < a.length; i++) {
+      Integer subscript = (Integer) subscript(a[i], "array");
+      spans.add(new ArrayRegion.Span(subscript, subscript));
     }
-    if (Arrays.stream(subscripts).anyMatch(subscript -> subscript == Integer.MAX_VALUE)) {
-      throw new SqlError(
-          SqlState.PROGRAM_LIMIT_EXCEEDED, "array lower bound is too large: " + Integer.MAX_VALUE);
+    SqlArray array = a[0] instanceof SqlArray given ? given : SqlArray.empty(element);
+    if (array.dimensions() > spans.size()) {
+      throw ArrayRegion.wrongDimensions();
     }
-    SqlArray array = (SqlArray) a[0];
-    if (array == null || array.size() == 0) {
-      int[] ones = new int[subscripts.length];
-      Arrays.fill(ones, 1);
-      return new SqlArray(type, ones, subscripts, new @Nullable Object[] {a[1]});
-    }
-    if (array.dimensions() != subscripts.length) {
-      throw new SqlError(SqlState.ARRAY_SUBSCRIPT_ERROR, "wrong number of array subscripts");
-    }
-    SqlArray copy = array.dimensions() == 1 ? reaching(array, subscripts[0]) : array;
-    int at = 0;
-    for (int i = 0; i < subscripts.length; i++) {
-      if (subscripts[i] < copy.lowerBounds()[i] || subscripts[i] > copy.upperBound(i)) {
-        throw new SqlError(SqlState.ARRAY_SUBSCRIPT_ERROR, "array subscript out of range");
-      }
-      at = at * copy.lengths()[i] + subscripts[i] - copy.lowerBounds()[i];
-    }
-    @Nullable Object[] elements = Arrays.copyOf(copy.elements(), copy.size(), Object[].class);
-    elements[at] = a[1];
-    return new SqlArray(type, copy.lengths(), copy.lowerBounds(), elements);
+    return ArrayRegion.of(array, spans).filled(new @Nullable Object[] {a[1]});
   }
 
-  /// Returns an array of one dimension, filled up with NULLs so that it has a subscript.
-  private static SqlArray reaching(SqlArray array, int subscript) {
-    int lower = Math.min(array.lowerBounds()[0], subscript);
-    long length = (long) Math.max(array.upperBound(0), subscript) - lower + 1;
-    ValueLimit.require(length * ELEMENT_BYTES);
-    @Nullable Object[] elements = new @Nullable Object[Math.toIntExact(length)];
-    System.arraycopy(array.elements(), 0, elements, array.lowerBounds()[0] - lower, array.size());
-    return new SqlArray(
-        array.elementType(), new int[] {elements.length}, new int[] {lower}, elements);
+  /// Returns an array with a slice replaced; the same if the new slice is NULL.
+  ///
+  /// @param a the array, the new slice, and the lower and upper bound of each dimension. A bound is
+  ///   two arguments: whether it is written, and its value.
+  public static SqlArray withSlice(SqlType type, @Nullable Object[] a) {
+    List<ArrayRegion.Span> spans = new ArrayList<>();
+    for (int i = 2; i < a.length; i += 4) {
+      spans.add(new ArrayRegion.Span(bound(a, i), bound(a, i + 2)));
+    }
+    SqlArray array = a[0] instanceof SqlArray given ? given : SqlArray.empty(Types.elementOf(type));
+    return a[1] instanceof SqlArray slice
+        ? ArrayRegion.of(array, spans).filled(slice.elements())
+        : array;
+  }
+
+  private static @Nullable Integer bound(@Nullable Object[] a, int at) {
+    return Boolean.TRUE.equals(a[at]) ? (Integer) subscript(a[at + 1], "array") : null;
   }
 
   private static Object subscript(@Nullable Object given, String of) {
@@ -146,93 +116,5 @@ public final class PartFunctions {
     copy.addAll(Collections.nCopies(Math.max(0, at + 1 - elements.size()), new Json.Null()));
     copy.set(at, assigned(Json.at(elements, at), a, level + 1));
     return new Json.Array(copy);
-  }
-
-  /// Returns a row with the members of an object; a field that it has none for is as in another
-  /// row.
-  private static RowFunction populated(KernelTable table, SqlType json, SqlType type) {
-    if (!type.isComposite()) {
-      throw new SqlError(
-          SqlState.DATATYPE_MISMATCH,
-          "first argument of %s_populate_record must be a row type".formatted(json));
-    }
-    List<TypeDetails.Field> fields = type.fields();
-    RowFunction present = Objects.requireNonNull(table.function(json.name() + "_object_field"));
-    List<RowFunction> members = Lists.map(fields, field -> member(table, json, field.type()));
-    return (a, session) -> {
-      if (a[1] == null) {
-        return a[0];
-      }
-      @Nullable Object[] values =
-          a[0] instanceof Row base ? base.values().clone() : new @Nullable Object[fields.size()];
-      for (int i = 0; i < values.length; i++) {
-        TypeDetails.Field field = fields.get(i);
-        @Nullable Object[] asked = {a[1], field.name()};
-        Object value = members.get(i).apply(asked, session);
-        if (value != null) {
-          values[i] = Fitted.to(field.type(), field.modifier(), value, session);
-        } else if (values[i] != null && present.apply(asked, session) != null) {
-          values[i] = null;
-        }
-      }
-      return Row.of(type, values);
-    };
-  }
-
-  private static RowFunction.Rows populatedSet(KernelTable table, SqlType json, SqlType type) {
-    RowFunction one = populated(table, json, type);
-    RowFunction.Rows elements =
-        Objects.requireNonNull(table.rows(json.name() + "_array_elements", json));
-    return (a, session) -> {
-      Iterable<?> objects = a[1] == null ? List.of() : elements.apply(new Object[] {a[1]}, session);
-      return () ->
-          StreamSupport.stream(objects.spliterator(), false)
-              .map(object -> one.apply(new @Nullable Object[] {a[0], object}, session))
-              .iterator();
-    };
-  }
-
-  /// Returns what reads a member of an object of `json` or `jsonb` as a value of the call's type.
-  private static RowFunction member(KernelTable table, SqlType document, SqlType type) {
-    String of = document.name();
-    RowFunction kind = Objects.requireNonNull(table.function(of + "_typeof"));
-    RowFunction text = Objects.requireNonNull(table.function(of + "_object_field_text"));
-    RowFunction field = Objects.requireNonNull(table.function(of + "_object_field"));
-    return (a, session) -> {
-      if (!"object".equals(kind.apply(a, session))) {
-        throw Failures.invalidParameter("cannot make a record of JSON that is no object");
-      }
-      if (!(text.apply(a, session) instanceof String plain)) {
-        return null;
-      }
-      if (!isJson(type) && !type.isArray()) {
-        return TextFormats.read(type, -1, plain, session);
-      }
-      String json =
-          TextFormats.write(document, Objects.requireNonNull(field.apply(a, session)), session);
-      return type.isArray()
-          ? value(type, (Json) TextFormats.read(Types.JSONB, -1, json, session), session)
-          : TextFormats.read(type, -1, json, session);
-    };
-  }
-
-  private static @Nullable Object value(SqlType type, Json json, SessionContext session) {
-    if (json instanceof Json.Null) {
-      return null;
-    }
-    if (type.isArray() && json instanceof Json.Array(var elements)) {
-      SqlType element = Types.elementOf(type);
-      boolean nested = !elements.isEmpty() && elements.getFirst() instanceof Json.Array;
-      List<@Nullable Object> values = new ArrayList<>();
-      elements.forEach(each -> values.add(value(nested ? type : element, each, session)));
-      return nested ? SqlArray.ofArrays(element, values) : SqlArray.of(element, values);
-    }
-    String text =
-        isJson(type) ? TextFormats.write(Types.JSONB, json, session) : JsonbFunctions.text(json);
-    return TextFormats.read(type, -1, Objects.requireNonNull(text), session);
-  }
-
-  private static boolean isJson(SqlType type) {
-    return type.equals(Types.JSON) || type.equals(Types.JSONB);
   }
 }

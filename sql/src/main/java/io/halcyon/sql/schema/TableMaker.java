@@ -243,11 +243,7 @@ final class TableMaker {
 
   /// @throws SqlError if there are no columns of a type
   static void requireStorable(SqlType type, String column, Position at) {
-    if (type.kind() == SqlType.Kind.PSEUDO) {
-      throw new SqlError(
-          SqlState.INVALID_TABLE_DEFINITION,
-          "column \"%s\" has pseudo-type %s".formatted(column, type));
-    }
+    requireNoPseudoType(type, column);
     boolean plain =
         type.kind() == SqlType.Kind.BASE || type.kind() == SqlType.Kind.ENUM || type.isRanges();
     if (!plain || !ValueCodec.writes(type)) {
@@ -404,5 +400,13 @@ final class TableMaker {
           SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
     }
     return Texts.of(written, bound, names);
+  }
+
+  static void requireNoPseudoType(SqlType type, String column) {
+    if (type.kind() == SqlType.Kind.PSEUDO) {
+      throw new SqlError(
+          SqlState.INVALID_TABLE_DEFINITION,
+          "column \"%s\" has pseudo-type %s".formatted(column, type));
+    }
   }
 }

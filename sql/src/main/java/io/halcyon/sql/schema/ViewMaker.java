@@ -58,6 +58,9 @@ record ViewMaker(Schema schema) {
     List<OutputColumn> columns =
         QueryBinder.bind(query, read, schema.session(), literals::note).columns();
     List<String> names = Schema.names(columns, create.columns());
+    for (int i = 0; i < names.size(); i++) {
+      TableMaker.requireNoPseudoType(columns.get(i).type(), names.get(i));
+    }
     if (read.readsTemporary()) {
       throw SqlError.unsupported("a view of a temporary table", create.at());
     }

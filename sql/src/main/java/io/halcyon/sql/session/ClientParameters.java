@@ -42,7 +42,12 @@ public final class ClientParameters {
   public static Object byCurrentType(
       SqlType type, SqlSession session, Function<SqlType, Object> reader) {
     return type.isAlterable()
-        ? session.consult(context -> reader.apply(own(type.oid(), context)))
+        ? session.consult(context -> {
+          SqlType current = own(type.oid(), context);
+          Object value = reader.apply(current);
+          Fitted.requireFields(current, value, context);
+          return value;
+        })
         : reader.apply(type);
   }
 }

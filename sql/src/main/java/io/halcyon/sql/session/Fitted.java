@@ -2,12 +2,22 @@ package io.halcyon.sql.session;
 
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.Catalog;
 import io.halcyon.sql.bind.RowExpressions;
+import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.evaluate.CompiledExpression;
+import io.halcyon.sql.evaluate.DomainCheck;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.system.SystemTables;
+import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.value.Row;
+import io.halcyon.sql.value.SqlArray;
+import io.halcyon.sql.value.Vector;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Makes values fit the modifiers of their types: lengths, precisions. Stateless.
 public final class Fitted {
@@ -21,5 +31,42 @@ public final class Fitted {
     BoundExpression fitted = RowExpressions.fitted(constant, type, modifier, context);
     EvaluationContext evaluation = Executor.contextWithoutTables(context);
     return Objects.requireNonNull(CompiledExpression.value(fitted, evaluation));
+  }
+
+  /// Returns a value made to fit a field of a row.
+  ///
+  /// @throws SqlError 23502 or 23514 if it is no value of the field's domain
+  public static @Nullable Object to(
+      TypeDetails.Field field, @Nullable Object value, SessionContext context) {
+    SqlType type = field.type();
+    Object fitted = value == null ? null : to(type, field.modifier(), value, context);
+    requireOfDomain(type, fitted, context);
+    return fitted;
+  }
+
+  /// Requires that the fields of a row, or of all rows of an array, are of their domains.
+  public static void requireFields(SqlType type, @Nullable Object value, SessionContext context) {
+    if (value instanceof SqlArray array && array.elementType().isComposite()) {
+      array.list().forEach(element -> requireFields(array.elementType(), element, context));
+    } else if (value instanceof Row row) {
+      for (int i = 0; i < type.fields().size(); i++) {
+        SqlType field = type.fields().get(i).type();
+        requireOfDomain(field, row.values()[i], context);
+        requireFields(field, row.values()[i], context);
+      }
+    }
+  }
+
+  private static void requireOfDomain(
+      SqlType type, @Nullable Object value, SessionContext context) {
+    Domain domain = type.domain();
+    if (domain == null) {
+      return;
+    }
+    CatalogView seen = context.services().seen();
+    Catalog names = seen == null ? Catalog.BUILT_IN : SystemTables.ofTexts(seen.snapshot());
+    new DomainCheck(domain, RowExpressions.over(names, context, null).conditions(type))
+        .require(
+            Vector.repeat(type.carrier(), value, 1), 1, Executor.contextWithoutTables(context));
   }
 }

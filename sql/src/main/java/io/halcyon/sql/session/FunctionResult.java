@@ -23,24 +23,24 @@ import org.jspecify.annotations.Nullable;
 /// session's thread.
 final class FunctionResult {
   private final List<OutputColumn> columns;
-  private final boolean ofTrigger;
+  private final boolean isRow;
   private final BlockQueries queries;
   private final MemoryBudget memory;
-  private final List<Variables.Single> parameters;
+  private final List<Variables.Variable> parameters;
 
   /// Null stands for a row that is NULL.
   private final List<@Nullable Object @Nullable []> rows = new ArrayList<>();
 
-  /// @param ofTrigger whether it is a row, however few its columns
+  /// @param isRow whether it is a row, however few its columns
   /// @param parameters those that go out
   FunctionResult(
       List<OutputColumn> columns,
-      boolean ofTrigger,
-      List<Variables.Single> parameters,
+      boolean isRow,
+      List<Variables.Variable> parameters,
       BlockQueries queries,
       MemoryBudget memory) {
     this.columns = columns;
-    this.ofTrigger = ofTrigger;
+    this.isRow = isRow;
     this.parameters = parameters;
     this.queries = queries;
     this.memory = memory;
@@ -49,6 +49,7 @@ final class FunctionResult {
   /// Takes the value of an expression.
   void add(String expression) {
     if (queries.variables().named(expression) instanceof Variables.Composite row
+        && isRow
         && row.has(columns)) {
       keep(row.values());
     } else {
@@ -74,7 +75,7 @@ final class FunctionResult {
   }
 
   void addParameters() {
-    keep(parameters.stream().map(each -> each.typed().value()).toArray());
+    keep(parameters.stream().<@Nullable Object>map(Variables::valueOf).toArray());
   }
 
   /// Takes the rows of a query and closes it; returns how many they were.
@@ -89,26 +90,44 @@ final class FunctionResult {
           for (OutputColumn column : query.columns()) {
             values.add(new Typed(column.type(), batch.columns().get(values.size()).get(row)));
           }
-          add(values, false);
+          add(takesRow(values) ? List.of(row(query.columns(), values)) : values, false);
         }
       }
       return count;
     }
   }
 
+  /// Returns whether the columns of a query are the fields of the one value that is returned.
+  private boolean takesRow(List<Typed> given) {
+    return !isRow
+        && columns.getFirst().type().isRow()
+        && (given.size() > 1 || !given.getFirst().type().isRow());
+  }
+
+  private static Typed row(List<OutputColumn> columns, List<Typed> fields) {
+    return new Typed(
+        Types.RECORD,
+        new Row(
+            Lists.map(columns, OutputColumn::name),
+            Lists.map(fields, Typed::type),
+            fields.stream().<@Nullable Object>map(Typed::value).toArray()));
+  }
+
   /// @param lenient whether a value is converted by way of its text if need be
   private void add(List<Typed> given, boolean lenient) {
     List<Typed> values = given;
-    boolean wide = ofTrigger || columns.size() > 1;
-    if (given.size() == 1 && given.getFirst().value() instanceof Row row) {
+    if (isRow && given.size() == 1 && given.getFirst().value() instanceof Row row) {
       values =
           IntStream.range(0, row.types().size())
               .mapToObj(i -> new Typed(row.types().get(i), row.values()[i]))
               .toList();
-    } else if (wide && given.size() == 1 && given.getFirst().value() == null) {
+    } else if (isRow
+        && given.size() == 1
+        && given.getFirst().value() == null
+        && (lenient || columns.size() > 1 || given.getFirst().type().isRow())) {
       keep(null);
       return;
-    } else if (wide && lenient) {
+    } else if (isRow && lenient) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,
           "cannot return non-composite value from function returning composite type");
@@ -154,7 +173,7 @@ final class FunctionResult {
   /// Returns the result of a function that returns one value, or one row.
   @Nullable Object value() {
     @Nullable Object[] row = first();
-    if (row == null || row.length == 1) {
+    if (row == null || !isRow) {
       return row == null ? null : row[0];
     }
     return new Row(
@@ -165,8 +184,7 @@ final class FunctionResult {
   List<@Nullable Object> set() {
     List<@Nullable Object> set = new ArrayList<>();
     for (@Nullable Object[] row : rows) {
-      @Nullable Object[] values = row == null ? new @Nullable Object[columns.size()] : row;
-      set.add(values.length == 1 ? values[0] : values);
+      set.add(row == null || isRow ? row : row[0]);
     }
     return set;
   }

@@ -106,8 +106,9 @@ final class FunctionRunner {
     }
     FunctionDescriptor function = routine.descriptor();
     FunctionResult result =
-        new FunctionResult(routine.results(), false, declare(arguments), queries, memory);
-    if (Polymorphism.isPolymorphic(routine.signature().result()) && routine.results().size() == 1) {
+        new FunctionResult(
+            routine.results(), routine.returnsRow(), declare(arguments), queries, memory);
+    if (Polymorphism.isPolymorphic(routine.signature().result()) && !routine.returnsRow()) {
       variables.declare("$0", new Variables.Single(routine.results().getFirst()));
     }
     boolean nothing = function.result() == Types.VOID.oid();
@@ -127,8 +128,8 @@ final class FunctionRunner {
   }
 
   /// Declares the parameters, by name and by number; returns those that go out.
-  private List<Variables.Single> declare(@Nullable Object[] arguments) {
-    List<Variables.Single> outputs = new ArrayList<>();
+  private List<Variables.Variable> declare(@Nullable Object[] arguments) {
+    List<Variables.Variable> outputs = new ArrayList<>();
     int given = 0;
     for (int i = 0; i < routine.parameters().size(); i++) {
       FunctionDescriptor.Mode mode = routine.descriptor().parameters().get(i).mode();
@@ -146,7 +147,7 @@ final class FunctionRunner {
         queries.assign(variable, new Typed(column.type().declaredAs(null), arguments[given++]));
       }
       if (mode.gives()) {
-        outputs.add((Variables.Single) variable);
+        outputs.add(variable);
       }
     }
     return outputs;

@@ -14,6 +14,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Row;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -234,6 +235,17 @@ final class Variables {
     }
     row.absent = values == null;
     return row;
+  }
+
+  /// Returns what a variable holds.
+  static @Nullable Object valueOf(Variable variable) {
+    return switch (variable) {
+      case Single single -> single.value;
+      case Composite row -> {
+        @Nullable Object[] values = row.values();
+        yield values == null ? null : Row.of(row.type(), values);
+      }
+    };
   }
 
   /// Makes a row NULL.

@@ -69,7 +69,7 @@ final class DefaultTexts {
     return new TypeBinder(new CatalogView(catalog, List.of("public"), Map.of())).bind(name).type();
   }
 
-  /// `get_const_expr` of PostgreSQL's `ruleutils.c`.
+  /// Returns a constant as `pg_get_expr` shows it.
   private static String literal(
       String written, SqlType type, List<String> path, CatalogSnapshot catalog) {
     // Those of other types would need a session, or lose what only their column's modifier means.

@@ -77,7 +77,7 @@ final class PgFunctions {
                 "prorettype",
                 function.procedure() && function.givesParameters()
                     ? Types.RECORD.oid()
-                    : function.result())
+                    : catalog.routines().resultOf(function).declaredOid())
             .set("pronargs", function.argumentTypes().size())
             .set("proargtypes", vector(function.argumentTypes()))
             .set(
@@ -121,8 +121,9 @@ final class PgFunctions {
         continue;
       }
       boolean sql = function.language() == FunctionDescriptor.Language.SQL;
-      SqlType result = catalog.type(function.result());
-      boolean made = function.rowsOf() != 0 || result.oid() >= CatalogSnapshot.FIRST_USER_ID;
+      SqlType result = catalog.routines().resultOf(function);
+      boolean made = result.oid() >= CatalogSnapshot.FIRST_USER_ID;
+      boolean typed = !function.procedure();
       var _ =
           rows.next()
               .all(session.database(), "specific_catalog", "routine_catalog")
@@ -135,6 +136,9 @@ final class PgFunctions {
                   function.procedure()
                       ? null
                       : result.isArray() ? "ARRAY" : made ? "USER-DEFINED" : result.displayName())
+              .set("type_udt_catalog", typed ? session.database() : null)
+              .set("type_udt_schema", typed ? SystemTexts.schemaOf(result, catalog) : null)
+              .set("type_udt_name", typed ? result.name() : null)
               .set("routine_body", sql ? "SQL" : "EXTERNAL")
               .set("routine_definition", user.owns(function.id()) ? function.body() : null)
               .set("external_language", function.language().name())

@@ -140,7 +140,8 @@ final class PgViews {
   /// Returns null for a sequence that is unused, or that the reader may not look at.
   private static @Nullable Long lastValue(SequenceDescriptor sequence, SessionContext session) {
     SessionServices services = session.services();
-    if (!services.may(null, SessionServices.Asked.SEQUENCE, (long) sequence.id(), "select, usage")) {
+    if (!services.may(
+        null, SessionServices.Asked.SEQUENCE, (long) sequence.id(), "select, usage")) {
       return null;
     }
     SessionServices.SequencePosition position = services.sequencePosition(sequence.id());

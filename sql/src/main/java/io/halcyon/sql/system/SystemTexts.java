@@ -238,6 +238,17 @@ public final class SystemTexts {
             .orElse(null);
   }
 
+  /// Returns the name of the schema of a type, or of what a domain is over.
+  static String schemaOf(SqlType type, CatalogSnapshot catalog) {
+    int oid = type.isArray() ? type.elementOid() : type.oid();
+    int relation = RowTypes.relation(oid);
+    return switch (catalog.find(relation == 0 ? oid : relation)) {
+      case OwnType own -> catalog.schemaName(own.schema());
+      case Relation of when relation != 0 -> catalog.schemaName(of.schema());
+      case null, default -> "pg_catalog";
+    };
+  }
+
   /// Returns the name of a type, with its schema unless that is searched.
   public static String typeName(SqlType type, List<String> path, CatalogSnapshot catalog) {
     Domain domain = type.domain();

@@ -79,7 +79,7 @@ public final class BinaryFormats {
           ByteBuffer.allocate(12).putLong(micros).putInt(zone).array();
       case Json json -> versioned(encoding.encode(JsonText.write(json)));
       case SqlArray array -> array(array, encoding);
-      case Row row -> row(row, encoding);
+      case Row row -> row(type, row, encoding);
       case Ranges ranges -> BinaryRanges.write(RangeType.of(type), ranges, encoding);
       case BitString bits -> bits(bits);
       case TsVector vector -> SearchBytes.write(vector);
@@ -113,11 +113,17 @@ public final class BinaryFormats {
     return ByteBuffer.allocate(4 + bytes.length).putInt(digits.length()).put(bytes).array();
   }
 
-  private static byte[] row(Row row, Encoding encoding) {
+  /// Clients expect the types that the catalog declares for the fields of a composite type.
+  private static byte[] row(SqlType type, Row row, Encoding encoding) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     writeInt(row.values().length, out);
     for (int i = 0; i < row.values().length; i++) {
-      writeInt(row.types().get(i).oid(), out);
+      SqlType field = row.types().get(i);
+      boolean declared =
+          type.isComposite()
+              && i < type.fields().size()
+              && type.fields().get(i).type().equals(field);
+      writeInt(declared ? type.fields().get(i).type().declaredOid() : field.oid(), out);
       writePart(row.types().get(i), row.values()[i], encoding, out);
     }
     return out.toByteArray();
@@ -263,7 +269,8 @@ public final class BinaryFormats {
     @Nullable Object[] values = new @Nullable Object[fields.size()];
     for (int i = 0; i < values.length; i++) {
       TypeDetails.Field field = fields.get(i);
-      if (in.getInt() != field.type().oid()) {
+      int oid = in.getInt();
+      if (oid != field.type().oid() && oid != field.type().declaredOid()) {
         throw malformed();
       }
       Object value = readPart(field.type(), in, encoding);

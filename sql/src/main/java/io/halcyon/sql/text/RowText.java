@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RowText {
   private RowText() {}
 
-  /// PostgreSQL's `record_in`.
+  /// Reads a row whose fields fit their modifiers and domains.
   static Row read(SqlType type, String text, SessionContext session) {
     int at = Spaces.skip(text, 0);
     if (!text.startsWith("(", at)) {
@@ -33,15 +33,12 @@ final class RowText {
       if (at < 0) {
         throw malformed(text, "Unexpected end of input.");
       }
-      if (at > start) {
-        TypeDetails.Field of = fields.get(i);
-        values[i] =
-            Fitted.to(
-                of.type(),
-                of.modifier(),
-                TextFormats.read(of.type(), of.modifier(), field.toString(), session),
-                session);
-      }
+      TypeDetails.Field of = fields.get(i);
+      Object value =
+          at == start
+              ? null
+              : TextFormats.read(of.type(), of.modifier(), field.toString(), session);
+      values[i] = Fitted.to(of, value, session);
     }
     if (text.charAt(at) != ')') {
       throw malformed(text, "Too many columns.");

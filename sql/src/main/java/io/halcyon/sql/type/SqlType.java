@@ -41,9 +41,10 @@ public record SqlType(
     MULTIRANGE
   }
 
-  /// Returns whether this is an array, and not one of the fixed vectors of the catalogs.
+  /// Returns whether this is an array. `record[]` is one, though its category is that of the
+  /// pseudo-types.
   public boolean isArray() {
-    return elementOid != 0 && length == -1 && category == 'A';
+    return elementOid != 0 && length == -1;
   }
 
   /// Returns how values are held.
@@ -82,6 +83,12 @@ public record SqlType(
   /// Returns what is known of the fields of its rows; none if nothing is.
   public List<TypeDetails.Field> fields() {
     return details instanceof TypeDetails.Fields(var fields) ? fields : List.of();
+  }
+
+  /// Returns whether this is a `record` whose fields have names of their own, as the row of a
+  /// subquery has, and `ROW(…)` has not.
+  public boolean isLabelledRecord() {
+    return equals(Types.RECORD) && !fields().isEmpty() && !fields().getFirst().name().equals("f1");
   }
 
   /// Returns whether its fields have the names and types of those of another.

@@ -133,7 +133,9 @@ public final class Types {
 
   /// Returns the type of arrays of `element`, or null if there is none.
   public static @Nullable SqlType arrayOf(SqlType element) {
-    if (element.kind() == SqlType.Kind.ENUM || element.isComposite()) {
+    if (element.kind() == SqlType.Kind.ENUM
+        || element.isComposite()
+        || element.isLabelledRecord()) {
       return listOf(element);
     }
     return element.arrayOid() == 0 ? null : BY_OID.get(element.arrayOid());
@@ -174,8 +176,8 @@ public final class Types {
         "_" + element.name(),
         element.displayName() + "[]",
         -1,
-        SqlType.Kind.BASE,
-        'A',
+        element.equals(RECORD) ? SqlType.Kind.PSEUDO : SqlType.Kind.BASE,
+        element.equals(RECORD) ? 'P' : 'A',
         false,
         element.oid(),
         0,

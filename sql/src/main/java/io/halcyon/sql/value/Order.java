@@ -1,11 +1,12 @@
 package io.halcyon.sql.value;
 
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.search.TsQuery;
 import io.halcyon.sql.search.TsVector;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Comparator;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +22,7 @@ public final class Order {
 
   /// Returns the order of a type that has one; of values that are not null.
   public static Comparator<Object> of(SqlType type) {
-    @Nullable Comparator<Object> order = find(type);
-    if (order == null) {
-      throw new IllegalArgumentException("no order among values of type " + type);
-    }
-    return order;
+    return required(type, false);
   }
 
   private static @Nullable Comparator<Object> find(SqlType type) {
@@ -111,10 +108,21 @@ public final class Order {
 
   /// Compares element by element, then by number of elements, dimensions, and their sizes.
   public static int arrays(SqlArray left, SqlArray right) {
-    Comparator<Object> order = of(left.elementType());
-    int byElements = all(left.list(), right.list(), _ -> order);
-    if (byElements != 0) {
-      return byElements;
+    return arrays(left, right, false);
+  }
+
+  /// Returns whether two arrays have the same shape and elements; NULL is equal to itself.
+  public static boolean equal(SqlArray left, SqlArray right) {
+    return left.sameShape(right) && arrays(left, right, true) == 0;
+  }
+
+  private static int arrays(SqlArray left, SqlArray right, boolean equality) {
+    Comparator<Object> order = required(left.elementType(), equality);
+    for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
+      int compared = nullsLast(order, left.elements()[i], right.elements()[i]);
+      if (compared != 0) {
+        return compared;
+      }
     }
     int bySize = Integer.compare(left.size(), right.size());
     if (bySize != 0) {
@@ -139,37 +147,62 @@ public final class Order {
     return 0;
   }
 
-  /// Compares field by field.
+  /// Compares field by field; the first that differ decide.
+  ///
+  /// @throws SqlError 42804 if the rows turn out not to be of one shape before that
   public static int rows(Row left, Row right) {
-    return all(
-        java.util.Arrays.asList(left.values()),
-        java.util.Arrays.asList(right.values()),
-        index -> of(left.types().get(index)));
+    return rows(left, right, false);
   }
 
-  /// The order at an index.
-  private interface OrderAt {
-    Comparator<Object> of(int index);
+  /// Returns whether two rows have the same fields; NULL is equal to itself.
+  public static boolean equal(Row left, Row right) {
+    return rows(left, right, true) == 0;
   }
 
-  /// Compares what both have; NULL is above all and equal to itself.
-  private static int all(
-      List<@Nullable Object> left, List<@Nullable Object> right, OrderAt orders) {
-    int common = Math.min(left.size(), right.size());
-    for (int i = 0; i < common; i++) {
-      @Nullable Object a = left.get(i);
-      @Nullable Object b = right.get(i);
-      if (a == null || b == null) {
-        if (a != null || b != null) {
-          return a == null ? 1 : -1;
-        }
-        continue;
+  private static int rows(Row left, Row right, boolean equality) {
+    for (int i = 0; i < Math.min(left.values().length, right.values().length); i++) {
+      SqlType type = left.types().get(i);
+      if (!type.equals(right.types().get(i))) {
+        throw new SqlError(
+            SqlState.DATATYPE_MISMATCH,
+            "cannot compare dissimilar column types %s and %s at record column %d"
+                .formatted(type, right.types().get(i), i + 1));
       }
-      int compared = orders.of(i).compare(a, b);
+      int compared = nullsLast(required(type, equality), left.values()[i], right.values()[i]);
       if (compared != 0) {
         return compared;
       }
     }
+    if (left.values().length != right.values().length) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH,
+          "cannot compare record types with different numbers of columns");
+    }
     return 0;
+  }
+
+  /// Returns an order that is 0 for equal values of a type.
+  ///
+  /// @throws SqlError 42883 if its values cannot be compared
+  public static Comparator<Object> forEquality(SqlType type) {
+    return required(type, true);
+  }
+
+  private static Comparator<Object> required(SqlType type, boolean equality) {
+    if (equality && type.isRow()) {
+      return (left, right) -> rows((Row) left, (Row) right, true);
+    }
+    @Nullable Comparator<Object> order = find(type);
+    if (order == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_FUNCTION,
+          "could not identify %s for type %s"
+              .formatted(equality ? "an equality operator" : "a comparison function", type));
+    }
+    return order;
+  }
+
+  private static int nullsLast(Comparator<Object> order, @Nullable Object a, @Nullable Object b) {
+    return a == null || b == null ? Boolean.compare(a == null, b == null) : order.compare(a, b);
   }
 }

@@ -2,6 +2,8 @@ package io.halcyon.sql.value;
 
 import io.halcyon.core.key.Hashes;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import java.util.ArrayList;
@@ -31,6 +33,33 @@ public record Row(List<String> names, List<SqlType> types, @Nullable Object[] va
         Lists.map(type.fields(), TypeDetails.Field::name),
         Lists.map(type.fields(), TypeDetails.Field::type),
         values);
+  }
+
+  /// Returns its values, which a query takes for the fields of a type.
+  ///
+  /// @throws SqlError 42804 if they are others
+  public @Nullable Object[] valuesAs(SqlType expected) {
+    List<TypeDetails.Field> fields = expected.fields();
+    if (fields.size() != values.length) {
+      throw mismatch(
+          "Returned row contains %d attribute%s, but query expects %d."
+              .formatted(values.length, values.length == 1 ? "" : "s", fields.size()));
+    }
+    for (int i = 0; i < values.length; i++) {
+      if (!types.get(i).equals(fields.get(i).type())) {
+        throw mismatch(
+            "Returned type %s at ordinal position %d, but query expects %s."
+                .formatted(types.get(i), i + 1, fields.get(i).type()));
+      }
+    }
+    return values;
+  }
+
+  private static SqlError mismatch(String detail) {
+    return new SqlError(
+            SqlState.DATATYPE_MISMATCH,
+            "function return row and query-specified return row do not match")
+        .withDetail(detail);
   }
 
   /// Returns `f1`, `f2`, ...

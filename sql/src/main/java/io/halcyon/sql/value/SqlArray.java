@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A value of an array type: none, one or more dimensions, each with its lower bound.
@@ -61,23 +63,66 @@ public record SqlArray(
       if (!(value instanceof SqlArray array)) {
         throw new SqlError(SqlState.NULL_VALUE_NOT_ALLOWED, "cannot accumulate null arrays");
       }
-      if (array.dimensions() == 0) {
+      if (first == null && array.dimensions() == 0) {
         throw new SqlError(SqlState.ARRAY_SUBSCRIPT_ERROR, "cannot accumulate empty arrays");
       }
-      if (first != null && !Arrays.equals(first.lengths(), array.lengths())) {
+      if (first != null && !first.sameShape(array)) {
         throw new SqlError(
             SqlState.ARRAY_SUBSCRIPT_ERROR, "cannot accumulate arrays of different dimensionality");
       }
       first = first == null ? array : first;
       elements.addAll(array.list());
     }
-    int[] inner = first == null ? new int[0] : first.lengths();
-    int[] lengths = new int[inner.length + 1];
-    int[] bounds = new int[lengths.length];
-    Arrays.fill(bounds, 1);
-    lengths[0] = values.size();
-    System.arraycopy(inner, 0, lengths, 1, inner.length);
-    return new SqlArray(element, lengths, bounds, elements.toArray());
+    SqlArray part = Objects.requireNonNull(first);
+    requireDimensions(part.dimensions() + 1);
+    return new SqlArray(
+        element,
+        before(values.size(), part.lengths),
+        before(1, part.lowerBounds),
+        elements.toArray());
+  }
+
+  private static int[] before(int first, int[] others) {
+    return IntStream.concat(IntStream.of(first), Arrays.stream(others)).toArray();
+  }
+
+  /// @throws SqlError 54000 if no array has so many dimensions
+  public static void requireDimensions(int count) {
+    if (count > DIMENSIONS_MAX) {
+      throw new SqlError(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "number of array dimensions (%d) exceeds the maximum allowed (%d)"
+              .formatted(count, DIMENSIONS_MAX));
+    }
+  }
+
+  /// Returns how many elements an array of a shape has.
+  ///
+  /// @throws SqlError 54000 if there can be no such array
+  public static int sizeOf(long[] lengths, int[] lowerBounds) {
+    requireDimensions(lengths.length);
+    long count = lengths.length == 0 ? 0 : 1;
+    for (long length : lengths) {
+      count *= length;
+      if (length < 0 || count > ELEMENTS_MAX) {
+        throw new SqlError(
+            SqlState.PROGRAM_LIMIT_EXCEEDED,
+            "array size exceeds the maximum allowed (" + ELEMENTS_MAX + ")");
+      }
+    }
+    for (int i = 0; i < lengths.length; i++) {
+      requireBounds(lowerBounds[i], lengths[i]);
+    }
+    ValueLimit.requireParts(count);
+    return (int) count;
+  }
+
+  /// @throws SqlError 54000 if the subscripts of a dimension would not all be integers
+  public static void requireBounds(int lower, long length) {
+    if (lower + length > Integer.MAX_VALUE) {
+      throw new SqlError(
+          SqlState.PROGRAM_LIMIT_EXCEEDED, "array lower bound is too large: " + lower);
+    }
   }
 
   public int dimensions() {

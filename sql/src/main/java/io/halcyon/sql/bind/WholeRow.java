@@ -1,0 +1,54 @@
+package io.halcyon.sql.bind;
+
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// What the name of a `FROM` item is as a value, where its rows have a named type.
+///
+/// @param places of the type's fields among the item's columns. These may have other names by an
+///   alias, and none for a view that was made before they were added.
+public record WholeRow(SqlType type, List<Integer> places) {
+  public WholeRow {
+    places = List.copyOf(places);
+  }
+
+  /// Returns that of a function's result; null unless it is of a composite type.
+  static @Nullable WholeRow of(SqlType type) {
+    return type.isComposite()
+        ? new WholeRow(type, IntStream.range(0, type.fields().size()).boxed().toList())
+        : null;
+  }
+
+  /// Returns that of a table or view; null if its rows have no type.
+  static @Nullable WholeRow of(
+      long id, String schema, String name, List<RelationDescriptor.Column> columns) {
+    List<Integer> places =
+        IntStream.range(0, columns.size()).filter(i -> !columns.get(i).hidden()).boxed().toList();
+    List<TypeDetails.Field> fields =
+        places.stream()
+            .map(columns::get)
+            .map(column -> new TypeDetails.Field(column.name(), column.type(), column.modifier()))
+            .toList();
+    SqlType type = RowTypes.of(id, schema, name, fields);
+    return type == null ? null : new WholeRow(type, places);
+  }
+
+  /// Returns the row as an expression.
+  ///
+  /// @param column refers to the item's column at a place
+  BoundExpression value(IntFunction<BoundExpression> column, Position at) {
+    return new BoundExpression.RowConstructor(
+        at,
+        type,
+        -1,
+        Lists.map(places, column::apply),
+        Lists.map(type.fields(), TypeDetails.Field::name));
+  }
+}
