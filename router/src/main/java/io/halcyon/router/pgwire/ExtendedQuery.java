@@ -22,6 +22,7 @@ import io.halcyon.sql.value.Batch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The extended query protocol of one connection: statements and portals by name. Owned by the
@@ -44,6 +45,9 @@ final class ExtendedQuery {
 
   /// The unnamed statement, from its Parse until a transaction ends or its client is told about it.
   private @Nullable Parsed untold;
+
+  /// The statement that was parsed last, until its transaction ends.
+  private @Nullable Parsed fresh;
 
   /// The portal whose description is to be sent with its rows.
   private @Nullable Portal owed;
@@ -76,6 +80,9 @@ final class ExtendedQuery {
     // Of what the session itself runs, once that has begun.
     @Nullable UnsentRows unsent;
     boolean over;
+    // Where its BindComplete was written, until the Execute that came with its Bind has run; else
+    // -1.
+    long boundAt = -1;
 
     Portal(Parsed parsed, @Nullable Object[] parameters, int[] formats) {
       this.parsed = parsed;
@@ -111,6 +118,7 @@ final class ExtendedQuery {
     }
     Parsed parsed = parse(name, sql, declared);
     untold = name.isEmpty() ? parsed : null;
+    fresh = parsed;
     client.plain('1');
   }
 
@@ -158,6 +166,10 @@ final class ExtendedQuery {
           "bind message has %d result formats but query has %d columns"
               .formatted(results.length, prepared.columns().size()));
     }
+    boolean runsNext = isExecutedNext(portal);
+    if (!runsNext) {
+      revalidate(parsed);
+    }
     close(portals.remove(portal));
     long bytes = portal.isEmpty() ? 0 : PORTAL_BYTES + 2L * message.size();
     Portal made = new Portal(parsed, parameters, results);
@@ -169,7 +181,32 @@ final class ExtendedQuery {
         var _ = opened(made, prepared, true);
       }
     }
+    made.boundAt = runsNext ? client.position() : -1;
     client.plain('2');
+  }
+
+  /// Returns whether a portal's Execute is here already, behind nothing but its Describe.
+  private boolean isExecutedNext(String portal) throws IOException {
+    if (!(reader.isNext('E') || reader.isNext('D'))) {
+      return false;
+    }
+    Supplier<@Nullable Message> ahead = reader.ahead();
+    Message next = ahead.get();
+    if (next != null && next.type() == 'D' && next.int8() == 'P' && next.text().equals(portal)) {
+      next = ahead.get();
+    }
+    return next != null && next.type() == 'E' && next.text().equals(portal);
+  }
+
+  /// A statement that DDL has made stale fails at Bind, before BindComplete: only then do drivers
+  /// prepare it again. The look at the catalog may cost a round trip, so where Execute follows at
+  /// once it is left to that, which takes the BindComplete back.
+  @SuppressWarnings("ReferenceEquality") // the same text may have been parsed twice
+  private void revalidate(Parsed parsed) {
+    Prepared prepared = parsed.prepared();
+    if (prepared != null && parsed != fresh) {
+      session.revalidate(prepared);
+    }
   }
 
   private Parsed statement(String name) {
@@ -217,6 +254,7 @@ final class ExtendedQuery {
     Portal portal = ofStatement ? null : portal(name);
     Parsed parsed = portal == null ? statement(name) : portal.parsed;
     if (ofStatement) {
+      revalidate(parsed);
       client.parameters(parsed.parameters());
     }
     if (portal != null && mayWait(portal)) {
@@ -277,6 +315,17 @@ final class ExtendedQuery {
     }
     try (var _ = open.begin(portal.parsed.sql())) {
       execute(portal, statement, most, !portal.equals(undescribed));
+    } catch (SqlError e) {
+      Prepared prepared = portal.parsed.prepared();
+      if (portal.boundAt >= 0
+          && prepared != null
+          && prepared.isStale()
+          && !portal.equals(undescribed)) {
+        client.retractTo(portal.boundAt);
+      }
+      throw e;
+    } finally {
+      portal.boundAt = -1;
     }
   }
 
@@ -408,6 +457,7 @@ final class ExtendedQuery {
   /// A transaction has ended: its portals have ended with it.
   void transactionEnded() {
     untold = null;
+    fresh = null;
     owed = null;
     portals.clear().forEach(ExtendedQuery::close);
     Parsed unnamed = statements.get("");

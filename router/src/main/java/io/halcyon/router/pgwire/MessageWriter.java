@@ -16,6 +16,7 @@ final class MessageWriter {
   private final OutputStream out;
   private byte[] buffer = new byte[FIRST_BYTES];
   private int length;
+  private long flushed;
   private int start;
   private boolean unfinished;
   private Encoding encoding = Encoding.UTF8;
@@ -91,6 +92,19 @@ final class MessageWriter {
     }
   }
 
+  /// Returns how many bytes have been written, between two messages.
+  long position() {
+    return flushed + length;
+  }
+
+  /// Takes back the messages since a {@link #position}, unless some of them have been sent.
+  void retractTo(long position) {
+    if (position >= flushed) {
+      length = (int) (position - flushed);
+      unfinished = false;
+    }
+  }
+
   /// Sends a byte that is no message.
   void plain(char c) {
     int8(c);
@@ -101,6 +115,7 @@ final class MessageWriter {
     try {
       out.write(buffer, 0, length);
       out.flush();
+      flushed += length;
       length = 0;
     } catch (IOException e) {
       throw new ClientGone(e);

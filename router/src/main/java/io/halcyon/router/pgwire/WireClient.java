@@ -190,6 +190,10 @@ final class WireClient implements Client {
     if (error.sqlState().equals(SqlState.INVALID_SQL_STATEMENT_NAME)) {
       return "FetchPreparedStatement";
     }
+    if (error.sqlState().equals(SqlState.DATATYPE_MISMATCH)
+        && error.message().contains(" but expression is of type ")) {
+      return "transformAssignedExpr";
+    }
     return error.message().equals(Prepared.RESULT_CHANGED) ? "RevalidateCachedQuery" : null;
   }
 
@@ -288,6 +292,16 @@ final class WireClient implements Client {
     writer.begin('t').int16(types.size());
     types.forEach(type -> writer.int32(type.equals(Types.UNKNOWN) ? 0 : type.oid()));
     writer.end();
+  }
+
+  /// See {@link MessageWriter#position}.
+  long position() {
+    return writer.position();
+  }
+
+  /// See {@link MessageWriter#retractTo}.
+  void retractTo(long position) {
+    writer.retractTo(position);
   }
 
   /// Sends a message without a body.

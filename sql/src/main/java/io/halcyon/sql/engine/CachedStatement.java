@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class CachedStatement implements Prepared {
   private final PreparedStatement first;
   private PreparedStatement latest;
+  private boolean unbound;
 
   CachedStatement(PreparedStatement first) {
     this.first = first;
@@ -44,9 +45,16 @@ final class CachedStatement implements Prepared {
       SessionContext context,
       BiFunction<Statement, List<SqlType>, PreparedStatement> binder) {
     if (!latest.fits(catalog, context)) {
+      unbound = true;
       latest = binder.apply(first.statement(), first.parameters());
     }
+    unbound = false;
     return latest;
+  }
+
+  @Override
+  public boolean isStale() {
+    return unbound || !Prepared.alike(latest.columns(), first.columns());
   }
 
   @Override

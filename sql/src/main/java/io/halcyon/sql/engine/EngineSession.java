@@ -25,6 +25,11 @@ public interface EngineSession extends AutoCloseable {
   /// @param declared types of the first parameters; `unknown` where they are to be found
   Prepared prepare(Statement statement, List<SqlType> declared, SessionContext context);
 
+  /// Binds a prepared statement again if the catalog has changed, without running it.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if it means nothing any more
+  void revalidate(Prepared prepared, SessionContext context);
+
   /// Answers a question about names or rights, by the catalog that {@link #prepare} would go by.
   <T> T consult(SessionContext context, Function<SessionContext, T> question);
 

@@ -34,16 +34,31 @@ public interface Prepared {
   /// Returns whether {@link EngineSession#executeEach} may do better than one run after the other.
   boolean runsInSeries();
 
-  /// Returns the rows of a run if they have the types of {@link #columns}, which a client has been
-  /// told and will decode them by; the tables may have changed since.
+  /// Returns whether it no longer means what it was prepared as: the last attempt to bind it to a
+  /// newer catalog has failed, or has given it other columns.
+  boolean isStale();
+
+  /// Returns the rows of a run if they have the names and types of {@link #columns}, which a client
+  /// has been told and will decode them by; the tables may have changed since.
   ///
   /// @throws SqlError if not; the rows are closed then
   default Rows asDescribed(Rows rows) {
-    if (rows.columns().equals(columns()) || types(rows.columns()).equals(types(columns()))) {
+    if (alike(rows.columns(), columns())) {
       return rows;
     }
     rows.close();
-    throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, RESULT_CHANGED);
+    throw resultChanged();
+  }
+
+  static SqlError resultChanged() {
+    return new SqlError(SqlState.FEATURE_NOT_SUPPORTED, RESULT_CHANGED);
+  }
+
+  /// Returns whether a client that was told of some columns reads rows of the others right.
+  static boolean alike(List<OutputColumn> now, List<OutputColumn> told) {
+    return now.equals(told)
+        || (types(now).equals(types(told))
+            && Lists.map(now, OutputColumn::name).equals(Lists.map(told, OutputColumn::name)));
   }
 
   private static List<SqlType> types(List<OutputColumn> columns) {

@@ -205,6 +205,11 @@ final class SealedEngine implements EngineSession {
   }
 
   @Override
+  public void revalidate(Prepared prepared, SessionContext context) {
+    // Its catalog never changes.
+  }
+
+  @Override
   public boolean isCurrent(Prepared prepared, SessionContext context) {
     return true;
   }

@@ -62,6 +62,16 @@ final class StoredSession implements EngineSession {
   }
 
   @Override
+  public void revalidate(Prepared prepared, SessionContext context) {
+    var _ = looking(within -> bound((CachedStatement) prepared, within, context));
+  }
+
+  private PreparedStatement bound(
+      CachedStatement cached, EngineTransaction now, SessionContext above) {
+    return cached.in(now.snapshot(), above, (tree, types) -> prepare(tree, types, above, now));
+  }
+
+  @Override
   public <T> T consult(SessionContext context, Function<SessionContext, T> question) {
     return looking(within -> question.apply(served(context, within)));
   }
@@ -182,8 +192,7 @@ final class StoredSession implements EngineSession {
   private PreparedStatement claimed(
       CachedStatement cached, EngineTransaction now, SessionContext above) {
     while (true) {
-      PreparedStatement statement =
-          cached.in(now.snapshot(), above, (tree, types) -> prepare(tree, types, above, now));
+      PreparedStatement statement = bound(cached, now, above);
       // What only reads, and that once, has nothing to lose.
       if ((implicit && statement.onlyReads()) || now.claim(statement.tables())) {
         return statement;

@@ -329,6 +329,18 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
+  /// Requires that a prepared statement still means something, and has the columns it was described
+  /// with.
+  public void revalidate(Prepared prepared) {
+    requireSound();
+    try (var _ = watch()) {
+      engine.revalidate(prepared, context());
+    }
+    if (prepared.isStale()) {
+      throw Prepared.resultChanged();
+    }
+  }
+
   /// Returns how a protocol has the session's own statements described and run.
   public OwnStatements own() {
     return new OwnStatements(this);

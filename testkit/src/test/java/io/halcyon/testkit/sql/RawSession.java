@@ -23,15 +23,21 @@ final class RawSession implements AutoCloseable {
 
   private final Socket socket;
   private final DataInputStream in;
+  private List<String> lastError = List.of();
 
   RawSession(String address) throws IOException {
+    this(address, "application_name", "");
+  }
+
+  /// Begins with one more startup parameter.
+  RawSession(String address, String parameter, String value) throws IOException {
     int colon = address.lastIndexOf(':');
     socket =
         new Socket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     socket.setSoTimeout(PATIENCE_MILLIS);
     socket.setTcpNoDelay(true);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-    byte[] startup = message('?', 3 << 16, "user", "test", "");
+    byte[] startup = message('?', 3 << 16, "user", "test", parameter, value, "");
     send(Arrays.copyOfRange(startup, 1, startup.length));
     var _ = until("Z");
   }
@@ -85,6 +91,17 @@ final class RawSession implements AutoCloseable {
         (short) (binaryRows ? 1 : 0));
   }
 
+  /// Binds a named statement to texts.
+  static byte[] bindNamed(String statement, String... values) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (String value : values) {
+      byte[] text = value.getBytes(StandardCharsets.UTF_8);
+      all.writeBytes(bytes(text.length, text));
+    }
+    return message(
+        'B', "", statement, (short) 0, (short) values.length, all.toByteArray(), (short) 0);
+  }
+
   static byte[] execute(String portal, int most) {
     return message('E', portal, most);
   }
@@ -103,6 +120,11 @@ final class RawSession implements AutoCloseable {
   List<String> askTags(byte[]... messages) throws IOException {
     send(messages);
     return until("Z", true);
+  }
+
+  /// Returns the fields of the last error, each behind its letter.
+  List<String> lastError() {
+    return lastError;
   }
 
   /// Says nothing more, and returns all answers.
@@ -127,6 +149,9 @@ final class RawSession implements AutoCloseable {
       }
       String told =
           tags && type == 'C' ? new String(body, StandardCharsets.UTF_8) : told(type, body);
+      if (type == 'E') {
+        lastError = List.of(new String(body, StandardCharsets.UTF_8).split("\0"));
+      }
       answers.add(Character.toString(type) + told);
       if (answers.getLast().startsWith(last)) {
         break;

@@ -31,9 +31,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.util.PGobject;
 
 /// PostgreSQL's protocol where drivers differ, and from clients that are none.
@@ -83,6 +86,53 @@ class WireProtocolIT {
       assertThat(session.ask(query("select chr(26085)::int"))).contains("E 22P02");
       assertThat(session.ask(query("begin; set client_encoding = utf8; rollback; select chr(233)")))
           .contains("D e9");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          select * from jar where a = $1 | alter table jar add b int                  | 0A000 | RevalidateCachedQuery
+          select * from jar where $1 = 1 | alter table jar rename a to b              | 0A000 | RevalidateCachedQuery
+          insert into jar values ($1)    | alter table jar alter a type int using 1   | 42804 | transformAssignedExpr
+          delete from jar where a = $1   | alter table jar rename a to b              | 42703 |
+          """)
+  void aStaleStatementFailsBeforeBindComplete(
+      String statement, String change, String state, @Nullable String routine) throws IOException {
+    byte[] bind = RawSession.bindNamed("kept", "1");
+    byte[] describe = message('D', (byte) 'P', "");
+    try (RawSession session = raw()) {
+      var _ = session.ask(query("drop table if exists jar; create table jar (a text)"));
+      assertThat(
+              session.ask(message('P', "kept", statement, (short) 0), bind, execute("", 0), SYNC))
+          .containsExactly("1", "2", "C", "Z");
+      assertThat(session.ask(query(change))).containsExactly("C", "Z");
+
+      for (byte[][] request :
+          List.of(
+              new byte[][] {bind, execute("", 0), SYNC},
+              new byte[][] {bind, describe, execute("", 0), SYNC},
+              new byte[][] {bind, execute("", 0), bind, execute("", 0), SYNC},
+              new byte[][] {bind, describe, SYNC},
+              new byte[][] {message('D', (byte) 'S', "kept"), SYNC})) {
+        assertThat(session.ask(request)).containsExactly("E " + state, "Z");
+        assertThat(session.lastError().stream().filter(field -> field.startsWith("R")))
+            .containsExactlyElementsOf(routine == null ? List.of() : List.of("R" + routine));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "off, true", "No, true", "false, true", "1, false", "database, false"})
+  void onlyAWishForReplicationIsRefused(String value, boolean served) throws IOException {
+    try (RawSession session =
+        new RawSession(cluster.routerPostgresAddress(), "replication", value)) {
+      assertThat(session.lastError().contains("C0A000")).isEqualTo(!served);
+      if (served) {
+        assertThat(session.ask(query("select 1"))).contains("D 1");
+      }
     }
   }
 
