@@ -27,6 +27,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cluster whose every connection is protected.
 class TlsIT {
@@ -149,6 +151,18 @@ class TlsIT {
       assertThat(rows.next()).isTrue();
       assertThat(rows.getInt(1)).isEqualTo(42);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"channelBinding=require", "channelBinding=disable", "sslNegotiation=direct"})
+  void theDriverChoosesChannelBindingAndHowTlsBegins(String option) throws SQLException {
+    try (Connection connection =
+        DriverManager.getConnection(verified("bob", "secret") + "&" + option)) {
+      assertThat(connection.isValid(0)).isTrue();
+    }
+    assertThatThrownBy(() -> DriverManager.getConnection(verified("bob", "guess") + "&" + option))
+        .hasFieldOrPropertyWithValue("SQLState", "28P01");
   }
 
   @Test

@@ -9,15 +9,18 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /// Has a client prove who he is: by a certificate of his name, else by a password with
-/// SCRAM-SHA-256. Owned by the connection's thread.
+/// SCRAM-SHA-256, which over TLS may be bound to the channel. Owned by the connection's thread.
 final class Authentication {
   private static final String MECHANISM = "SCRAM-SHA-256";
+  private static final String BOUND_MECHANISM = "SCRAM-SHA-256-PLUS";
   private static final int SASL = 10;
   private static final int SASL_CONTINUE = 11;
   private static final int SASL_FINAL = 12;
@@ -39,7 +42,7 @@ final class Authentication {
       return false;
     }
     if (!Access.certifies(commonName(socket), user)) {
-      password(user);
+      password(user, socket);
     }
     access.admit(user, socket.getInetAddress().getHostAddress());
     return true;
@@ -56,12 +59,24 @@ final class Authentication {
     }
   }
 
-  private void password(String user) throws IOException {
-    ScramExchange exchange = new ScramExchange(access.verifier(user));
-    writer.begin('R').int32(SASL).text(MECHANISM).int8(0).end();
+  private static @Nullable X509Certificate ownCertificate(Socket socket) {
+    Certificate[] shown =
+        socket instanceof SSLSocket secured ? secured.getSession().getLocalCertificates() : null;
+    return shown != null && shown[0] instanceof X509Certificate own ? own : null;
+  }
+
+  private void password(String user, Socket socket) throws IOException {
+    ScramExchange exchange = new ScramExchange(access.verifier(user), ownCertificate(socket));
+    writer.begin('R').int32(SASL);
+    if (exchange.offersBinding()) {
+      writer.text(BOUND_MECHANISM);
+    }
+    writer.text(MECHANISM).int8(0).end();
     writer.flush();
     Message first = answer();
-    if (!first.text().equals(MECHANISM)) {
+    String mechanism = first.text();
+    boolean bound = exchange.offersBinding() && mechanism.equals(BOUND_MECHANISM);
+    if (!bound && !mechanism.equals(MECHANISM)) {
       throw violation("client selected an invalid SASL authentication mechanism");
     }
     byte[] initial = first.value();
@@ -70,7 +85,7 @@ final class Authentication {
     }
     String challenge =
         exchange
-            .challenge(new String(initial, StandardCharsets.UTF_8))
+            .challenge(new String(initial, StandardCharsets.UTF_8), bound)
             .orElseThrow(() -> violation("malformed SCRAM message"));
     say(SASL_CONTINUE, challenge);
     writer.flush();

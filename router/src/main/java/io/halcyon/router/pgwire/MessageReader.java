@@ -46,6 +46,12 @@ final class MessageReader {
               encoding);
     }
 
+    byte[] drain() {
+      byte[] rest = Arrays.copyOfRange(buf, pos, count);
+      pos = count;
+      return rest;
+    }
+
     /// Unlike `available`, asks the socket only if the buffer has nothing: that is a system call.
     boolean isEmpty() throws IOException {
       return pos >= count && available() == 0;
@@ -104,13 +110,20 @@ final class MessageReader {
 
   /// Returns whether the next message is here already, and of a type.
   boolean isNext(char type) throws IOException {
-    if (isEmpty()) {
-      return false;
-    }
+    return !isEmpty() && peek() == type;
+  }
+
+  /// Waits for the next byte and returns it, leaving it to be read; -1 at the end.
+  int peek() throws IOException {
     buffered.mark(1);
     int next = buffered.read();
     buffered.reset();
-    return next == type;
+    return next;
+  }
+
+  /// Takes the bytes that have been read from the socket and belong to no message yet.
+  byte[] drain() {
+    return buffered.drain();
   }
 
   /// Returns what gives the messages that are here already, one after the other and then null. They

@@ -14,6 +14,7 @@ import io.halcyon.sql.session.SqlSession;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,11 @@ final class PostgresConnection implements OpenSession.Control {
   private static final int SSL_REQUEST = 80_877_103;
   private static final int GSS_REQUEST = 80_877_104;
   private static final int CANCEL_REQUEST = 80_877_102;
+
+  /// The first byte of a TLS handshake. No startup message is so long that it begins with it.
+  private static final int TLS_HANDSHAKE = 0x16;
+
+  private static final String ALPN_NAME = "postgresql";
 
   private final PostgresServer server;
   private final Socket accepted;
@@ -162,6 +168,9 @@ final class PostgresConnection implements OpenSession.Control {
 
   /// Returns what the client asks for; null if it wants no session.
   private @Nullable StartupParameters startup() throws IOException {
+    if (reader.peek() == TLS_HANDSHAKE && !secureDirectly()) {
+      return null;
+    }
     while (true) {
       Message message = reader.startup();
       int version = message.int32();
@@ -192,7 +201,32 @@ final class PostgresConnection implements OpenSession.Control {
           SqlState.PROTOCOL_VIOLATION, "received unencrypted data after SSL request");
     }
     writer.plain('S');
-    SSLSocket secured = tls.over(accepted);
+    handshake(tls.over(accepted, new byte[0]));
+  }
+
+  /// Answers a handshake that no SSLRequest has come before (`sslnegotiation=direct`).
+  ///
+  /// @return false if there is no TLS here; the client would understand no message
+  private boolean secureDirectly() throws IOException {
+    Tls tls = server.services().tls();
+    if (tls == null) {
+      return false;
+    }
+    SSLSocket secured = tls.over(accepted, reader.drain());
+    SSLParameters parameters = secured.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {ALPN_NAME});
+    secured.setSSLParameters(parameters);
+    handshake(secured);
+    if (!ALPN_NAME.equals(secured.getApplicationProtocol())) {
+      // Else a client of another protocol, such as a browser, could be led here.
+      throw new SqlError(
+          SqlState.PROTOCOL_VIOLATION,
+          "a direct TLS connection must ask for the ALPN protocol \"postgresql\"");
+    }
+    return true;
+  }
+
+  private void handshake(SSLSocket secured) throws IOException {
     secured.startHandshake();
     socket = secured;
     reader = new MessageReader(secured.getInputStream(), pace, server.config().messageBytesMax());

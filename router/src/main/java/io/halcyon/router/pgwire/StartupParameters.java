@@ -6,10 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// What a client asks for in its first message.
 record StartupParameters(Map<String, String> asked) {
   private static final int VERSION_3 = 3;
+  private static final Pattern NO = Pattern.compile("(?i)0|off?|no?|f|fa|fal|fals|false");
 
   /// Reads the rest of the message, and tells the client what of its protocol is not spoken here.
   ///
@@ -60,7 +62,7 @@ record StartupParameters(Map<String, String> asked) {
   ///
   /// @throws SqlError if it is to be one for replication
   Map<String, String> settings() {
-    if (asked.containsKey("replication") && !asked.get("replication").equals("false")) {
+    if (!NO.matcher(asked.getOrDefault("replication", "off")).matches()) {
       throw SqlError.unsupported("the replication protocol");
     }
     Map<String, String> wanted = new HashMap<>(asked);

@@ -7,6 +7,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -142,13 +143,17 @@ public final class Tls {
 
   /// Returns a socket over one that was accepted, which is closed with it. The handshake is still
   /// to come; the client need not show a certificate.
-  public SSLSocket over(Socket accepted) throws IOException {
+  ///
+  /// @param consumed what has been read of the handshake already
+  public SSLSocket over(Socket accepted, byte[] consumed) throws IOException {
     SSLSocket socket =
         (SSLSocket)
             accepting
                 .getSocketFactory()
-                .createSocket(accepted, accepted.getInetAddress().getHostAddress(), 0, true);
-    socket.setUseClientMode(false);
+                .createSocket(
+                    accepted,
+                    consumed.length == 0 ? null : new ByteArrayInputStream(consumed),
+                    true);
     socket.setWantClientAuth(true);
     socket.setEnabledProtocols(PROTOCOLS);
     return socket;
