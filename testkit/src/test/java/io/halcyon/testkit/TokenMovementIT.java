@@ -115,7 +115,7 @@ class TokenMovementIT {
       cluster
           .admin()
           .rebalance(
-              SetRebalanceRequest.newBuilder().setPaused(false).setBytesPerSecond(0).build(),
+              SetRebalanceRequest.newBuilder().setBytesPerSecond(0).build(),
               PATIENCE);
       await(cluster, state -> settled(state) && state.getRing().getShardsList().equals(before));
       assertThat(client.scan(Scan.prefix("key")).toList())

@@ -1,5 +1,6 @@
 package io.halcyon.cli.admin;
 
+import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.Row;
 import io.halcyon.proto.v1.ClusterState;
@@ -58,6 +59,13 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
             .findFirst()
             .map(shard -> "s" + shard.getId())
             .orElse(null);
+  }
+
+  /// Returns whether the change under way waits for `rebalance resume`.
+  boolean paused() {
+    return state.hasRingChange()
+        && !state.getRingChange().getDespitePause()
+        && ClusterSettings.PAUSED.equals(state.getSettingsOrDefault(ClusterSettings.REBALANCE, ""));
   }
 
   long bytes() {

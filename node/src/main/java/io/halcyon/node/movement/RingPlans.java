@@ -173,7 +173,7 @@ public final class RingPlans {
                 .setBefore(change.getGoal())
                 .setVnodes(vnodes)
                 .setStartedMillis(nowMillis)
-                .setLeaving(added))
+                .setLeaving(added).setDespitePause(true))
         .build();
   }
 
@@ -182,6 +182,9 @@ public final class RingPlans {
     ClusterState.Builder after = state.toBuilder();
     if (request.hasPaused() && request.getPaused()) {
       after.putSettings(ClusterSettings.REBALANCE, ClusterSettings.PAUSED);
+      if (state.hasRingChange()) {
+        after.getRingChangeBuilder().clearDespitePause();
+      }
     } else if (request.hasPaused()) {
       after.removeSettings(ClusterSettings.REBALANCE);
     }
@@ -189,8 +192,7 @@ public final class RingPlans {
       if (!state.hasRingChange()) {
         throw invalid("no tokens are on the move");
       }
-      after.setRingChange(
-          state.getRingChange().toBuilder().setBytesPerSecond(request.getBytesPerSecond()));
+      after.getRingChangeBuilder().setBytesPerSecond(request.getBytesPerSecond());
     }
     return after.build();
   }

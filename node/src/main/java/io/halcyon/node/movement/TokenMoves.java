@@ -22,8 +22,9 @@ import java.util.Set;
 final class TokenMoves {
   private TokenMoves() {}
 
+  /// Returns whether tokens are to stay where they are. An undo overrides the pause before it.
   static boolean paused(ClusterState state) {
-    return state.getSettingsOrDefault(ClusterSettings.REBALANCE, "").equals(ClusterSettings.PAUSED);
+    return !state.getRingChange().getDespitePause() && state.getSettingsOrDefault(ClusterSettings.REBALANCE, "").equals(ClusterSettings.PAUSED);
   }
 
   /// Returns the state with the next movement towards the ring that is wanted, or without a wish

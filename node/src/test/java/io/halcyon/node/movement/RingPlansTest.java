@@ -1,5 +1,6 @@
 package io.halcyon.node.movement;
 
+import io.halcyon.proto.v1.SetRebalanceRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -127,6 +128,21 @@ class RingPlansTest {
         moved(TokenMoves.finished(undone, TokenMoves.record(undone.getTokenMove())));
     assertThat(after.getShardsList()).hasSize(3);
     assertThat(Rings.parse(after.getRing()).counts()).isEqualTo(Map.of(1, 128, 2, 128));
+  }
+
+  @Test
+  void anUndoRunsDuringAPauseAndCanBePausedItself() {
+    SetRebalanceRequest pause = SetRebalanceRequest.newBuilder().setPaused(true).build();
+    ChangeRingRequest undo = ChangeRingRequest.newBuilder().setUndo(UndoRingChange.getDefaultInstance()).build();
+    ClusterState paused = RingPlans.rebalance(planned(state(), ADD), pause);
+    assertThat(moved(paused)).isEqualTo(paused);
+
+    ClusterState undone = planned(paused, undo);
+    assertThat(moved(RingPlans.rebalance(undone, pause)).hasRingChange()).isTrue();
+    ClusterState after = moved(undone);
+    assertThat(after.hasRingChange()).isFalse();
+    assertThat(after.getShardsList()).hasSize(3);
+    assertThat(TokenMoves.paused(after)).as("automatic balancing stays paused").isTrue();
   }
 
   @Test
