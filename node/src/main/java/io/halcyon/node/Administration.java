@@ -6,6 +6,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.node.movement.RingPlans;
 import io.halcyon.node.placement.Placement;
+import io.halcyon.node.replica.IntentStats;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.node.rpc.AdminService;
@@ -72,7 +73,10 @@ final class Administration implements AdminService.Host {
     ReplicaStatus.Builder answer = ReplicaStatus.newBuilder();
     ring.ifPresent(known -> answer.setLoad(replica.load(known)));
     node.checkpoints().progress(replica.shard()).ifPresent(answer::setCopy);
+    IntentStats intents = replica.intentStats();
     return answer
+        .setIntents(intents.count())
+        .setOldestIntentMillis(intents.oldest().toMillis())
         .setBehind(replica.behind())
         .setShard(replica.shard().value())
         .setNode(active.identity().node().value())

@@ -11,8 +11,10 @@ import io.halcyon.node.movement.TokenMover;
 import io.halcyon.node.placement.Placer;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Expirer;
+import io.halcyon.node.replica.IntentSweeper;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
+import io.halcyon.node.rpc.LeaderCalls;
 import io.halcyon.node.system.HistoryHolds;
 import io.halcyon.node.system.SystemShard;
 import io.halcyon.proto.v1.ClusterState;
@@ -31,7 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What a node does from time to time: renewing its lease, reminding the floor, declaring nodes
-/// down (the system shard's leader), expiring and collecting versions, balancing leaders.
+/// down (the system shard's leader), expiring and collecting versions, sweeping intents, balancing
+/// leaders.
 ///
 /// The timer only starts the tasks; they run on background threads, each at most once at a time.
 final class Duties implements AutoCloseable {
@@ -42,6 +45,7 @@ final class Duties implements AutoCloseable {
 
   private static final int REMINDERS_PER_LOOK = 5;
   private static final Duration EXPIRE = Duration.ofSeconds(1);
+  private static final Duration SWEEP = Duration.ofSeconds(2);
   private static final Duration COLLECT = Duration.ofSeconds(30);
   private static final Duration BALANCE = Duration.ofSeconds(1);
   private static final Duration PLACE = Duration.ofSeconds(1);
@@ -119,6 +123,8 @@ final class Duties implements AutoCloseable {
     alone(
         Collections.min(List.of(COLLECT, resources.config().replica().gcWindow())), this::collect);
     alone(COLLECT, this::leadsSystem, this::expireHolds);
+    alone(
+        SWEEP, () -> node.replicas().all().stream().anyMatch(this::needsSweep), this::sweepIntents);
     each(BALANCE, balancing);
     if (resources.config().liveness().slowAfter().isPositive()) {
       alone(Stalls.LOOK, leadership::escapeStalls);
@@ -228,6 +234,18 @@ final class Duties implements AutoCloseable {
               // Twice the window: an id is refused long before its outcome is forgotten.
               now - 2 * config.retryWindow().toMillis());
       forget(replica, now - config.retryWindow().toMillis());
+    }
+  }
+
+  private boolean needsSweep(Replica replica) {
+    return IntentSweeper.isNeeded(replica, resources.clock().physical().monotonicNanos());
+  }
+
+  private void sweepIntents() {
+    long now = resources.clock().physical().monotonicNanos();
+    try (var leaders =
+        new LeaderCalls(resources.view().current(), resources.loops(), resources.clock())) {
+      node.replicas().all().forEach(replica -> IntentSweeper.sweep(replica, leaders, now));
     }
   }
 

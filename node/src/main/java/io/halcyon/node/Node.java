@@ -266,6 +266,7 @@ public final class Node implements AutoCloseable {
         storage,
         view,
         book,
+        loops,
         peers,
         bootstrap,
         checkpoints,

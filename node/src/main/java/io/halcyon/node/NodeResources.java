@@ -12,6 +12,7 @@ import io.halcyon.node.watch.Watches;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.transport.PeerSecurity;
 import io.halcyon.rpc.AddressBook;
+import io.halcyon.rpc.EventLoops;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -38,6 +39,7 @@ record NodeResources(
     StorageEnvironment storage,
     ClusterView view,
     AddressBook book,
+    EventLoops loops,
     Peers peers,
     Bootstrap bootstrap,
     GrpcCheckpoints checkpoints,

@@ -114,9 +114,7 @@ class TokenMovementIT {
       change(cluster, ChangeRingRequest.newBuilder().setUndo(UndoRingChange.getDefaultInstance()));
       cluster
           .admin()
-          .rebalance(
-              SetRebalanceRequest.newBuilder().setBytesPerSecond(0).build(),
-              PATIENCE);
+          .rebalance(SetRebalanceRequest.newBuilder().setBytesPerSecond(0).build(), PATIENCE);
       await(cluster, state -> settled(state) && state.getRing().getShardsList().equals(before));
       assertThat(client.scan(Scan.prefix("key")).toList())
           .hasSize(KEYS / 2)

@@ -89,8 +89,13 @@ final class RebalanceCommand implements Runnable {
           return 0;
         }
         boolean undoes = paused && state.hasRingChange() && !tokens.paused();
-terminal.out().println("rebalancing is " + (paused ? "paused" : "on") + (undoes ? ", except for the undo under way" : ""));
- terminal.out().println(tokens);
+        terminal
+            .out()
+            .println(
+                "rebalancing is "
+                    + (paused ? "paused" : "on")
+                    + (undoes ? ", except for the undo under way" : ""));
+        terminal.out().println(tokens);
         if (moves.isEmpty()) {
           terminal.out().println("no replica is on its way");
         }
@@ -184,7 +189,10 @@ terminal.out().println("rebalancing is " + (paused ? "paused" : "on") + (undoes 
   @Command(
       name = "undo",
       header = "Goes back to where the data was when the move between shards began.",
-      description = {"A shard that was being added ends; one that was being removed stays.", "It runs even if rebalancing is paused; a later pause stops it."})
+      description = {
+        "A shard that was being added ends; one that was being removed stays.",
+        "It runs even if rebalancing is paused; a later pause stops it."
+      })
   static final class Undo implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     @Mixin private final ShardCommand.Pace pace = new ShardCommand.Pace();

@@ -1,8 +1,8 @@
 package io.halcyon.cli.admin;
 
-import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.Row;
+import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RingChange;
 import io.halcyon.proto.v1.ShardRecord;

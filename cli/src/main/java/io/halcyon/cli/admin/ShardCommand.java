@@ -149,8 +149,12 @@ final class ShardCommand implements Runnable {
       try (var admin = options.connect();
           var progress = new Progress(terminal, "virtual nodes moved")) {
         ChangeRingResponse begun = admin.changeRing(request.setId(Randomness.identity()).build());
-        if (!noWait && RingReport.of(admin.cluster().getState(), 0).paused() && !request.hasUndo()) {
-          terminal.err().println("rebalancing is paused: waiting for `halcyon admin rebalance resume`");
+        if (!noWait
+            && RingReport.of(admin.cluster().getState(), 0).paused()
+            && !request.hasUndo()) {
+          terminal
+              .err()
+              .println("rebalancing is paused: waiting for `halcyon admin rebalance resume`");
           terminal.flush();
         }
         RingReport last = noWait ? null : await(admin, begun.getStateVersion(), progress);

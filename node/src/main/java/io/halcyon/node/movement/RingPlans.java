@@ -173,7 +173,8 @@ public final class RingPlans {
                 .setBefore(change.getGoal())
                 .setVnodes(vnodes)
                 .setStartedMillis(nowMillis)
-                .setLeaving(added).setDespitePause(true))
+                .setLeaving(added)
+                .setDespitePause(true))
         .build();
   }
 

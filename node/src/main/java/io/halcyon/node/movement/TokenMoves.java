@@ -24,7 +24,8 @@ final class TokenMoves {
 
   /// Returns whether tokens are to stay where they are. An undo overrides the pause before it.
   static boolean paused(ClusterState state) {
-    return !state.getRingChange().getDespitePause() && state.getSettingsOrDefault(ClusterSettings.REBALANCE, "").equals(ClusterSettings.PAUSED);
+    return !state.getRingChange().getDespitePause()
+        && state.getSettingsOrDefault(ClusterSettings.REBALANCE, "").equals(ClusterSettings.PAUSED);
   }
 
   /// Returns the state with the next movement towards the ring that is wanted, or without a wish

@@ -1,40 +1,80 @@
 package io.halcyon.node.replica;
 
+import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.TxnId;
+import io.halcyon.txn.record.TxnRef;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
 /// When the intents of a shard were prepared: those in its store, and those in flight. Nothing at
 /// or above the earliest of them can be called complete.
 ///
-/// Owned by the proposer's turn.
+/// Owned by the proposer's turn, except for {@link #holders}.
 final class IntentIndex {
   /// What it takes of the heap for a key besides its bytes, about.
   private static final int INTENT_BYTES = 110;
 
-  private final TreeMap<Key, Long> preparedAt = new TreeMap<>();
+  private record Laid(IntentHolder holder, long preparedAt) {}
+
+  private final TreeMap<Key, Laid> intents = new TreeMap<>();
   private final TreeMap<Long, Integer> counts = new TreeMap<>();
+  private final Map<TxnId, IntentHolder> holders = new ConcurrentHashMap<>();
+  private final LongSupplier nanos;
   private long bytes;
 
+  /// @param nanos the node's monotonic clock
+  IntentIndex(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
   void add(Intent intent) {
-    Long before = preparedAt.put(intent.key(), intent.preparedAt());
-    if (before == null) {
-      bytes += INTENT_BYTES + intent.key().bytes().length;
-    } else {
-      count(before, -1);
-    }
+    remove(intent.key());
+    IntentHolder holder =
+        holders.computeIfAbsent(
+            intent.txn().id(),
+            _ -> new IntentHolder(intent.txn(), intent.preparedAt(), nanos.getAsLong()));
+    holder.count(1);
+    intents.put(intent.key(), new Laid(holder, intent.preparedAt()));
+    bytes += INTENT_BYTES + intent.key().bytes().length;
     count(intent.preparedAt(), 1);
   }
 
   private void remove(Key key) {
-    Long before = preparedAt.remove(key);
+    Laid before = intents.remove(key);
     if (before != null) {
       bytes -= INTENT_BYTES + key.bytes().length;
-      count(before, -1);
+      count(before.preparedAt(), -1);
+      if (before.holder().count(-1) == 0) {
+        holders.remove(before.holder().txn().id());
+      }
     }
+  }
+
+  /// Takes note of a request that shows its transaction's coordinator to be at work.
+  void heard(Request request) {
+    TxnRef txn =
+        switch (request) {
+          case Request.Prepare prepare -> prepare.txn();
+          case Request.Heartbeat heartbeat -> heartbeat.txn();
+          case Request.Touch touch -> touch.txn();
+          default -> null;
+        };
+    IntentHolder holder = txn == null ? null : holders.get(txn.id());
+    if (holder != null) {
+      holder.heard(nanos.getAsLong());
+    }
+  }
+
+  /// Returns the transactions that have intents here. Any thread.
+  List<IntentHolder> holders() {
+    return List.copyOf(holders.values());
   }
 
   private void count(long at, int change) {
@@ -63,12 +103,12 @@ final class IntentIndex {
 
   /// Returns whether the key has an intent, or may have one soon or have had one just now.
   boolean mayHold(Key key) {
-    return preparedAt.containsKey(key);
+    return intents.containsKey(key);
   }
 
   /// Returns the same of any key in a span.
   boolean mayHold(Span span) {
-    Key first = preparedAt.ceilingKey(span.start());
+    Key first = intents.ceilingKey(span.start());
     return first != null && span.contains(first);
   }
 
@@ -77,7 +117,7 @@ final class IntentIndex {
   }
 
   boolean isEmpty() {
-    return preparedAt.isEmpty();
+    return intents.isEmpty();
   }
 
   /// Returns the least timestamp at which an intent may commit; `Long.MAX_VALUE` without intents.

@@ -57,7 +57,7 @@ final class ParticipantHost {
   private final Deque<Effect.Propose> patient = new ArrayDeque<>();
   private final Housekeeping housekeeping;
   private final Deque<Input> next = new ArrayDeque<>();
-  private final IntentIndex intents = new IntentIndex();
+  private final IntentIndex intents;
   private long lastCall;
   private long usedNanos;
   private long closed;
@@ -83,6 +83,7 @@ final class ParticipantHost {
     this.config = config;
     this.leader = leader;
     this.ownership = replica.ownership();
+    this.intents = new IntentIndex(serving::nowNanos);
     this.housekeeping = new Housekeeping(replica.tenancy(), config.entryBytesMax());
     this.participants = participantConfig(config);
     // Writes that were acknowledged took their timestamps from this clock, too.
@@ -149,6 +150,7 @@ final class ParticipantHost {
     switch (call) {
       case HostedCall.Remote remote -> {
         usedNanos = serving.nowNanos();
+        intents.heard(remote.request());
         Failure full = serving.held().refusal(remote.request());
         if (full == null) {
           ask(call, remote.request(), Long.MAX_VALUE);
@@ -347,6 +349,11 @@ final class ParticipantHost {
   /// watches; 0 until a turn has seen that they want it ({@link Closing#want}). Any thread.
   long complete() {
     return complete;
+  }
+
+  /// Returns the transactions that have intents in the shard. Any thread.
+  List<IntentHolder> intentHolders() {
+    return intents.holders();
   }
 
   /// Returns for how long nothing happens unless somebody asks.

@@ -396,6 +396,16 @@ public final class Replica {
     return proposer.host() != null;
   }
 
+  /// Returns the transactions that have intents here; none unless this replica leads.
+  List<IntentHolder> intentHolders() {
+    ParticipantHost host = proposer.host();
+    return host == null ? List.of() : host.intentHolders();
+  }
+
+  public IntentStats intentStats() {
+    return IntentStats.of(intentHolders(), serving.clock().physical().millis());
+  }
+
   public int queuedWrites() {
     return proposer.queued();
   }

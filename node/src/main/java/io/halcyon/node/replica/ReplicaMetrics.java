@@ -133,6 +133,14 @@ public final class ReplicaMetrics {
     gauge("halcyon.replica.log.bytes", "Size of the Raft log", r -> r.status().logBytes());
     gauge("halcyon.replica.queue.writes", "Writes waiting for evaluation", Replica::queuedWrites);
     gauge(
+        "halcyon.replica.intents",
+        "Unresolved intents, at the leader",
+        r -> r.intentStats().count());
+    gauge(
+        "halcyon.replica.oldest.intent.seconds",
+        "Age of the oldest unresolved intent, at the leader; 0 without one",
+        r -> r.intentStats().oldest().toMillis() / 1000.0);
+    gauge(
         "halcyon.replica.failed",
         "1 when the replica has stopped itself",
         r -> r.problem() == null ? 0 : 1);

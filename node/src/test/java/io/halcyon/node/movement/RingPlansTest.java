@@ -1,6 +1,5 @@
 package io.halcyon.node.movement;
 
-import io.halcyon.proto.v1.SetRebalanceRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.RemoveShard;
 import io.halcyon.proto.v1.ReplicaRecord;
+import io.halcyon.proto.v1.SetRebalanceRequest;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.TokenMove;
 import io.halcyon.proto.v1.UndoRingChange;
@@ -133,7 +133,8 @@ class RingPlansTest {
   @Test
   void anUndoRunsDuringAPauseAndCanBePausedItself() {
     SetRebalanceRequest pause = SetRebalanceRequest.newBuilder().setPaused(true).build();
-    ChangeRingRequest undo = ChangeRingRequest.newBuilder().setUndo(UndoRingChange.getDefaultInstance()).build();
+    ChangeRingRequest undo =
+        ChangeRingRequest.newBuilder().setUndo(UndoRingChange.getDefaultInstance()).build();
     ClusterState paused = RingPlans.rebalance(planned(state(), ADD), pause);
     assertThat(moved(paused)).isEqualTo(paused);
 

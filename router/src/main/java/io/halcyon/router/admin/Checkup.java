@@ -35,6 +35,12 @@ public final class Checkup {
   /// Backups and reports may take that long; a transaction that was forgotten does.
   private static final Duration HELD_LONG = Duration.ofHours(1);
 
+  /// Few commits take this long, and abandoned intents are swept soon after.
+  private static final Duration INTENT_OLD = Duration.ofSeconds(10);
+
+  /// No transaction that writes lives this long by default.
+  private static final Duration INTENT_STUCK = Duration.ofMinutes(6);
+
   private final ClusterState state;
   private final List<ReplicaStatus> replicas;
   private final List<Finding> findings = new ArrayList<>();
@@ -154,6 +160,7 @@ public final class Checkup {
     }
     if (leader != null) {
       hotKey(name, leader.getLoad());
+      intents(name, leader);
       healthy.stream()
           .filter(r -> leader.getCommitIndex() - r.getAppliedIndex() > BEHIND_MAX)
           .forEach(r ->
@@ -162,6 +169,18 @@ public final class Checkup {
                   name + " on n" + r.getNode(),
                   "%,d entries behind".formatted(leader.getCommitIndex() - r.getAppliedIndex()),
                   "it is catching up; if not, its disk or processor is too slow"));
+    }
+  }
+
+  private void intents(String shard, ReplicaStatus leader) {
+    Duration age = Duration.ofMillis(leader.getOldestIntentMillis());
+    if (age.compareTo(INTENT_OLD) >= 0) {
+      add(
+          age.compareTo(INTENT_STUCK) >= 0 ? Severity.WARNING : Severity.NOTICE,
+          shard,
+          "%,d unresolved intents, the oldest for %,d s: watches, feeds and backups wait for them"
+              .formatted(leader.getIntents(), age.toSeconds()),
+          "halcyon admin txn list shows a large commit; those of a dead router are swept once their anchor's shard has a leader");
     }
   }
 

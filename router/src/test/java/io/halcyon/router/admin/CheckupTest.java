@@ -69,6 +69,20 @@ class CheckupTest {
   }
 
   @Test
+  void theOldestIntentIsNamedOnceItIsOld() {
+    ReplicaStatus.Builder leader =
+        cluster.getReplicasBuilder(3).setIntents(12).setOldestIntentMillis(900);
+    assertThat(findings()).isEmpty();
+    leader.setOldestIntentMillis(400_000);
+    assertThat(findings())
+        .singleElement()
+        .satisfies(finding -> {
+          assertThat(finding.where()).isEqualTo("s1");
+          assertThat(finding.what()).startsWith("12 unresolved intents, the oldest for 400 s");
+        });
+  }
+
+  @Test
   void aReadThatKeepsHoursOfVersionsIsNamed() {
     state.addHoldsBuilder().setHolder("r1:7400").setTimestamp(1).setRenewedMillis(59 * 60_000);
     assertThat(findings()).isEmpty();
