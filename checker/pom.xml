@@ -11,6 +11,7 @@
 
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 

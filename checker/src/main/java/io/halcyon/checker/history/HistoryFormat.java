@@ -70,7 +70,7 @@ public final class HistoryFormat {
       }
     }
     fields.put("key", operation.key());
-    return FlatJson.write(fields);
+    return HistoryLine.write(fields);
   }
 
   /// Returns the line of an operation's completion, without line end.
@@ -98,7 +98,7 @@ public final class HistoryFormat {
         }
       }
     }
-    return FlatJson.write(fields);
+    return HistoryLine.write(fields);
   }
 
   /// Reads a history; open invocations at its end are ambiguous.
@@ -119,7 +119,7 @@ public final class HistoryFormat {
         : operation.completedNanos();
   }
 
-  private static void event(FlatJson fields, Map<Long, Operation> open, List<Operation> done) {
+  private static void event(HistoryLine fields, Map<Long, Operation> open, List<Operation> done) {
     long process = fields.number("process");
     long time = fields.number("time");
     String type = fields.text("type");
@@ -145,7 +145,7 @@ public final class HistoryFormat {
         new Operation(process, begun.key(), begun.call(), begun.invokedNanos(), time, outcome));
   }
 
-  private static Call call(FlatJson fields) {
+  private static Call call(HistoryLine fields) {
     String op = fields.text("op");
     return switch (op) {
       case "get" -> new Call.Get();
@@ -157,7 +157,7 @@ public final class HistoryFormat {
     };
   }
 
-  private static Answer answer(Call call, FlatJson fields) {
+  private static Answer answer(Call call, HistoryLine fields) {
     return switch (call) {
       case Call.Get _ -> new Answer.Found(fields.nullableText("value"));
       case Call.Put _ -> new Answer.Done();

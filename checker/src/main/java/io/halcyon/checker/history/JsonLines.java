@@ -17,7 +17,7 @@ public final class JsonLines {
   ///
   /// @throws IOException if a line is malformed or refused (its number is in the message) or
   ///   reading fails
-  public static void read(Reader in, Consumer<FlatJson> receiver) throws IOException {
+  public static void read(Reader in, Consumer<HistoryLine> receiver) throws IOException {
     BufferedReader reader = in instanceof BufferedReader b ? b : new BufferedReader(in);
     StringBuilder line = new StringBuilder();
     for (int number = 1; nextLine(reader, line); number++) {
@@ -25,7 +25,7 @@ public final class JsonLines {
         continue;
       }
       try {
-        receiver.accept(FlatJson.read(line.toString()));
+        receiver.accept(HistoryLine.read(line.toString()));
       } catch (IllegalArgumentException malformed) {
         throw new IOException("history line " + number + ": " + malformed.getMessage(), malformed);
       }

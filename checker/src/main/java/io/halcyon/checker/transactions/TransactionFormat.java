@@ -1,6 +1,6 @@
 package io.halcyon.checker.transactions;
 
-import io.halcyon.checker.history.FlatJson;
+import io.halcyon.checker.history.HistoryLine;
 import io.halcyon.checker.history.JsonLines;
 import java.io.IOException;
 import java.io.Reader;
@@ -48,7 +48,7 @@ public final class TransactionFormat {
 
   private static void append(Map<String, @Nullable Object> fields, Appendable out)
       throws IOException {
-    out.append(FlatJson.write(fields)).append('\n');
+    out.append(HistoryLine.write(fields)).append('\n');
   }
 
   private static Map<String, @Nullable Object> line(String type, long id) {
@@ -102,7 +102,7 @@ public final class TransactionFormat {
     return new TransactionHistory(drafts.values().stream().map(Draft::transaction).toList());
   }
 
-  private static void event(FlatJson fields, Map<Long, Draft> drafts) {
+  private static void event(HistoryLine fields, Map<Long, Draft> drafts) {
     long id = fields.number("txn");
     String type = fields.text("type");
     if (type.equals("begin")) {
@@ -123,7 +123,7 @@ public final class TransactionFormat {
     }
   }
 
-  private static Action action(String type, FlatJson fields) {
+  private static Action action(String type, HistoryLine fields) {
     String key = fields.text("key");
     return switch (type) {
       case "append" -> new Action.Append(key, fields.number("value"));
@@ -157,7 +157,7 @@ public final class TransactionFormat {
     private long completedNanos = Transaction.NEVER;
     private boolean ended;
 
-    Draft(long id, FlatJson begin) {
+    Draft(long id, HistoryLine begin) {
       this.id = id;
       process = begin.number("process");
       invokedNanos = begin.number("time");

@@ -1,7 +1,7 @@
 package io.halcyon.verify.run;
 
-import io.halcyon.checker.history.FlatJson;
 import io.halcyon.checker.history.HistoryFormat;
+import io.halcyon.checker.history.HistoryLine;
 import io.halcyon.checker.report.Fault;
 import io.halcyon.checker.transactions.TransactionFormat;
 import io.halcyon.verify.workload.Judge;
@@ -45,9 +45,9 @@ public final class HistoryFile {
       first.put("seed", run.seed());
       first.put("nanos", run.length().toNanos());
       first.put("heads", heads.size());
-      out.append(FlatJson.write(first)).append('\n');
+      out.append(HistoryLine.write(first)).append('\n');
       for (Map<String, @Nullable Object> head : heads) {
-        out.append(FlatJson.write(head)).append('\n');
+        out.append(HistoryLine.write(head)).append('\n');
       }
       switch (workload.recorded()) {
         case Recorded.Calls calls -> HistoryFormat.write(calls.history(), out);
@@ -86,7 +86,7 @@ public final class HistoryFile {
   /// @throws IOException if it cannot be read, or is not such a file
   public static Verification check(Path file, Judge judge) throws IOException {
     try (BufferedReader in = Files.newBufferedReader(file)) {
-      FlatJson first = head(in);
+      HistoryLine first = head(in);
       WorkloadKind kind =
           WorkloadKind.named(first.text("workload"))
               .orElseThrow(() ->
@@ -116,7 +116,7 @@ public final class HistoryFile {
     }
   }
 
-  private static FlatJson head(Reader in) throws IOException {
+  private static HistoryLine head(Reader in) throws IOException {
     StringBuilder line = new StringBuilder();
     for (int c = in.read(); c >= 0 && c != '\n'; c = in.read()) {
       if (line.length() >= HEAD_CHARS_MAX) {
@@ -125,7 +125,7 @@ public final class HistoryFile {
       }
       line.append((char) c);
     }
-    return FlatJson.read(line.toString());
+    return HistoryLine.read(line.toString());
   }
 
   /// What stands before the history.
@@ -135,7 +135,7 @@ public final class HistoryFile {
     private final List<String> gaps = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
-    void add(FlatJson head) {
+    void add(HistoryLine head) {
       switch (head.text("type")) {
         case "fault" -> {
           Long to = head.nullableNumber("to");
