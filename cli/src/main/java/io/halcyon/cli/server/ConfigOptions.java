@@ -1,5 +1,8 @@
 package io.halcyon.cli.server;
 
+import io.halcyon.cli.input.InvalidInputException;
+import io.halcyon.cli.input.TextInput;
+import io.halcyon.core.config.ConfigException;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.config.Configured;
 import java.io.IOException;
@@ -53,12 +56,20 @@ final class ConfigOptions {
       if (!Files.isReadable(path)) {
         throw new ParameterException(spec.commandLine(), "no such file: " + file);
       }
-      text = Files.readString(path);
+      text = read(path);
     }
     ConfigLoader<ServerConfig> loader = ConfigLoader.of("", ServerConfig.DEFAULT);
     if (text != null) {
       loader.file(file, text);
     }
     return loader.environment(environment, OTHER_VARIABLES).flags(flags).load();
+  }
+
+  private static String read(Path path) throws IOException {
+    try (TextInput text = new TextInput(Files.newInputStream(path))) {
+      return text.readAllAsString();
+    } catch (InvalidInputException e) {
+      throw new ConfigException(List.of(path + ": " + e.getMessage()));
+    }
   }
 }

@@ -79,7 +79,8 @@ public final class ConfigLoader<T extends Record> {
   /// @param yaml the file's text, at most 1 Mi characters
   public ConfigLoader<T> file(String name, String yaml) {
     Set<String> seen = new HashSet<>();
-    for (YamlLayer.Found found : YamlLayer.read(name, yaml, groups::contains, problems)) {
+    var shape = new YamlLayer.Shape(groups, known.keySet());
+    for (YamlLayer.Found found : YamlLayer.read(name, yaml, shape, problems)) {
       String source = name + ":" + found.line();
       if (!seen.add(found.key())) {
         problems.add(source + ": " + found.key() + " is given twice");

@@ -149,7 +149,7 @@ record ValueType(String name, Function<RawValue, Object> read, Function<Object, 
   }
 
   private static Object truth(String text) {
-    return switch (text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
       case "true" -> true;
       case "false" -> false;
       default -> throw new IllegalArgumentException("not true or false");

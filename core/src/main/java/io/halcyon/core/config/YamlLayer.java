@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -27,10 +28,11 @@ final class YamlLayer {
   /// A value of the file.
   record Found(String key, RawValue value, int line) {}
 
-  /// Decides whether the mapping at a key is a group of keys or one value.
-  interface Shape {
-    boolean isGroup(String key);
-  }
+  /// The names that a file may use.
+  ///
+  /// @param groups those that hold further keys
+  /// @param keys those that hold a value
+  record Shape(Set<String> groups, Set<String> keys) {}
 
   private final String file;
   private final Shape shape;
@@ -102,7 +104,7 @@ final class YamlLayer {
         continue;
       }
       String key = prefix.isEmpty() ? name.getValue() : prefix + "." + name.getValue();
-      if (shape.isGroup(key)) {
+      if (shape.groups().contains(key)) {
         walk(key, tuple.getValueNode());
       } else {
         raw(key, tuple.getValueNode())
@@ -131,8 +133,16 @@ final class YamlLayer {
       for (NodeTuple tuple : mapping.getValue()) {
         if (!(tuple.getKeyNode() instanceof ScalarNode name)
             || !(tuple.getValueNode() instanceof ScalarNode value)) {
-          // Below an unknown group nothing is plain; the unknown key is what matters.
-          return Optional.of(new RawValue.Entries(Map.of()));
+          if (!shape.keys().contains(key)) {
+            // Below an unknown group nothing is plain; the unknown key is what matters.
+            return Optional.of(new RawValue.Entries(Map.of()));
+          }
+          problems.add(
+              at(tuple.getKeyNode())
+                  + ": an entry of "
+                  + key
+                  + " must be plain text, not a list or mapping");
+          return Optional.empty();
         }
         if (entries.put(text(name), text(value)) != null) {
           problems.add(at(name) + ": " + key + " has " + text(name) + " twice");
