@@ -59,6 +59,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.5.0</jline.version>
+    <commons-csv.version>1.14.1</commons-csv.version>
     <scram.version>3.4</scram.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <postgresql.version>42.7.14</postgresql.version>
@@ -194,6 +195,8 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>${ratis-thirdparty.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
+      <!-- Reads and writes the command's CSV. Apache-2.0. -->
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId><version>${commons-csv.version}</version></dependency>
       <!-- The arithmetic of SCRAM, with SASLprep. BSD-2-Clause. -->
       <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId><version>${scram.version}</version></dependency>
       <!-- Issues certificates; servers read them without it. MIT. -->

@@ -2,7 +2,7 @@
 <configuration>
   <appender name="err" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
-    <encoder><pattern>%level{lower}: %msg %kvp%n%nopex</pattern></encoder>
+    <encoder class="io.halcyon.cli.output.TextLogEncoder"><brief>true</brief></encoder>
   </appender>
   <!-- The command itself says what went wrong. -->
   <logger name="io.grpc" level="OFF"/>

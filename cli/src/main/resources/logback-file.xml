@@ -3,7 +3,7 @@
   <appender name="file" class="ch.qos.logback.core.FileAppender">
     <file>${halcyon.log.file}</file>
     <append>true</append>
-    <encoder><pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level %logger{0} - %msg %kvp%n</pattern></encoder>
+    <encoder class="io.halcyon.cli.output.TextLogEncoder"/>
     <filter class="io.halcyon.cli.output.HarmlessWarnings"/>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>

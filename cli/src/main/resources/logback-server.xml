@@ -1,7 +1,7 @@
 <!-- Servers: one line an event on standard output. -->
 <configuration>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder><pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX,UTC} %-5level %logger{0} - %msg %kvp%n</pattern></encoder>
+    <encoder class="io.halcyon.cli.output.TextLogEncoder"/>
     <filter class="io.halcyon.cli.output.HarmlessWarnings"/>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>

@@ -37,6 +37,6 @@ public final class BenchCommand implements Runnable {
 
   /// Runs the command by itself.
   public static void main(String[] arguments) {
-    System.exit(new CommandLine(new BenchCommand()).execute(arguments));
+    System.exit(new CommandLine(new BenchCommand()).setExpandAtFiles(false).execute(arguments));
   }
 }

@@ -29,7 +29,6 @@ import io.halcyon.cli.verify.VerifyCommand;
 import io.halcyon.core.config.ConfigException;
 import io.halcyon.core.config.DurationText;
 import io.halcyon.core.failure.HalcyonException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
@@ -113,10 +112,11 @@ public final class HalcyonCommand implements Runnable {
   /// look like.
   public static CommandLine settings(CommandLine root, Terminal terminal) {
     addHelp(root);
+    terminal.printHelpOf(root);
     return root.registerConverter(Duration.class, DurationText::parse)
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setOut(new PrintWriter(terminal.out(), true, java.nio.charset.StandardCharsets.UTF_8))
-        .setErr(new PrintWriter(terminal.err(), true, java.nio.charset.StandardCharsets.UTF_8))
+        // An argument such as @ann is text, not the name of a file of arguments.
+        .setExpandAtFiles(false)
         .setUsageHelpWidth(100)
         .setExecutionStrategy(parsed -> execute(parsed, terminal))
         .setParameterExceptionHandler((wrong, _) -> explain(wrong, terminal))
@@ -137,8 +137,7 @@ public final class HalcyonCommand implements Runnable {
   /// Says what is wrong with a command line, and shows help only where it is short.
   private static int explain(ParameterException wrong, Terminal terminal) {
     CommandLine command = wrong.getCommandLine();
-    terminal.flush();
-    terminal.err().println("error: " + wrong.getMessage());
+    terminal.report("error: " + wrong.getMessage());
     boolean group =
         !command.getSubcommands().isEmpty()
             && command.getCommandSpec().options().stream()
@@ -146,7 +145,7 @@ public final class HalcyonCommand implements Runnable {
     if (!CommandLine.UnmatchedArgumentException.printSuggestions(wrong, command.getErr())) {
       if (group) {
         terminal.err().println();
-        command.usage(terminal.err());
+        command.usage(command.getErr());
       } else {
         terminal
             .err()
@@ -168,7 +167,7 @@ public final class HalcyonCommand implements Runnable {
       terminal.flush();
       switch (exception) {
         case HalcyonException failed -> {
-          terminal.err().println("error: " + failed.failure().message());
+          terminal.report("error: " + failed.failure().message());
           String hint = Failures.hint(failed.failure());
           if (!hint.isEmpty()) {
             terminal.err().println(hint);
@@ -186,10 +185,8 @@ public final class HalcyonCommand implements Runnable {
                 .println("error: the input is not UTF-8: convert it, for instance with iconv");
         case Exception other -> {
           String message = other.getMessage();
-          terminal
-              .err()
-              .println(
-                  "error: " + (message == null || message.isBlank() ? other.toString() : message));
+          terminal.report(
+              "error: " + (message == null || message.isBlank() ? other.toString() : message));
           if (Boolean.getBoolean("halcyon.stacktrace")) {
             other.printStackTrace(terminal.err());
           }

@@ -1,7 +1,10 @@
 package io.halcyon.cli;
 
+import io.halcyon.cli.input.Arguments;
 import io.halcyon.cli.output.Logs;
 import io.halcyon.cli.output.Terminal;
+import java.io.IOException;
+import picocli.CommandLine;
 
 /// The process's entry point.
 public final class Main {
@@ -12,8 +15,19 @@ public final class Main {
     Logs.forCommands();
     int code;
     try (Terminal terminal = Terminal.system()) {
-      code = HalcyonCommand.line(terminal, args).execute(args);
+      code = run(terminal, args);
     }
     System.exit(code);
+  }
+
+  private static int run(Terminal terminal, String[] decoded) {
+    String[] arguments;
+    try {
+      arguments = Arguments.restored(decoded);
+    } catch (IllegalArgumentException | IOException e) {
+      terminal.report("error: " + e.getMessage());
+      return CommandLine.ExitCode.USAGE;
+    }
+    return HalcyonCommand.line(terminal, arguments).execute(arguments);
   }
 }

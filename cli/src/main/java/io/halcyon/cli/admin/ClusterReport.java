@@ -32,7 +32,7 @@ public final class ClusterReport {
 
   public void print(Terminal terminal, OutputFormat format) {
     switch (format) {
-      case JSON -> terminal.out().println(Printer.json(json()));
+      case JSON -> terminal.data().println(Printer.json(json()));
       case TABLE -> {
         terminal
             .out()

@@ -39,7 +39,7 @@ public final class DoctorCommand implements Callable<Integer> {
       findings = Checkup.of(admin.cluster());
     }
     if (options.format() == OutputFormat.JSON) {
-      findings.forEach(finding -> terminal.out().println(Printer.json(row(finding))));
+      findings.forEach(finding -> terminal.data().println(Printer.json(row(finding))));
     } else {
       print(findings);
     }

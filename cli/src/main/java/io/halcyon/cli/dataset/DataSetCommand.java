@@ -40,7 +40,7 @@ public final class DataSetCommand implements Callable<Integer> {
     name.records()
         .forEach(each ->
             terminal
-                .out()
+                .data()
                 .println(Printer.json(Row.of("key", each.key()).with("value", each.value()))));
     return 0;
   }

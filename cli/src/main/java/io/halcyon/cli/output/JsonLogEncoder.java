@@ -12,7 +12,7 @@ import org.slf4j.event.KeyValuePair;
 /// `time`, `level`, `message`, the event's own fields, `logger`, `thread`, and `error` with a stack
 /// trace. Logback's own JSON has the fields in a list, and times as numbers. Thread-safe.
 public final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
-  private static final DateTimeFormatter TIME =
+  static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
 
   @Override
@@ -30,7 +30,7 @@ public final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     if (event.getThrowableProxy() != null) {
       row.with("error", ThrowableProxyUtil.asString(event.getThrowableProxy()));
     }
-    return (Printer.json(row) + "\n").getBytes(StandardCharsets.UTF_8);
+    return (ControlCharacters.inJson(Printer.json(row)) + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
   @Override

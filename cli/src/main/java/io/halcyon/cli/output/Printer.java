@@ -41,7 +41,7 @@ public final class Printer {
   public void single(Row row, String text) {
     switch (format) {
       case TABLE -> terminal.out().println(text);
-      case JSON -> terminal.out().println(json(row));
+      case JSON -> terminal.data().println(json(row));
     }
     terminal.deliver();
   }
@@ -55,7 +55,7 @@ public final class Printer {
           printPending();
         }
       }
-      case JSON -> terminal.out().println(json(row));
+      case JSON -> terminal.data().println(json(row));
     }
   }
 
@@ -79,7 +79,11 @@ public final class Printer {
     List<String> names = List.copyOf(pending.getFirst().fields().keySet());
     List<List<String>> cells = new ArrayList<>();
     for (Row row : pending) {
-      cells.add(row.fields().values().stream().map(Printer::cell).toList());
+      cells.add(
+          row.fields().values().stream()
+              .map(Printer::cell)
+              .map(ControlCharacters::oneLine)
+              .toList());
     }
     if (widths.isEmpty()) {
       widths = measure(names, cells);

@@ -49,8 +49,7 @@ public final class Progress implements AutoCloseable {
   }
 
   private void draw(String line) {
-    terminal.err().print("\r" + line + " ".repeat(Math.max(0, lineLength - line.length())));
-    terminal.err().flush();
+    terminal.redraw(line, lineLength);
     lineLength = line.length();
   }
 
@@ -66,8 +65,7 @@ public final class Progress implements AutoCloseable {
   /// Removes the bar.
   public void clear() {
     if (lineLength > 0) {
-      terminal.err().print("\r" + " ".repeat(lineLength) + "\r");
-      terminal.err().flush();
+      terminal.redraw("", lineLength);
       lineLength = 0;
     }
   }

@@ -48,8 +48,7 @@ final class Running implements AutoCloseable {
                     .formatted(
                         elapsed().toSeconds(),
                         rows.get() == 0 ? "" : ", %,d rows".formatted(rows.get()));
-            terminal.err().print("\r" + line + " ".repeat(Math.max(0, drawn - line.length())));
-            terminal.err().flush();
+            terminal.redraw(line, drawn);
             drawn = line.length();
           }
         }
@@ -65,8 +64,7 @@ final class Running implements AutoCloseable {
     synchronized (drawing) {
       hidden = true;
       if (drawn > 0) {
-        terminal.err().print("\r" + " ".repeat(drawn) + "\r");
-        terminal.err().flush();
+        terminal.redraw("", drawn);
         drawn = 0;
       }
     }

@@ -40,8 +40,7 @@ public final class LiveView implements Watcher {
             ambiguous,
             faults.isEmpty() ? "" : "; now: " + String.join(", ", faults));
     if (terminal.interactive()) {
-      terminal.err().print("\r" + line + " ".repeat(Math.max(0, drawn - line.length())));
-      terminal.err().flush();
+      terminal.redraw(line, drawn);
       drawn = line.length();
     } else if (at.toSeconds() >= nextPlainSecond) {
       nextPlainSecond = at.toSeconds() + PLAIN_SECONDS;
@@ -51,8 +50,7 @@ public final class LiveView implements Watcher {
 
   private void clear() {
     if (drawn > 0) {
-      terminal.err().print("\r" + " ".repeat(drawn) + "\r");
-      terminal.err().flush();
+      terminal.redraw("", drawn);
       drawn = 0;
     }
   }
