@@ -1,10 +1,10 @@
 package io.halcyon.cli.kv;
 
+import io.halcyon.cli.input.TextInput;
 import io.halcyon.cli.output.Row;
 import io.halcyon.client.BatchResult;
 import io.halcyon.client.Write;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -41,7 +41,7 @@ final class BatchCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     List<Write> parsed = (writes.isEmpty() ? lines() : writes).stream().map(this::parse).toList();
     if (parsed.isEmpty()) {
       throw options.wrong("a batch needs at least one write");
@@ -63,21 +63,17 @@ final class BatchCommand implements Callable<Integer> {
     }
   }
 
-  private List<String> lines() {
-    var reader = context.terminal().text();
+  private List<String> lines() throws IOException {
+    var reader = new TextInput(context.terminal().in());
     List<String> lines = new ArrayList<>();
-    try {
-      for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-        if (!line.isBlank()) {
-          lines.add(line);
-        }
-        if (lines.size() > WRITES_MAX) {
-          throw options.wrong(
-              "a batch has at most " + WRITES_MAX + " writes; see `halcyon kv import` for more");
-        }
+    for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+      if (!line.isBlank()) {
+        lines.add(line);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException("standard input cannot be read", e);
+      if (lines.size() > WRITES_MAX) {
+        throw options.wrong(
+            "a batch has at most " + WRITES_MAX + " writes; see `halcyon kv import` for more");
+      }
     }
     return lines;
   }

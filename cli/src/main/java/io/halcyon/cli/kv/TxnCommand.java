@@ -1,15 +1,15 @@
 package io.halcyon.cli.kv;
 
+import io.halcyon.cli.input.EncodingOption;
+import io.halcyon.cli.input.InvalidInputException;
+import io.halcyon.cli.input.TextInput;
 import io.halcyon.cli.txn.TxnConversation;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jline.reader.SyntaxError;
-import org.jline.reader.impl.DefaultParser;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "txn",
     header = "Runs transactions from a file, or from standard input.",
     description = {
-      "One statement a line; # begins a comment, quotes keep blanks together:",
+      "One statement a line:",
       "",
       "  begin [serializable | snapshot | read committed] [read only]",
       "  get KEY...              put KEY VALUE           delete KEY",
@@ -27,6 +27,9 @@ import picocli.CommandLine.Parameters;
       "  lock KEY... [for update | for share] [nowait | skip locked]",
       "  savepoint NAME          rollback to NAME        release NAME",
       "  commit                  rollback",
+      "",
+      "Quotes keep blanks together. A backslash escapes a quote, a blank, # or a backslash, and is",
+      "otherwise text; within single quotes only \\' is an escape. # and a blank begin a comment.",
       "",
       "Ends at the first failure, which rolls back what is under way; so does the end of the input.",
       "Nothing is tried again: a transaction that loses to another fails. In `halcyon kv shell` the",
@@ -39,6 +42,7 @@ import picocli.CommandLine.Parameters;
     })
 final class TxnCommand implements Callable<Integer> {
   @Mixin private final KvOptions options;
+  @Mixin private final EncodingOption encoding = new EncodingOption();
   private final KvContext context;
 
   @Parameters(arity = "0..1", paramLabel = "FILE", description = "Statements; - or none: stdin.")
@@ -54,16 +58,16 @@ final class TxnCommand implements Callable<Integer> {
     Path named = file;
     if (named == null || named.toString().equals("-")) {
       // It belongs to whoever opened it.
-      return run(context.terminal().text());
+      return run(new TextInput(context.terminal().in(), encoding.charset()));
     }
-    try (BufferedReader lines = Files.newBufferedReader(named)) {
+    try (TextInput lines = new TextInput(Files.newInputStream(named), encoding.charset())) {
       return run(lines);
     } catch (NoSuchFileException e) {
       throw options.wrong("no such file: " + named);
     }
   }
 
-  private int run(BufferedReader lines) throws IOException {
+  private int run(TextInput lines) throws IOException {
     try (Clients.Lease lease = options.connect();
         TxnConversation conversation =
             new TxnConversation(
@@ -72,22 +76,18 @@ final class TxnCommand implements Callable<Integer> {
     }
   }
 
-  private boolean run(BufferedReader lines, TxnConversation conversation) throws IOException {
-    DefaultParser parser = new DefaultParser();
-    int number = 0;
+  private boolean run(TextInput lines, TxnConversation conversation) throws IOException {
+    long number = 0;
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       number++;
-      if (line.isBlank() || line.strip().startsWith("#")) {
-        continue;
-      }
+      List<String> words;
       try {
-        List<String> words = parser.parse(line.strip(), line.strip().length()).words();
-        if (!conversation.say(words)) {
-          context.terminal().err().println("in line " + number + ": " + line.strip());
-          return false;
-        }
-      } catch (SyntaxError e) {
-        context.terminal().err().println("error: line " + number + ": " + e.getMessage());
+        words = TxnConversation.words(line);
+      } catch (IllegalArgumentException e) {
+        throw new InvalidInputException(number, String.valueOf(e.getMessage()));
+      }
+      if (!words.isEmpty() && !conversation.say(words)) {
+        context.terminal().report("in line " + number + ": " + line.strip());
         return false;
       }
     }

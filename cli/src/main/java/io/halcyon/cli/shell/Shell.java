@@ -3,6 +3,8 @@ package io.halcyon.cli.shell;
 import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.admin.AdminCommand;
 import io.halcyon.cli.connection.ConnectionOptions;
+import io.halcyon.cli.input.Arguments;
+import io.halcyon.cli.input.TextInput;
 import io.halcyon.cli.kv.Clients;
 import io.halcyon.cli.kv.KvCommand;
 import io.halcyon.cli.kv.KvContext;
@@ -19,11 +21,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
-import org.jline.reader.SyntaxError;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.TerminalBuilder;
@@ -42,7 +44,6 @@ public final class Shell {
   private final HalcyonClient client;
   private final CommandLine commands;
   private final TxnConversation transaction;
-  private final DefaultParser parser = new DefaultParser();
 
   /// What `help` shows above the list of commands.
   @Command(
@@ -103,14 +104,14 @@ public final class Shell {
   }
 
   private int piped() throws IOException {
-    var input = terminal.text();
+    var input = new TextInput(terminal.in());
     int code = 0;
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       if (isExit(line)) {
         break;
       }
       boolean within = transaction.isOpen();
-      if (!worked(line)) {
+      if (!worked(line, UnaryOperator.identity())) {
         code = 1;
         if (within || transaction.isOpen()) {
           break;
@@ -125,13 +126,16 @@ public final class Shell {
     return code;
   }
 
-  private boolean worked(String line) {
+  /// @param check refuses a line that cannot be used
+  private boolean worked(String line, UnaryOperator<String> check) {
+    List<String> words;
     try {
-      return execute(parser.parse(line, line.length()).words()) == 0;
-    } catch (SyntaxError e) {
-      terminal.err().println("error: " + e.getMessage());
+      words = TxnConversation.words(check.apply(line));
+    } catch (IllegalArgumentException e) {
+      terminal.report("error: " + e.getMessage());
       return false;
     }
+    return execute(words) == 0;
   }
 
   private int interactive() throws IOException {
@@ -142,7 +146,7 @@ public final class Shell {
           LineReaderBuilder.builder()
               .terminal(screen)
               .appName("halcyon")
-              .parser(parser)
+              .parser(new DefaultParser())
               .completer(new ShellCompleter(commands, client))
               .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY))
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
@@ -165,7 +169,7 @@ public final class Shell {
       if (isExit(line)) {
         return false;
       }
-      execute(reader.getParsedLine().words());
+      boolean _ = worked(line, Arguments::typed);
       return true;
     } catch (UserInterruptException abandonedLine) {
       return true;
@@ -179,9 +183,8 @@ public final class Shell {
     return word.equals("exit") || word.equals("quit");
   }
 
-  private int execute(List<String> typed) {
-    List<String> words = typed.stream().filter(word -> !word.isEmpty()).toList();
-    if (words.isEmpty() || words.getFirst().startsWith("#")) {
+  private int execute(List<String> words) {
+    if (words.isEmpty()) {
       return 0;
     }
     if (words.getFirst().equals("help")) {
@@ -201,7 +204,7 @@ public final class Shell {
                   + " is no statement of a transaction: commit it or roll it back first");
       return 1;
     }
-    int code = commands.execute(typed.stream().dropWhile(String::isEmpty).toArray(String[]::new));
+    int code = commands.execute(words.toArray(String[]::new));
     terminal.flush();
     return code;
   }
@@ -212,7 +215,7 @@ public final class Shell {
       terminal.err().println("no such command: " + words.get(1));
       return 1;
     }
-    wanted.usage(terminal.out());
+    wanted.usage(wanted.getOut());
     terminal.flush();
     return 0;
   }

@@ -56,6 +56,17 @@ final class StatementParser {
     };
   }
 
+  /// Returns whether a statement that begins with these words takes no further key, value or name.
+  static boolean isComplete(List<String> words) {
+    return switch (words.getFirst().toLowerCase(Locale.ROOT)) {
+      case "begin", "commit" -> true;
+      case "delete", "savepoint", "release" -> words.size() >= 2;
+      case "put" -> words.size() == 3;
+      case "rollback" -> words.size() != 2;
+      default -> false;
+    };
+  }
+
   private Statement begin() {
     boolean readOnly = takeLast("read", "only");
     Isolation isolation = Isolation.SERIALIZABLE;

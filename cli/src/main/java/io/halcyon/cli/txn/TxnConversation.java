@@ -1,5 +1,6 @@
 package io.halcyon.cli.txn;
 
+import io.halcyon.cli.input.Words;
 import io.halcyon.cli.output.Bytes;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
@@ -49,6 +50,13 @@ public final class TxnConversation implements AutoCloseable {
   /// Returns the first words of what is always a statement here.
   public static Set<String> verbs() {
     return ALWAYS;
+  }
+
+  /// Splits a line into words, without its comment.
+  ///
+  /// @throws IllegalArgumentException if its quotes or backslashes are wrong
+  public static List<String> words(String line) {
+    return Words.split(line, StatementParser::isComplete);
   }
 
   /// Returns whether a transaction is under way, or has failed and is yet to be ended.
@@ -270,8 +278,7 @@ public final class TxnConversation implements AutoCloseable {
       Row row = Row.of("statement", verb).with("failure", kind).with("message", message);
       printer.single(row.with("goesOn", open != null), "");
     } else {
-      terminal.flush();
-      terminal.err().println("error: " + message);
+      terminal.report("error: " + message);
     }
     return false;
   }
