@@ -2,14 +2,11 @@ package io.halcyon.cli.kv;
 
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.Progress;
+import io.halcyon.cli.transfer.ExportFormat;
 import io.halcyon.cli.transfer.Exporter;
-import io.halcyon.cli.transfer.FileFormat;
 import io.halcyon.client.Scan;
-import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.OutputStreamWriter;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +25,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  halcyon kv export all.jsonl",
       "  halcyon kv export --prefix country/ countries.csv",
+      "  halcyon kv export --prefix country/ --format spreadsheet for-excel.csv",
       "  halcyon kv export --prefix session/ - | gzip > sessions.jsonl.gz"
     })
 final class ExportCommand implements Callable<Integer> {
@@ -44,8 +42,10 @@ final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "${COMPLETION-CANDIDATES}; by default as the file's name says.")
-  private @Nullable FileFormat format;
+      description =
+          "jsonl, csv (exact) or spreadsheet (CSV in which formulas such as =1+1 are text); by"
+              + " default csv if the file's name ends in .csv, else jsonl.")
+  private @Nullable ExportFormat format;
 
   ExportCommand(KvContext context) {
     this.context = context;
@@ -54,7 +54,7 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    FileFormat chosen = format == null ? FileFormat.of(file) : format;
+    ExportFormat chosen = format == null ? ExportFormat.of(file) : format;
     Scan scan = range.scan(options).options(read.options(options)).pageSize(PAGE_PAIRS);
     try (var lease = options.connect();
         var progress = new Progress(context.terminal(), "records");
@@ -75,14 +75,7 @@ final class ExportCommand implements Callable<Integer> {
 
   private Writer open() throws IOException {
     return file.equals("-")
-        ? new BufferedWriter(
-            new OutputStreamWriter(context.terminal().out(), StandardCharsets.UTF_8)) {
-          /// A shell goes on printing.
-          @Override
-          public void close() throws IOException {
-            flush();
-          }
-        }
+        ? context.terminal().dataWriter()
         : Files.newBufferedWriter(Path.of(file));
   }
 }

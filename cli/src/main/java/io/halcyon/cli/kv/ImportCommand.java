@@ -1,13 +1,15 @@
 package io.halcyon.cli.kv;
 
 import io.halcyon.cli.dataset.DataSet;
+import io.halcyon.cli.input.EncodingOption;
+import io.halcyon.cli.input.TextInput;
 import io.halcyon.cli.output.ByteCount;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
 import io.halcyon.cli.transfer.FileFormat;
+import io.halcyon.cli.transfer.ImportOptions;
 import io.halcyon.cli.transfer.Importer;
 import io.halcyon.cli.transfer.KeyColumn;
-import io.halcyon.cli.transfer.MalformedRecordException;
 import io.halcyon.cli.transfer.Pair;
 import io.halcyon.cli.transfer.PairSource;
 import io.halcyon.cli.transfer.PairSources;
@@ -25,17 +27,22 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "import",
-    header = "Writes the records of a JSONL or CSV file, or of a built-in data set.",
+    header = "Writes the records of a JSON or CSV file, or of a built-in data set.",
     description = {
       "A record is a pair with the fields `key` and `value`, as `export` writes it; or any object or",
       "row: then --key names the field that becomes its key, and the record becomes its value as",
       "JSON. Writing the same file again does no harm. If it breaks off, it says from which line to",
-      "go on (--from-line)."
+      "go on (--from-line).",
+      "",
+      "JSON is one object a line, or an array of objects. The header of a CSV file is the first row",
+      "that names the key's column, in any letter case; titles above it and empty rows are skipped.",
+      "Its delimiter is a comma, semicolon, tab or |, or what a first line `sep=` declares."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon kv import backup.jsonl",
       "  halcyon kv import cities.csv --key id --key-prefix city/",
+      "  halcyon kv import from-excel.csv --key id --encoding WIN1252",
       "  halcyon kv import --dataset unicode      (some 150,000 records)",
       "  zcat pairs.jsonl.gz | halcyon kv import -"
     })
@@ -44,6 +51,7 @@ final class ImportCommand implements Callable<Integer> {
   private static final Duration RECORD_TIMEOUT = Duration.ofMinutes(1);
 
   @Mixin private final KvOptions options;
+  @Mixin private final EncodingOption encoding = new EncodingOption();
   private final KvContext context;
 
   @Parameters(arity = "0..1", paramLabel = "FILE", description = "The file; - is standard input.")
@@ -58,8 +66,21 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "${COMPLETION-CANDIDATES}; by default as the file's name says.")
+      description = "${COMPLETION-CANDIDATES}; by default as the file's name or content says.")
   private @Nullable FileFormat format;
+
+  @Option(
+      names = "--delimiter",
+      paramLabel = "CHAR",
+      description =
+          "Between the fields of CSV: one character, or `tab`; by default as the header shows.")
+  private @Nullable String delimiter;
+
+  @Option(
+      names = "--header-line",
+      paramLabel = "N",
+      description = "The line of the CSV header; what is above it is skipped.")
+  private long headerLine;
 
   @Option(names = "--key", paramLabel = "FIELD", description = "The field that becomes the key.")
   private @Nullable String keyField;
@@ -104,9 +125,6 @@ final class ImportCommand implements Callable<Integer> {
       progress.clear();
       report(result, took);
       return result.problem() == null ? 0 : 1;
-    } catch (MalformedRecordException e) {
-      context.terminal().err().println("error: " + e.getMessage());
-      return 1;
     }
   }
 
@@ -123,16 +141,31 @@ final class ImportCommand implements Callable<Integer> {
           -1);
     }
     String name = file == null ? "-" : file;
-    FileFormat chosen = format == null ? FileFormat.of(name) : format;
-    KeyColumn keys = new KeyColumn(keyField, keyPrefix);
+    ImportOptions how =
+        new ImportOptions(
+            format == null ? FileFormat.of(name).orElse(null) : format,
+            new KeyColumn(keyField, keyPrefix),
+            delimiter == null ? null : delimiter(delimiter),
+            headerLine,
+            fromLine,
+            note -> context.terminal().report("note: " + note));
     if (name.equals("-")) {
-      return PairSources.open(context.terminal().in(), -1, chosen, keys);
+      return PairSources.open(new TextInput(context.terminal().in(), encoding.charset()), -1, how);
     }
     Path path = Path.of(name);
     if (!Files.isRegularFile(path)) {
       throw options.wrong("no such file: " + path);
     }
-    return PairSources.open(Files.newInputStream(path), Files.size(path), chosen, keys);
+    return PairSources.open(
+        new TextInput(Files.newInputStream(path), encoding.charset()), Files.size(path), how);
+  }
+
+  private char delimiter(String typed) {
+    String text = typed.equalsIgnoreCase("tab") || typed.equals("\\t") ? "\t" : typed;
+    if (text.length() != 1 || "\"\r\n".contains(text)) {
+      throw options.wrong("--delimiter is one character other than a quote or a line end, or tab");
+    }
+    return text.charAt(0);
   }
 
   private void report(Importer.Result result, Duration took) {
@@ -152,7 +185,7 @@ final class ImportCommand implements Callable<Integer> {
                     seconds,
                     (long) (result.pairs() / seconds)));
     if (result.problem() != null) {
-      context.terminal().err().println("error: " + result.problem());
+      context.terminal().report("error: " + result.problem());
       context
           .terminal()
           .err()

@@ -1,6 +1,8 @@
 package io.halcyon.cli.transfer;
 
+import io.halcyon.cli.input.InvalidInputException;
 import io.halcyon.cli.output.Bytes;
+import io.halcyon.cli.output.CsvOutput;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.cli.output.Row;
@@ -8,7 +10,7 @@ import io.halcyon.client.Entry;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.Iterator;
-import java.util.Optional;
+import java.util.List;
 
 /// Writes pairs to a file, one after another. Not thread-safe.
 public final class Exporter {
@@ -17,24 +19,30 @@ public final class Exporter {
 
   private Exporter() {}
 
-  /// @throws MalformedRecordException if the format cannot hold a pair: CSV holds only UTF-8
-  public static Result run(Iterator<Entry> pairs, FileFormat format, Writer file, Progress progress)
+  /// @throws InvalidInputException if the format cannot hold a pair: CSV holds only UTF-8
+  public static Result run(
+      Iterator<Entry> pairs, ExportFormat format, Writer file, Progress progress)
       throws IOException {
     long count = 0;
     long bytes = 0;
-    if (format == FileFormat.CSV) {
-      file.write("key,value\n");
+    CsvOutput csv =
+        switch (format) {
+          case JSONL -> null;
+          case CSV -> CsvOutput.exact(file);
+          case SPREADSHEET -> CsvOutput.forSpreadsheets(file);
+        };
+    if (csv != null) {
+      csv.write(List.of("key", "value"));
     }
     while (pairs.hasNext()) {
       Entry pair = pairs.next();
       count++;
       bytes += pair.key().length + pair.value().length;
-      file.write(
-          switch (format) {
-            case JSONL -> json(pair);
-            case CSV -> text(pair.key(), count) + "," + text(pair.value(), count);
-          });
-      file.write('\n');
+      if (csv == null) {
+        file.write(json(pair) + '\n');
+      } else {
+        csv.write(List.of(text(pair.key(), count), text(pair.value(), count)));
+      }
       progress.at(count, -1);
     }
     file.flush();
@@ -49,15 +57,9 @@ public final class Exporter {
   }
 
   private static String text(byte[] bytes, long line) throws IOException {
-    Optional<String> text = Bytes.utf8(bytes);
-    if (text.isEmpty()) {
-      throw new MalformedRecordException(
-          line + 1, "not UTF-8, which CSV cannot hold; export with --format jsonl");
-    }
-    String field = text.get();
-    boolean quote =
-        field.isEmpty()
-            || field.chars().anyMatch(c -> c == '"' || c == ',' || c == '\n' || c == '\r');
-    return quote ? '"' + field.replace("\"", "\"\"") + '"' : field;
+    return Bytes.utf8(bytes)
+        .orElseThrow(() ->
+            new InvalidInputException(
+                line + 1, "not UTF-8, which CSV cannot hold; export with --format jsonl"));
   }
 }

@@ -1,16 +1,21 @@
 package io.halcyon.cli.transfer;
 
 import java.util.Locale;
+import java.util.Optional;
 
-/// The file formats of import and export.
+/// The file formats that can be imported.
 public enum FileFormat {
-  /// One JSON object a line.
+  /// JSON objects: one a line, or an array of them.
   JSONL,
-  /// RFC 4180, with a header line.
+  /// RFC 4180 with a header, separated by commas or another delimiter.
   CSV;
 
-  /// Guesses by a file's name: CSV if it ends so, else JSONL.
-  public static FileFormat of(String fileName) {
-    return fileName.toLowerCase(Locale.ROOT).endsWith(".csv") ? CSV : JSONL;
+  /// Returns the format that a file's name tells, if it does.
+  public static Optional<FileFormat> of(String fileName) {
+    return switch (fileName.substring(fileName.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT)) {
+      case "csv", "tsv" -> Optional.of(CSV);
+      case "json", "jsonl", "ndjson" -> Optional.of(JSONL);
+      default -> Optional.empty();
+    };
   }
 }

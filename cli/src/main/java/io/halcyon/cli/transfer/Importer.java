@@ -1,5 +1,6 @@
 package io.halcyon.cli.transfer;
 
+import io.halcyon.cli.input.InvalidInputException;
 import io.halcyon.cli.output.Progress;
 import io.halcyon.client.AsyncClient;
 import io.halcyon.core.failure.HalcyonException;
@@ -60,7 +61,7 @@ public final class Importer {
         }
         progress.at(pairs, source.fraction());
       }
-    } catch (MalformedRecordException e) {
+    } catch (InvalidInputException e) {
       return end(source.line(), e.getMessage());
     }
     return end(0, null);

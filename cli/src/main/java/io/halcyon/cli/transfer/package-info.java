@@ -1,4 +1,4 @@
-/// Import and export of JSONL and CSV, with bounded memory. Knows the client, not the commands.
+/// Import and export of JSON and CSV, with bounded memory. Knows the client, not the commands.
 @NullMarked
 package io.halcyon.cli.transfer;
 

@@ -1,5 +1,6 @@
 package io.halcyon.cli.kv;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -238,5 +239,42 @@ class KvCommandsIT {
     piped("begin serialisable\nput stray/a 1\nrollback\n", "kv", "shell");
     assertThat(halcyon("kv", "get", "stray/a").code()).isEqualTo(1);
     assertThat(piped("begin\nput stray/b 1\n", "kv", "shell").code()).isEqualTo(1);
+  }
+
+  @Test
+  void anArgumentWithAnAtSignIsText() throws IOException {
+    String handle = "@" + Files.writeString(directory.resolve("ann"), "secret");
+    halcyon("kv", "put", "handle/a", handle);
+    piped("put handle/b " + handle + "\nput handle/c @@x\n", "kv", "shell");
+    assertThat(halcyon("kv", "get", "handle/a").out()).isEqualTo(handle);
+    assertThat(halcyon("kv", "get", "handle/b").out()).isEqualTo(handle);
+    assertThat(halcyon("kv", "get", "handle/c").out()).isEqualTo("@@x");
+  }
+
+  @Test
+  void aTransactionFileKeepsItsBackslashesAndRefusesAnOpenQuote() {
+    Run good =
+        piped("\uFEFFbegin\r\nput file/a C:\\temp\\new.txt  # a path\r\ncommit\r\n", "kv", "txn");
+    assertThat(good.code()).as(good.err()).isZero();
+    Run bad = piped("begin\nput file/a 1\nput file/b \"never closed\ncommit\n", "kv", "txn");
+    assertThat(bad.err()).isEqualTo("error: line 3: the quote \" in column 12 is not closed");
+    assertThat(halcyon("kv", "get", "file/a").out()).isEqualTo("C:\\temp\\new.txt");
+  }
+
+  @Test
+  void anImportGoesOnInTheEncodingThatIsDeclared() throws IOException {
+    String file =
+        Files.writeString(
+                directory.resolve("w.tsv"), "key\tvalue\nwin/a\t=1+1\nwin/b\tRenée\n", ISO_8859_1)
+            .toString();
+    Run broken = halcyon("kv", "import", file);
+    assertThat(broken.out()).startsWith("1 records");
+    assertThat(broken.err()).contains("line 3: not UTF-8", "--from-line 3");
+    assertThat(halcyon("kv", "import", file, "--encoding=WIN1252", "--from-line=3").code())
+        .isZero();
+    assertThat(halcyon("kv", "export", "--prefix=win/", "--format=csv", "-").out())
+        .isEqualTo("key,value\nwin/a,=1+1\nwin/b,Renée");
+    assertThat(halcyon("kv", "export", "--prefix=win/", "--format=spreadsheet", "-").out())
+        .isEqualTo("\uFEFFkey,value\nwin/a,'=1+1\nwin/b,Renée");
   }
 }

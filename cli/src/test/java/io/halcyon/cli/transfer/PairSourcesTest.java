@@ -4,10 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.cli.input.InvalidInputException;
+import io.halcyon.cli.input.TextInput;
+import io.halcyon.cli.output.CsvOutput;
+import io.halcyon.core.testing.SeededTest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 class PairSourcesTest {
@@ -69,7 +75,7 @@ class PairSourcesTest {
 
   private static void assertMalformed(String text, FileFormat format, String message) {
     assertThatThrownBy(() -> read(text, format, PLAIN))
-        .isInstanceOf(MalformedRecordException.class)
+        .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining(message);
   }
 
@@ -77,7 +83,10 @@ class PairSourcesTest {
       throws IOException {
     List<String> pairs = new ArrayList<>();
     try (PairSource source =
-        PairSources.open(new ByteArrayInputStream(text.getBytes(UTF_8)), -1, format, keys)) {
+        PairSources.open(
+            new TextInput(new ByteArrayInputStream(text.getBytes(UTF_8))),
+            -1,
+            new ImportOptions(format, keys, null, 0, 1, _ -> {}))) {
       for (Pair pair = source.next(); pair != null; pair = source.next()) {
         pairs.add(show(pair.key()) + "=" + show(pair.value()));
       }
@@ -93,6 +102,30 @@ class PairSourcesTest {
   void quotedLineEndsAreKept() throws IOException {
     assertThat(read("key,value\na,\"x\r\ny\rz\"\n", FileFormat.CSV, PLAIN))
         .containsExactly("a=x\r\ny\rz");
+  }
+
+  @SeededTest(runs = 50)
+  void exportedCsvIsImportedUnchanged(RandomGenerator random) throws IOException {
+    StringWriter file = new StringWriter();
+    CsvOutput csv = CsvOutput.exact(file);
+    csv.write(List.of("key", "value"));
+    List<String> pairs = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      String key = text(random, 1);
+      String value = text(random, 0);
+      csv.write(List.of(key, value));
+      pairs.add(show((key + "=" + value).getBytes(UTF_8)));
+    }
+    assertThat(read(file.toString(), FileFormat.CSV, PLAIN)).isEqualTo(pairs);
+  }
+
+  private static String text(RandomGenerator random, int lengthMin) {
+    String alphabet = "ab\",;\r\n\t #\\=\0é\uFEFF\uFFFE\uFFFF";
+    StringBuilder text = new StringBuilder();
+    for (int left = random.nextInt(lengthMin, 7); left > 0; left--) {
+      text.append(alphabet.charAt(random.nextInt(alphabet.length())));
+    }
+    return text.toString();
   }
 
   @Test

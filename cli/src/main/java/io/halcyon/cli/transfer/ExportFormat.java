@@ -1,0 +1,18 @@
+package io.halcyon.cli.transfer;
+
+import java.util.Locale;
+
+/// The file formats of an export.
+public enum ExportFormat {
+  /// One JSON object a line.
+  JSONL,
+  /// RFC 4180, with a header line; exact.
+  CSV,
+  /// CSV in which formulas are text; not for importing again.
+  SPREADSHEET;
+
+  /// Guesses by a file's name: CSV if it ends so, else JSONL.
+  public static ExportFormat of(String fileName) {
+    return fileName.toLowerCase(Locale.ROOT).endsWith(".csv") ? CSV : JSONL;
+  }
+}
