@@ -125,12 +125,6 @@ public final class Terminal implements AutoCloseable {
         .setErr(new PrintWriter(rawErr, true, StandardCharsets.UTF_8));
   }
 
-  /// Returns the input as text; reading fails where it is not UTF-8.
-  public java.io.BufferedReader text() {
-    return new java.io.BufferedReader(
-        new java.io.InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()));
-  }
-
   /// Flushes, for who must not go on if anything has been lost.
   ///
   /// @throws UncheckedIOException if it has

@@ -1,9 +1,11 @@
 package io.halcyon.cli.sql;
 
+import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.client.SqlColumn;
 import io.halcyon.client.SqlRow;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jline.utils.WCWidth;
 import org.jspecify.annotations.Nullable;
 
@@ -21,28 +23,17 @@ final class Cells {
   /// Returns the lines of a value.
   static List<String> lines(SqlRow row, int column) {
     @Nullable String text = row.getString(column);
-    return text == null ? List.of("NULL") : List.of(printable(text).split("\n", -1));
+    if (text == null) {
+      return List.of("NULL");
+    }
+    return Stream.of(text.replace("\t", "        ").split("\n", -1))
+        .map(ControlCharacters::oneLine)
+        .toList();
   }
 
-  /// Control characters would move the cursor.
-  private static String printable(String text) {
-    StringBuilder shown = new StringBuilder(text.length());
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      switch (c) {
-        case '\n' -> shown.append(c);
-        case '\r' -> shown.append("\\r");
-        case '\t' -> shown.append("        ");
-        default -> {
-          if (Character.isISOControl(c)) {
-            shown.append("\\x%02X".formatted((int) c));
-          } else {
-            shown.append(c);
-          }
-        }
-      }
-    }
-    return shown.toString();
+  /// Returns the name of a column as one line.
+  static String heading(SqlColumn column) {
+    return ControlCharacters.oneLine(column.name());
   }
 
   /// Returns how many columns of the terminal a text takes.

@@ -1,25 +1,40 @@
 package io.halcyon.cli.sql;
 
-import java.io.ByteArrayInputStream;
+import io.halcyon.cli.input.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// The data of a `COPY FROM STDIN`: lines, up to `\.` or the end. Owned by one thread.
+/// The data of a `COPY FROM STDIN` as UTF-8, with its line ends unchanged. Owned by one thread.
 final class CopyLines extends InputStream {
   /// Where lines come from.
   interface Source {
-    /// Returns the next line, without its end; null if there are no more.
+    /// Returns the next line with its end; null if there are no more.
     @Nullable String next() throws IOException;
   }
 
   private final Source source;
-  private InputStream line = InputStream.nullInputStream();
+  private final boolean endsAtMark;
+  private ByteBuffer line = ByteBuffer.allocate(0);
   private boolean over;
 
-  CopyLines(Source source) {
+  /// @param endsAtMark whether a line `\.` ends the data, as it does within a script
+  CopyLines(Source source, boolean endsAtMark) {
     this.source = source;
+    this.endsAtMark = endsAtMark;
+  }
+
+  static CopyLines of(TextInput input, boolean endsAtMark) {
+    return new CopyLines(() -> input.readLineWithEnd(SqlLexer.CHARS_MAX), endsAtMark);
+  }
+
+  /// Passes over what is left of the data.
+  void skipRest() throws IOException {
+    while (!over) {
+      nextLine();
+    }
   }
 
   @Override
@@ -30,16 +45,25 @@ final class CopyLines extends InputStream {
 
   @Override
   public int read(byte[] into, int from, int length) throws IOException {
-    int count = line.read(into, from, length);
-    while (count < 0 && !over) {
-      String next = source.next();
-      if (next == null || next.equals("\\.")) {
-        over = true;
-      } else {
-        line = new ByteArrayInputStream((next + "\n").getBytes(StandardCharsets.UTF_8));
-        count = line.read(into, from, length);
+    int count = 0;
+    while (count < length && !over) {
+      int part = Math.min(length - count, line.remaining());
+      line.get(into, from + count, part);
+      count += part;
+      if (!line.hasRemaining()) {
+        nextLine();
       }
     }
-    return count;
+    return count == 0 && over ? -1 : count;
+  }
+
+  private void nextLine() throws IOException {
+    // A source that fails is not asked again.
+    over = true;
+    String next = source.next();
+    if (next != null && !(endsAtMark && TextInput.withoutLineEnd(next).equals("\\."))) {
+      over = false;
+      line = ByteBuffer.wrap(next.getBytes(StandardCharsets.UTF_8));
+    }
   }
 }

@@ -1,44 +1,35 @@
 package io.halcyon.cli.sql;
 
+import io.halcyon.cli.output.CsvOutput;
 import io.halcyon.client.SqlColumn;
 import io.halcyon.client.SqlRow;
-import java.io.PrintStream;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Comma-separated values (RFC 4180, with lines that end as the system's do). Not thread-safe.
+/// A line of names, then a line for each row. Not thread-safe.
 final class CsvPrinter implements RowPrinter {
   private final int columns;
-  private final PrintStream out;
+  private final CsvOutput out;
 
-  CsvPrinter(List<SqlColumn> columns, PrintStream out) {
+  CsvPrinter(List<SqlColumn> columns, CsvOutput out) throws IOException {
     this.columns = columns.size();
     this.out = out;
-    StringJoiner names = new StringJoiner(",");
-    columns.forEach(column -> names.add(quoted(column.name())));
-    out.println(names);
+    out.write(columns.stream().map(SqlColumn::name).toList());
   }
 
   @Override
-  public void row(SqlRow row) {
-    StringJoiner line = new StringJoiner(",");
+  public void row(SqlRow row) throws IOException {
+    List<@Nullable String> fields = new ArrayList<>(columns);
     for (int i = 0; i < columns; i++) {
-      line.add(quoted(row.getString(i)));
+      fields.add(row.getString(i));
     }
-    out.println(line);
+    out.write(fields);
   }
 
   @Override
   public void end() {
     // There is nothing more to say.
-  }
-
-  private static String quoted(@Nullable String value) {
-    if (value == null) {
-      return "";
-    }
-    boolean plain = !value.isEmpty() && value.chars().noneMatch(c -> ",\"\r\n".indexOf(c) >= 0);
-    return plain ? value : '"' + value.replace("\"", "\"\"") + '"';
   }
 }

@@ -15,7 +15,8 @@ final class ExpandedPrinter implements RowPrinter {
   ExpandedPrinter(List<SqlColumn> columns, PrintStream out) {
     this.columns = columns;
     this.out = out;
-    this.nameWidth = columns.stream().mapToInt(each -> Cells.width(each.name())).max().orElse(0);
+    this.nameWidth =
+        columns.stream().mapToInt(each -> Cells.width(Cells.heading(each))).max().orElse(0);
   }
 
   @Override
@@ -24,7 +25,7 @@ final class ExpandedPrinter implements RowPrinter {
     String title = "-[ RECORD " + rows + " ]";
     out.println(title + "-".repeat(Math.max(0, nameWidth + 3 - title.length())));
     for (int i = 0; i < columns.size(); i++) {
-      String name = columns.get(i).name();
+      String name = Cells.heading(columns.get(i));
       for (String line : Cells.lines(row, i)) {
         out.println(name + Cells.padding(nameWidth - Cells.width(name)) + " | " + line);
         name = "";

@@ -1,26 +1,21 @@
 package io.halcyon.cli.sql;
 
+import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The shell's commands that begin with a backslash: a selection of psql's. Owned by one thread.
 final class MetaCommands {
   static final List<String> NAMES =
       List.of(
           "\\?",
+          "\\connect",
           "\\conninfo",
           "\\copy",
           "\\d",
@@ -29,68 +24,45 @@ final class MetaCommands {
           "\\ds",
           "\\dt",
           "\\dv",
+          "\\echo",
+          "\\encoding",
           "\\format",
           "\\i",
+          "\\ir",
           "\\l",
           "\\q",
+          "\\set",
           "\\timing",
+          "\\unset",
           "\\x");
 
-  private static final Pattern COPY =
-      Pattern.compile(
-          "(?<what>.+?)\\s+(?<direction>from|to)\\s+'(?<file>[^']+)'\\s*(?<options>.*)",
-          Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
-
   private final SqlRunner runner;
+  private final SessionCommands sessionCommands;
   private final Terminal terminal;
   private final String where;
-  private final Scripts scripts;
-
-  /// Runs the statements of a file.
-  interface Scripts {
-    /// @return whether all of them worked
-    boolean run(Path file) throws IOException;
-  }
 
   /// @param where the routers, for `\conninfo`
-  MetaCommands(SqlRunner runner, Terminal terminal, String where, Scripts scripts) {
+  MetaCommands(SqlRunner runner, SessionCommands sessionCommands, Terminal terminal, String where) {
     this.runner = runner;
+    this.sessionCommands = sessionCommands;
     this.terminal = terminal;
     this.where = where;
-    this.scripts = scripts;
   }
 
   static boolean isQuit(String line) {
-    String word = line.strip().toLowerCase(Locale.ROOT);
-    return word.equals("\\q") || word.equals("quit") || word.equals("exit");
+    return Stream.of("\\q", "\\quit", "quit", "exit").anyMatch(line.strip()::equalsIgnoreCase);
   }
 
-  /// Runs a command.
+  /// Runs a command that neither includes nor copies a file.
   ///
-  /// @param line with its backslash
+  /// @param command with its backslash
   /// @return whether it worked; if not, why has been printed
-  boolean run(String line) {
-    String[] words = line.strip().replaceFirst(";$", "").split("\\s+", 2);
-    String argument = words.length > 1 ? words[1].strip() : "";
-    try {
-      return dispatch(words[0], argument);
-    } catch (SqlException e) {
-      terminal.flush();
-      SqlErrors.print(e, "", terminal.err());
-      return false;
-    } catch (IOException e) {
-      terminal.flush();
-      terminal.err().println("error: " + words[0] + ": " + reason(e));
-      return false;
-    } finally {
-      terminal.flush();
+  boolean run(String command, String argument) throws IOException {
+    if (SessionCommands.NAMES.contains(command)) {
+      sessionCommands.run(command, argument);
+      return true;
     }
-  }
-
-  private static String reason(IOException e) {
-    return e instanceof java.nio.file.NoSuchFileException
-        ? "no such file: " + e.getMessage()
-        : String.valueOf(e.getMessage());
+    return dispatch(command, argument.replaceFirst(";$", "").strip());
   }
 
   private boolean dispatch(String command, String argument) throws IOException {
@@ -103,11 +75,10 @@ final class MetaCommands {
       case "\\ds" -> list("S");
       case "\\dn" -> query(CatalogQueries.SCHEMAS);
       case "\\l" -> query(CatalogQueries.DATABASES);
-      case "\\x" -> say("Expanded display is " + (runner.toggleExpanded() ? "on." : "off."));
-      case "\\timing" -> say("Timing is " + (runner.toggleTiming() ? "on." : "off."));
+      case "\\x" ->
+          say("Expanded display is " + (runner.switchExpanded(argument) ? "on." : "off."));
+      case "\\timing" -> say("Timing is " + (runner.switchTiming(argument) ? "on." : "off."));
       case "\\format" -> format(argument);
-      case "\\i" -> scripts.run(Path.of(unquoted(argument)));
-      case "\\copy" -> copy(argument);
       case "\\conninfo" ->
           say(
               "Connected to "
@@ -134,8 +105,12 @@ final class MetaCommands {
         \\dn  \\l         schemas, databases
         \\x              rows as lines of columns, on or off
         \\timing         how long statements take, on or off
-        \\format FORMAT  table, csv or json
-        \\i FILE         runs a script
+        \\format FORMAT  table, csv, spreadsheet (CSV in which formulas are text) or json
+        \\i FILE         runs a script; \\ir FILE, relative to the current script
+        \\c DATABASE     connects to another database
+        \\encoding NAME  encoding of scripts and of \\copy files
+        \\set NAME VALUE a variable, used as :NAME, :'NAME' or :"NAME"; \\unset NAME
+        \\echo TEXT      prints its arguments
         \\copy T FROM 'FILE' [WITH (...)]   a file of this machine into a table; also TO 'FILE'
         \\conninfo       what is at the other end
         \\q              ends the shell, as do Ctrl-D, exit and quit
@@ -157,19 +132,20 @@ final class MetaCommands {
         return true;
       }
     }
-    terminal.err().println("there are the formats table, csv and json");
+    terminal.err().println("there are the formats table, csv, spreadsheet and json");
     return false;
   }
 
-  private boolean list(String kinds) {
+  private boolean list(String kinds) throws IOException {
     return query(CatalogQueries.relations(kinds));
   }
 
-  private boolean query(String sql) {
-    return runner.run(sql, InputStream.nullInputStream());
+  private boolean query(String sql) throws IOException {
+    runner.run(sql);
+    return true;
   }
 
-  private static String unquoted(String name) {
+  static String unquoted(String name) {
     boolean quoted =
         name.length() > 1
             && ((name.startsWith("\"") && name.endsWith("\""))
@@ -208,7 +184,8 @@ final class MetaCommands {
           case "S" -> "Sequence";
           default -> "Relation";
         };
-    out.printf("%s \"%s.%s\"%n", kind, relation.getString("schema"), relation.getString("name"));
+    String name = relation.getString("schema") + "." + relation.getString("name");
+    out.println(kind + " \"" + ControlCharacters.oneLine(name) + '"');
     List<SqlRow> columns = session.query(CatalogQueries.COLUMNS, oid);
     if (!columns.isEmpty()) {
       TablePrinter printer = new TablePrinter(columns.getFirst().columns(), out);
@@ -231,26 +208,5 @@ final class MetaCommands {
       terminal.out().println(title);
       rows.forEach(row -> terminal.out().println("    " + row.getString("line")));
     }
-  }
-
-  private boolean copy(String argument) throws IOException {
-    Matcher matcher = COPY.matcher(argument);
-    if (!matcher.matches()) {
-      terminal.err().println("\\copy TABLE FROM 'FILE' [WITH (...)], or TO 'FILE'");
-      return false;
-    }
-    Path file = Path.of(matcher.group("file"));
-    String options = " " + matcher.group("options");
-    long rows;
-    if (matcher.group("direction").equalsIgnoreCase("from")) {
-      try (InputStream data = new BufferedInputStream(Files.newInputStream(file))) {
-        rows = runner.copyIn("COPY " + matcher.group("what") + " FROM STDIN" + options, data);
-      }
-    } else {
-      try (var sink = new BufferedOutputStream(Files.newOutputStream(file))) {
-        rows = runner.copyOut("COPY " + matcher.group("what") + " TO STDOUT" + options, sink);
-      }
-    }
-    return say("COPY " + rows);
   }
 }

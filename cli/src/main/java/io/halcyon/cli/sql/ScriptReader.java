@@ -1,72 +1,105 @@
 package io.halcyon.cli.sql;
 
-import java.io.BufferedReader;
+import io.halcyon.cli.input.InvalidInputException;
+import io.halcyon.cli.input.TextInput;
+import io.halcyon.cli.sql.SqlLexer.Kind;
+import io.halcyon.cli.sql.SqlLexer.Token;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a script apart: statements, commands that begin with a backslash, and the data of a `COPY
-/// FROM STDIN`, which follows it up to a line `\.`. Owned by one thread.
+/// Takes a script apart in one pass: statements, commands that begin with a backslash, and the data
+/// of a `COPY FROM STDIN`, which begins on the next line. Nothing is read ahead, so a statement can
+/// change the encoding of what follows it. Owned by one thread.
 final class ScriptReader {
-  private final BufferedReader lines;
-  private String rest = "";
-
-  ScriptReader(BufferedReader lines) {
-    this.lines = lines;
+  /// A statement without its semicolon, or a command with its backslash.
+  ///
+  /// @param line on which it begins
+  /// @param terminated false for a statement within which the script ends
+  record Item(String text, long line, boolean terminated) {
+    boolean isCommand() {
+      return text.startsWith("\\");
+    }
   }
 
-  /// Returns the next statement without its semicolon, or the next command with its backslash; null
-  /// at the end.
-  @Nullable String next() {
+  private final TextInput input;
+  private final Variables variables;
+  private final SqlLexer lexer;
+
+  /// What followed a `COPY` on its line; it is run after the data.
+  private @Nullable ScriptReader deferred;
+
+  private long deferredLine;
+
+  ScriptReader(TextInput input, Variables variables) {
+    this.input = input;
+    this.variables = variables;
+    this.lexer = new SqlLexer(input);
+  }
+
+  TextInput input() {
+    return input;
+  }
+
+  /// Returns the next statement or command; null at the end.
+  @Nullable Item next() throws IOException {
+    Item later = deferred == null ? null : deferred.next();
+    if (later != null) {
+      if (!later.terminated()) {
+        throw new InvalidInputException(deferredLine, "a statement is interrupted by COPY data");
+      }
+      return new Item(later.text(), deferredLine, true);
+    }
+    deferred = null;
+    // A comment on the statement's first line is sent with it.
+    StringBuilder comment = new StringBuilder();
     while (true) {
-      String ahead = rest.stripLeading();
-      if (ahead.startsWith("\\")) {
-        int newline = ahead.indexOf('\n');
-        rest = newline < 0 ? "" : ahead.substring(newline + 1);
-        return (newline < 0 ? ahead : ahead.substring(0, newline)).strip();
+      long line = input.line();
+      Token token = lexer.next();
+      if (token == null) {
+        return null;
       }
-      int end = StatementText.end(rest);
-      if (end >= 0) {
-        String statement = rest.substring(0, end - 1);
-        rest = rest.substring(end);
-        if (StatementText.isBlank(statement)) {
-          continue;
-        }
-        return statement.strip();
+      if (token.is("\\")) {
+        String rest = input.readLine();
+        return new Item(("\\" + (rest == null ? "" : rest)).strip(), line, true);
       }
-      String line = line();
-      if (line == null) {
-        String last = rest.strip();
-        rest = "";
-        return StatementText.isBlank(last) ? null : last;
+      if (token.is(";")
+          || token.is("\uFEFF")
+          || (token.kind() == Kind.BLANK && input.line() > line)) {
+        comment.setLength(0);
+      } else if (token.kind() == Kind.BLANK) {
+        comment.append(token.text());
+      } else {
+        return statement(comment, token, line);
       }
-      rest = StatementText.isBlank(rest) ? line + "\n" : rest + line + "\n";
     }
   }
 
-  private @Nullable String line() {
-    try {
-      return lines.readLine();
-    } catch (IOException e) {
-      throw new UncheckedIOException("the script cannot be read", e);
+  private Item statement(StringBuilder text, Token first, long line) throws IOException {
+    StatementBoundary boundary = new StatementBoundary();
+    boolean afterColon = false;
+    for (Token token = first; token != null; token = lexer.next()) {
+      if (token.kind() != Kind.BLANK && boundary.endsAt(token)) {
+        return new Item(text.toString().strip(), line, true);
+      }
+      String value = afterColon ? variables.substitute(token) : null;
+      if (value != null) {
+        text.setLength(text.length() - 1);
+      }
+      afterColon = token.is(":");
+      if (text.append(value == null ? token.text() : value).length() > SqlLexer.CHARS_MAX) {
+        throw new InvalidInputException(
+            line, "the statement is longer than " + SqlLexer.CHARS_MAX + " characters");
+      }
     }
+    return new Item(text.toString().strip(), line, false);
   }
 
-  /// Returns the data that follows a `COPY FROM STDIN`.
-  InputStream data() {
-    return new CopyLines(() -> {
-      rest = ""; // the rest of the line with the statement
-      return line();
-    });
-  }
-
-  /// Passes over what is left of the data of a copy that has failed.
-  void skip(InputStream data) {
-    try (data) {
-      long _ = data.transferTo(java.io.OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      throw new UncheckedIOException("the script cannot be read", e);
+  /// Moves to the line after a `COPY FROM STDIN` statement, where its data begins.
+  void finishLine() throws IOException {
+    if (deferred == null) {
+      deferredLine = input.line();
+      String rest = input.readLine();
+      deferred = new ScriptReader(TextInput.of(rest == null ? "" : rest), variables);
     }
   }
 }

@@ -1,24 +1,20 @@
 package io.halcyon.cli.sql;
 
 import io.halcyon.cli.connection.ConnectionOptions;
+import io.halcyon.cli.input.EncodingOption;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.client.HalcyonClient;
-import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlNotice;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlSession;
-import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,12 +36,15 @@ import picocli.CommandLine.Option;
       "  halcyon sql -e 'SELECT version()'",
       "  halcyon sql -o json -e 'SELECT id, email FROM users' | jq .email",
       "  halcyon sql -f schema.sql -f data.sql",
+      "  halcyon sql -o spreadsheet -e 'SELECT * FROM orders' > for-excel.csv",
+      "  pg_dump --no-owner --no-privileges shop | halcyon sql",
       "  halcyon sql -e \"COPY orders TO STDOUT (FORMAT csv)\" > orders.csv"
     })
 public final class SqlCommand implements Callable<Integer> {
   private final Terminal terminal;
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
+  @Mixin private final EncodingOption encoding = new EncodingOption();
 
   @Option(
       names = {"-e", "--execute"},
@@ -56,14 +55,17 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
-      description = "Run the statements of a file, after those of -e; may be given several times.")
+      description =
+          "Run the statements of a file, after those of -e; - is standard input. May be given several times.")
   private List<Path> files = List.of();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "table, csv or json: one object a line (${DEFAULT-VALUE}).")
+      description =
+          "table, csv (exact), spreadsheet (CSV in which formulas such as =1+1 are text) or json:"
+              + " one object a line (${DEFAULT-VALUE}).")
   private SqlFormat format = SqlFormat.TABLE;
 
   @Option(
@@ -78,8 +80,6 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(names = "--keep-going", description = "Go on after a statement that has failed.")
   private boolean keepGoing;
 
-  private @Nullable MetaCommands commands;
-
   public SqlCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -89,42 +89,50 @@ public final class SqlCommand implements Callable<Integer> {
     SqlOptions options =
         new SqlOptions(connection.user(), database, Map.of("application_name", "halcyon sql"));
     try (HalcyonClient client = HalcyonClient.builder().routers(connection.routers()).build()) {
-      SqlClient sql = client.sql().with(options);
-      try (SqlSession session = sql.open()) {
-        return run(sql, session) ? 0 : 1;
+      try (Connection open = new Connection(client.sql(), options, this::notice)) {
+        return run(open) ? 0 : 1;
       } catch (SqlException e) {
-        terminal.flush();
-        SqlErrors.print(e, "", terminal.err());
+        SqlErrors.print(e, "", terminal);
         return 1;
       }
     }
   }
 
-  private boolean run(SqlClient client, SqlSession session) throws IOException {
-    SqlRunner runner = new SqlRunner(session, terminal, format, timing);
-    MetaCommands meta =
+  private void notice(SqlNotice notice) {
+    terminal.report(notice.severity() + ":  " + notice.message());
+  }
+
+  private boolean run(Connection open) throws IOException {
+    ScriptState state = new ScriptState(encoding.charset(), !keepGoing);
+    SqlRunner runner = new SqlRunner(open, state, terminal, format, timing);
+    MetaCommands commands =
         new MetaCommands(
             runner,
+            new SessionCommands(open, state, runner, terminal),
             terminal,
-            String.join(",", connection.addresses()),
-            file -> script(file, runner));
-    commands = meta;
+            String.join(",", connection.addresses()));
+    Interpreter interpreter = new Interpreter(runner, commands, state, terminal);
     if (statements.isEmpty() && files.isEmpty()) {
       // Null where neither end is a terminal.
       boolean person = Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
       if (person) {
-        greet(session);
-        new SqlShell(terminal, client, runner, meta).run();
+        greet(open.session());
+        new SqlShell(terminal, open, interpreter).run();
         return true;
       }
-      return script(terminal.text(), runner);
+      return interpreter.runStandardInput();
     }
     boolean good = true;
     for (String each : statements) {
-      good = (good || keepGoing) && script(new StringReader(each), runner) && good;
+      good = (good || interpreter.continuesAfterError()) && interpreter.runText(each) && good;
     }
     for (Path file : files) {
-      good = (good || keepGoing) && script(file, runner) && good;
+      if (good || interpreter.continuesAfterError()) {
+        good &=
+            file.toString().equals("-")
+                ? interpreter.runStandardInput()
+                : interpreter.runFile(file);
+      }
     }
     return good;
   }
@@ -136,44 +144,5 @@ public final class SqlCommand implements Callable<Integer> {
             "Halcyon SQL, server %s at %s. \\? for help, \\q to quit.%n%n",
             session.settings().get("server_version"), String.join(",", connection.addresses()));
     terminal.flush();
-  }
-
-  private boolean script(Path file, SqlRunner runner) throws IOException {
-    if (!Files.isReadable(file)) {
-      terminal.flush();
-      terminal.err().println("error: " + file + " cannot be read");
-      return false;
-    }
-    try (BufferedReader lines = Files.newBufferedReader(file)) {
-      return script(lines, runner);
-    }
-  }
-
-  /// @return whether all statements worked
-  private boolean script(java.io.Reader text, SqlRunner runner) {
-    ScriptReader script = new ScriptReader(new BufferedReader(text));
-    boolean good = true;
-    for (String each = script.next(); each != null; each = script.next()) {
-      if (MetaCommands.isQuit(each)) {
-        return good;
-      }
-      good &= one(each, script, runner);
-      if ((!good && !keepGoing) || runner.session().isClosed()) {
-        return false;
-      }
-    }
-    return good;
-  }
-
-  private boolean one(String each, ScriptReader script, SqlRunner runner) {
-    if (each.startsWith("\\")) {
-      return java.util.Objects.requireNonNull(commands).run(each);
-    }
-    InputStream data = script.data();
-    boolean good = runner.run(each, data);
-    if (!good && SqlRunner.copiesIn(each)) {
-      script.skip(data);
-    }
-    return good;
   }
 }

@@ -5,6 +5,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.core.failure.HalcyonException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
@@ -88,10 +89,10 @@ final class SqlCompleter implements Completer {
           "WHERE",
           "WITH RECURSIVE");
 
-  private final SqlClient client;
+  private final Supplier<SqlClient> client;
 
   /// @param client has sessions of its own, so that the person's transaction is left alone
-  SqlCompleter(SqlClient client) {
+  SqlCompleter(Supplier<SqlClient> client) {
     this.client = client;
   }
 
@@ -112,6 +113,7 @@ final class SqlCompleter implements Completer {
   private void names(List<Candidate> candidates) {
     try {
       client
+          .get()
           .query(CatalogQueries.NAMES)
           .forEach(row -> candidates.add(new Candidate(String.valueOf(row.getString(0)))));
     } catch (SqlException | HalcyonException unreachable) {

@@ -4,9 +4,10 @@ package io.halcyon.cli.sql;
 public enum SqlFormat {
   /// For people: aligned columns, as psql prints them.
   TABLE,
-  /// For spreadsheets: a line of names, then comma-separated values; NULL is empty, and an empty
-  /// text is `""`.
+  /// Exact: a line of names, then comma-separated values; NULL is empty, and an empty text is `""`.
   CSV,
+  /// CSV for opening in a spreadsheet: a value that would be a formula is text.
+  SPREADSHEET,
   /// For programs: one JSON object a line.
   JSON
 }

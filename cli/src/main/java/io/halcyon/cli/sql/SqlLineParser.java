@@ -1,5 +1,8 @@
 package io.halcyon.cli.sql;
 
+import io.halcyon.cli.input.TextInput;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import org.jline.reader.CompletingParsedLine;
@@ -59,20 +62,20 @@ final class SqlLineParser implements Parser {
     return Character.isJavaIdentifierPart(c) || c == '\\';
   }
 
-  private static boolean isWhole(String text) {
-    String stripped = text.strip();
-    return StatementText.isBlank(text)
-        || stripped.startsWith("\\")
-        || stripped.toLowerCase(Locale.ROOT).matches("quit|exit|help")
-        || (StatementText.end(text) >= 0 && StatementText.isBlank(lastRest(text)));
-  }
-
-  /// Returns what stands behind the last statement that has ended.
-  private static String lastRest(String text) {
-    String rest = text;
-    for (int end = StatementText.end(rest); end >= 0; end = StatementText.end(rest)) {
-      rest = rest.substring(end);
+  static boolean isWhole(String text) {
+    if (text.strip().toLowerCase(Locale.ROOT).matches("quit|exit|help")) {
+      return true;
     }
-    return rest;
+    ScriptReader script = new ScriptReader(TextInput.of(text), new Variables());
+    try {
+      for (ScriptReader.Item item = script.next(); item != null; item = script.next()) {
+        if (!item.terminated()) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
   }
 }

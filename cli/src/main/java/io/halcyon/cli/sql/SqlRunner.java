@@ -1,154 +1,177 @@
 package io.halcyon.cli.sql;
 
+import io.halcyon.cli.output.CsvOutput;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlResult;
 import io.halcyon.client.SqlRow;
 import io.halcyon.client.SqlSession;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.time.Duration;
 import java.util.Set;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// Runs texts on a session and prints what they return. Owned by one thread.
+/// Runs statements on a session and prints what they return. Failures are thrown. Owned by one
+/// thread.
 final class SqlRunner {
-  private static final Pattern COPY_IN =
-      Pattern.compile("\\s*copy\\b.*\\bfrom\\s+stdin\\b.*", flags());
-  private static final Pattern COPY_OUT =
-      Pattern.compile("\\s*copy\\b.*\\bto\\s+stdout\\b.*", flags());
-
   private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
 
-  private final SqlSession session;
+  private final Connection connection;
+  private final ScriptState state;
   private final Terminal terminal;
+  private final Copier copier;
   private SqlFormat format;
   private boolean expanded;
   private boolean timing;
+  private @Nullable CsvOutput spreadsheet;
 
-  SqlRunner(SqlSession session, Terminal terminal, SqlFormat format, boolean timing) {
-    this.session = session;
+  SqlRunner(
+      Connection connection,
+      ScriptState state,
+      Terminal terminal,
+      SqlFormat format,
+      boolean timing) {
+    this.connection = connection;
+    this.state = state;
     this.terminal = terminal;
+    this.copier = new Copier(connection, state.encoding(), terminal);
     this.format = format;
     this.timing = timing;
-    session.onNotice(notice -> {
-      terminal.flush();
-      terminal.err().println(notice.severity() + ":  " + notice.message());
-    });
-  }
-
-  private static int flags() {
-    return Pattern.CASE_INSENSITIVE | Pattern.DOTALL;
-  }
-
-  /// Returns whether a statement reads data that follows it.
-  static boolean copiesIn(String sql) {
-    return COPY_IN.matcher(sql).matches();
   }
 
   SqlSession session() {
-    return session;
+    return connection.session();
   }
 
   void format(SqlFormat newFormat) {
     format = newFormat;
   }
 
+  /// @param argument `on`, `off`, or empty for the opposite of now
   /// @return whether rows are printed expanded from now on
-  boolean toggleExpanded() {
-    expanded = !expanded;
+  boolean switchExpanded(String argument) {
+    boolean toggles = argument.isEmpty() || argument.equals("auto");
+    expanded = toggles ? !expanded : Variables.isOn("the argument", argument);
     return expanded;
   }
 
+  /// @param argument `on`, `off`, or empty for the opposite of now
   /// @return whether times are printed from now on
-  boolean toggleTiming() {
-    timing = !timing;
+  boolean switchTiming(String argument) {
+    timing = argument.isEmpty() ? !timing : Variables.isOn("the argument", argument);
     return timing;
   }
 
-  /// Runs one statement.
-  ///
-  /// @param data what a `COPY FROM STDIN` reads
-  /// @return whether it worked; if not, why has been printed
-  boolean run(String sql, InputStream data) {
-    Running running = new Running(terminal);
-    try (running) {
-      if (copiesIn(sql)) {
-        long count = session.copyIn(sql, data);
-        tell(running, "COPY " + count);
-      } else if (COPY_OUT.matcher(sql).matches()) {
-        running.hide();
-        session.copyOut(sql, terminal.out());
-      } else {
+  /// Runs one statement that exchanges no copy data.
+  void run(String sql) throws IOException {
+    timed(running -> {
+      String tag = state.encoding().apply(sql);
+      if (tag.isEmpty()) {
         results(sql, running);
+        adoptSessionEncoding();
+      } else {
+        tell(tag);
       }
-      terminal.deliver();
-      return true;
-    } catch (SqlException e) {
-      running.hide();
-      terminal.flush();
-      SqlErrors.print(e, sql, terminal.err());
-      return false;
-    } catch (IOException e) {
-      running.hide();
-      terminal.flush();
-      terminal.err().println("error: " + e.getMessage());
-      return false;
-    } finally {
-      if (timing) {
-        printTime(running.elapsed());
+    });
+  }
+
+  void copy(CopyStatement copy, Copier.InlineData inline) throws IOException {
+    if (!copy.in() && format == SqlFormat.SPREADSHEET) {
+      terminal.report(
+          "WARNING:  COPY writes exact data, formulas included; use SELECT for a spreadsheet");
+    }
+    boolean printsData = !copy.in() && (copy.usesStandardStream() || copy.target().is("pstdout"));
+    timed(running -> {
+      if (printsData) {
+        running.hide();
       }
-      terminal.flush();
+      long rows = copier.copy(copy, inline);
+      running.hide();
+      if (copy.usesStandardStream() && copy.in()) {
+        tell("COPY " + rows);
+      } else if (!printsData && !isQuiet()) {
+        terminal.out().println("COPY " + rows);
+      }
+    });
+  }
+
+  /// Prints a command tag or the like, where the output is for people.
+  void tell(String status) {
+    if (format == SqlFormat.TABLE && !isQuiet()) {
+      terminal.out().println(status);
     }
   }
 
-  /// Copies a file, rather than the terminal, in or out.
-  long copyIn(String sql, InputStream data) throws IOException {
-    return session.copyIn(sql, data);
+  private boolean isQuiet() {
+    return state.variables().isOn(Variables.QUIET);
   }
 
-  long copyOut(String sql, OutputStream sink) throws IOException {
-    return session.copyOut(sql, sink);
+  /// Takes over a `client_encoding` that `set_config` or `SET LOCAL` has set on the router, which
+  /// would otherwise misread the UTF-8 of a later copy.
+  private void adoptSessionEncoding() {
+    String reported = session().settings().getOrDefault("client_encoding", "UTF8");
+    if (!reported.equals("UTF8")) {
+      state.encoding().set(reported);
+      session().update("SET client_encoding = 'UTF8'");
+    }
   }
 
-  private void results(String sql, Running running) {
+  private interface Work {
+    void run(Running running) throws IOException;
+  }
+
+  private void timed(Work work) throws IOException {
+    Running running = new Running(terminal);
+    try (running) {
+      work.run(running);
+      terminal.deliver();
+    } finally {
+      if (timing) {
+        terminal.report("Time: %.3f ms".formatted(running.elapsed().toNanos() / 1e6));
+      }
+    }
+  }
+
+  private void results(String sql, Running running) throws IOException {
     try (SqlResult result =
-        RowPrinter.wantsText(format) ? session.executeAsText(sql) : session.execute(sql)) {
+        RowPrinter.wantsText(format) ? session().executeAsText(sql) : session().execute(sql)) {
       do {
         if (result.returnsRows()) {
           print(result, running);
         } else if (!result.tag().isEmpty()) {
-          tell(running, result.tag());
+          running.hide();
+          tell(result.tag());
         }
       } while (result.nextStatement());
     }
   }
 
-  private void print(SqlResult result, Running running) {
+  private void print(SqlResult result, Running running) throws IOException {
     SqlRow row = result.next();
     running.hide();
-    RowPrinter printer = RowPrinter.of(format, expanded, result.columns(), terminal.out());
+    RowPrinter printer =
+        switch (format) {
+          case TABLE ->
+              expanded
+                  ? new ExpandedPrinter(result.columns(), terminal.out())
+                  : new TablePrinter(result.columns(), terminal.out());
+          case CSV -> new CsvPrinter(result.columns(), CsvOutput.exact(terminal.dataWriter()));
+          case SPREADSHEET -> new CsvPrinter(result.columns(), spreadsheet());
+          case JSON -> new JsonPrinter(result.columns(), terminal.data());
+        };
     while (row != null) {
       printer.row(row);
       row = result.next();
     }
     printer.end();
-    String tag = result.tag();
-    if (CHANGES.contains(tag.split(" ", 2)[0]) && format == SqlFormat.TABLE) {
-      terminal.out().println(tag);
+    if (CHANGES.contains(result.tag().split(" ", 2)[0])) {
+      tell(result.tag());
     }
   }
 
-  private void tell(Running running, String tag) {
-    running.hide();
-    if (format == SqlFormat.TABLE) {
-      terminal.out().println(tag);
+  /// All results share one output, so that only the first has a byte-order mark.
+  private CsvOutput spreadsheet() throws IOException {
+    if (spreadsheet == null) {
+      spreadsheet = CsvOutput.forSpreadsheets(terminal.dataWriter());
     }
-  }
-
-  private void printTime(Duration elapsed) {
-    terminal.flush();
-    terminal.err().printf("Time: %.3f ms%n", elapsed.toNanos() / 1e6);
+    return spreadsheet;
   }
 }

@@ -1,53 +1,50 @@
 package io.halcyon.cli.sql;
 
+import io.halcyon.cli.input.Arguments;
 import io.halcyon.cli.output.Terminal;
-import io.halcyon.client.SqlClient;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.terminal.TerminalBuilder;
+import org.jspecify.annotations.Nullable;
 
 /// The interactive shell of SQL. Runs on one thread.
 final class SqlShell {
   private static final String HISTORY = ".halcyon_sql_history";
 
   private final Terminal terminal;
-  private final SqlClient client;
-  private final SqlRunner runner;
-  private final MetaCommands commands;
+  private final Connection connection;
+  private final Interpreter interpreter;
 
-  SqlShell(Terminal terminal, SqlClient client, SqlRunner runner, MetaCommands commands) {
+  SqlShell(Terminal terminal, Connection connection, Interpreter interpreter) {
     this.terminal = terminal;
-    this.client = client;
-    this.runner = runner;
-    this.commands = commands;
+    this.connection = connection;
+    this.interpreter = interpreter;
   }
 
   /// Runs until the person ends it.
   void run() throws IOException {
     try (org.jline.terminal.Terminal screen = TerminalBuilder.builder().system(true).build()) {
-      screen.handle(org.jline.terminal.Terminal.Signal.INT, _ -> runner.session().cancel());
+      screen.handle(org.jline.terminal.Terminal.Signal.INT, _ -> connection.session().cancel());
       LineReader reader =
           LineReaderBuilder.builder()
               .terminal(screen)
               .appName("halcyon-sql")
               .parser(new SqlLineParser())
-              .completer(new SqlCompleter(client))
+              .completer(new SqlCompleter(connection::client))
               .history(new DiscreetHistory())
               .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY))
               .variable(LineReader.SECONDARY_PROMPT_PATTERN, "halcyon-> ")
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
               .option(LineReader.Option.CASE_INSENSITIVE, true)
               .build();
-      while (!runner.session().isClosed() && prompt(reader)) {
+      while (!connection.session().isClosed() && prompt(reader)) {
         terminal.flush();
       }
-      if (runner.session().isClosed()) {
+      if (connection.session().isClosed()) {
         terminal.err().println("The session was lost; start the shell again.");
       }
     }
@@ -56,10 +53,13 @@ final class SqlShell {
   /// Reads and runs one line, or what more of them it takes to end a statement.
   ///
   /// @return false at the end
-  private boolean prompt(LineReader reader) {
+  private boolean prompt(LineReader reader) throws IOException {
     String text;
     try {
-      text = reader.readLine(prompt());
+      text = Arguments.typed(reader.readLine(prompt()));
+    } catch (IllegalArgumentException e) {
+      terminal.report("error: " + e.getMessage());
+      return true;
     } catch (UserInterruptException abandoned) {
       return true;
     } catch (EndOfFileException end) {
@@ -68,15 +68,8 @@ final class SqlShell {
     if (MetaCommands.isQuit(text)) {
       return false;
     }
-    if (text.strip().equalsIgnoreCase("help")) {
-      boolean _ = commands.run("\\?");
-      return true;
-    }
-    ScriptReader script = new ScriptReader(new BufferedReader(new StringReader(text)));
-    boolean goesOn = true;
-    for (String each = script.next(); each != null && goesOn; each = script.next()) {
-      goesOn = each.startsWith("\\") ? commands.run(each) : runner.run(each, typedData(reader));
-    }
+    String script = text.strip().equalsIgnoreCase("help") ? "\\?" : text;
+    boolean _ = interpreter.runTyped(script, _ -> typedData(reader));
     return true;
   }
 
@@ -88,19 +81,21 @@ final class SqlShell {
             .terminal(editor.getTerminal())
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true) // it takes backslashes away
             .build();
-    return new CopyLines(() -> {
-      try {
-        return lines.readLine(">> ");
-      } catch (EndOfFileException end) {
-        return null;
-      } catch (UserInterruptException e) {
-        throw new IOException("given up", e);
-      }
-    });
+    return new CopyLines(() -> typedLine(lines), true);
+  }
+
+  private static @Nullable String typedLine(LineReader lines) throws IOException {
+    try {
+      return Arguments.typed(lines.readLine(">> ")) + "\n";
+    } catch (EndOfFileException end) {
+      return null;
+    } catch (UserInterruptException e) {
+      throw new IOException("given up", e);
+    }
   }
 
   private String prompt() {
-    return switch (runner.session().transaction()) {
+    return switch (connection.session().transaction()) {
       case NONE -> "halcyon=> ";
       case OPEN -> "halcyon=*> ";
       case FAILED -> "halcyon=!> ";

@@ -58,7 +58,7 @@ final class TablePrinter implements RowPrinter {
     StringBuilder line = new StringBuilder();
     for (int i = 0; i < columns.size(); i++) {
       int column = i;
-      String name = columns.get(i).name();
+      String name = Cells.heading(columns.get(i));
       int widest =
           pending.stream().mapToInt(cells -> Cells.width(cells.get(column))).max().orElse(0);
       int width = Math.max(Cells.width(name), widest);
