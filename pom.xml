@@ -83,6 +83,7 @@
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <archunit.version>1.5.0</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jmh.version>1.37</jmh.version>
@@ -217,6 +218,7 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-autoscaling</artifactId><version>${fabric8.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><version>${fabric8.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
@@ -231,6 +233,7 @@
       <dependency><groupId>io.halcyon</groupId><artifactId>txn-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>raft-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
@@ -251,6 +254,14 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes><include>LICENSE</include><include>NOTICE</include></includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>

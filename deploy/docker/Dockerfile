@@ -10,7 +10,7 @@ FROM ${BASE_IMAGE}
 COPY cli/target/lib/*.jar /opt/halcyon/lib/
 COPY halcyon /opt/halcyon/bin/halcyon
 COPY deploy/config/ /opt/halcyon/config/
-COPY LICENSE /opt/halcyon/LICENSE
+COPY LICENSE NOTICE /opt/halcyon/
 
 RUN groupadd --system --gid 7400 halcyon \
  && useradd --system --uid 7400 --gid halcyon --home-dir /data --no-create-home halcyon \

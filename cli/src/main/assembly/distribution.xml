@@ -6,6 +6,7 @@
   <files>
     <file><source>${project.basedir}/../halcyon</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
     <file><source>${project.basedir}/../LICENSE</source></file>
+    <file><source>${project.basedir}/../NOTICE</source></file>
     <file><source>${project.basedir}/../README.md</source></file>
     <file><source>${project.basedir}/../CHANGELOG.md</source></file>
     <file><source>${project.build.directory}/${project.build.finalName}.jar</source><outputDirectory>lib</outputDirectory></file>

@@ -128,7 +128,7 @@ public final class ThisBuild {
         new ImageFromDockerfile()
             .withBuildArg("BASE_IMAGE", BASE)
             .withFileFromPath("Dockerfile", SOURCES.resolve("deploy/docker/Dockerfile"));
-    for (String file : List.of("halcyon", "LICENSE", "deploy/config")) {
+    for (String file : List.of("halcyon", "LICENSE", "NOTICE", "deploy/config")) {
       built = built.withFileFromPath(file, SOURCES.resolve(file));
     }
     for (String entry : launch().classPath().split(":")) {
