@@ -201,7 +201,7 @@ final class PostgresConnection implements OpenSession.Control {
           SqlState.PROTOCOL_VIOLATION, "received unencrypted data after SSL request");
     }
     writer.plain('S');
-    handshake(tls.over(accepted, new byte[0]));
+    handshake(tls.over(accepted));
   }
 
   /// Answers a handshake that no SSLRequest has come before (`sslnegotiation=direct`).

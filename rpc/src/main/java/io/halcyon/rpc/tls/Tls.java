@@ -143,8 +143,11 @@ public final class Tls {
 
   /// Returns a socket over one that was accepted, which is closed with it. The handshake is still
   /// to come; the client need not show a certificate.
-  ///
-  /// @param consumed what has been read of the handshake already
+  public SSLSocket over(Socket accepted) throws IOException {
+    return over(accepted, new byte[0]);
+  }
+
+  /// The same when the first bytes of the handshake have been read already.
   public SSLSocket over(Socket accepted, byte[] consumed) throws IOException {
     SSLSocket socket =
         (SSLSocket)

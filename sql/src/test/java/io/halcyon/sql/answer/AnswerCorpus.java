@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Statements with the answers of a PostgreSQL 15, by family. All are written or generated for this
 /// repository.
@@ -14,9 +16,9 @@ import java.util.Objects;
 /// A file holds entries: `>` and the statement, then its answer, of which `:` are the columns, `=`
 /// a row, `!` an error, its detail and its hint. `# zone Z` sets the time zone for what follows,
 /// other `#` lines are remarks. Tabs, line ends and backslashes are escaped; `\N` is NULL.
-final class AnswerCorpus {
+public final class AnswerCorpus {
   /// Written by hand, or from templates, by family.
-  static final List<String> FAMILIES =
+  public static final List<String> FAMILIES =
       List.of(
           "boolean",
           "integer",
@@ -40,10 +42,10 @@ final class AnswerCorpus {
           "misc");
 
   /// Operators and functions with boundary values of all types, made by `AnswerGenerator`.
-  static final List<String> GENERATED = List.of("generated");
+  public static final List<String> GENERATED = List.of("generated");
 
   /// Sessions whose statements go on from each other, from an empty database to an empty one.
-  static final List<String> SESSIONS =
+  public static final List<String> SESSIONS =
       List.of(
           "actions",
           "lookalikes",
@@ -106,16 +108,29 @@ final class AnswerCorpus {
   ///
   /// @param zone the session's time zone
   /// @param answer the lines of the answer
-  record Entry(String zone, String sql, List<String> answer) {}
+  public record Entry(String zone, String sql, List<String> answer) {}
 
-  static List<Entry> read(String family) {
+  public static List<Entry> read(String family) {
+    return parse(lines(family));
+  }
+
+  private static List<String> lines(String family) {
     String path = "/answers/" + family + ".txt";
     try (InputStream in = AnswerCorpus.class.getResourceAsStream(path)) {
       byte[] bytes = Objects.requireNonNull(in, path).readAllBytes();
-      return parse(new String(bytes, StandardCharsets.UTF_8).lines().toList());
+      return new String(bytes, StandardCharsets.UTF_8).lines().toList();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
+  }
+
+  /// Returns the statements whose answers differ from PostgreSQL's. The file has a reason, a tab
+  /// and the statement in each line.
+  public static Set<String> differences() {
+    return lines("differences").stream()
+        .filter(line -> !line.startsWith("#") && line.contains("\t"))
+        .map(line -> Answer.unescaped(line.substring(line.indexOf('\t') + 1)))
+        .collect(Collectors.toSet());
   }
 
   static List<Entry> parse(List<String> lines) {

@@ -3,13 +3,8 @@ package io.halcyon.sql.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.answer.AnswerCorpus.Entry;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,8 +23,8 @@ class AnswerTest {
 
   @ParameterizedTest
   @MethodSource("families")
-  void answersArePostgresqlsButForTheKnownDifferences(String family) throws IOException {
-    Set<String> known = differences();
+  void answersArePostgresqlsButForTheKnownDifferences(String family) {
+    Set<String> known = AnswerCorpus.differences();
     List<String> wrong = new ArrayList<>();
     for (Entry entry : AnswerCorpus.read(family)) {
       List<String> ours = lines(entry);
@@ -52,19 +47,5 @@ class AnswerTest {
     } catch (RuntimeException | StackOverflowError broken) {
       return List.of("broken: " + broken);
     }
-  }
-
-  /// Returns the statements whose answers differ: a reason, a tab, the statement.
-  static Set<String> differences() throws IOException {
-    Set<String> statements = new HashSet<>();
-    try (InputStream in = AnswerTest.class.getResourceAsStream("/answers/differences.txt")) {
-      byte[] bytes = Objects.requireNonNull(in).readAllBytes();
-      for (String line : new String(bytes, StandardCharsets.UTF_8).lines().toList()) {
-        if (!line.startsWith("#") && line.contains("\t")) {
-          statements.add(Answer.unescaped(line.substring(line.indexOf('\t') + 1)));
-        }
-      }
-    }
-    return statements;
   }
 }
