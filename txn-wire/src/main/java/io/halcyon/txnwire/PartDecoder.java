@@ -118,12 +118,15 @@ final class PartDecoder {
           case WRITE_KIND_INSERT -> Write.Kind.INSERT;
           case WRITE_KIND_PATCH -> Write.Kind.PATCH;
           case UNRECOGNIZED -> throw Bounds.unknown("kind of write");
-        });
+        },
+        message.getKeepsKey(),
+        message.getGrant());
   }
 
   static Request.Check check(CheckRecord message) {
     Bounds.present(message.hasSpan(), "span");
-    return new Request.Check(span(message.getSpan()), timestamp(message.getFrom()));
+    return new Request.Check(
+        span(message.getSpan()), timestamp(message.getFrom()), message.getGrant());
   }
 
   static Verdict verdict(VerdictRecord message) {
@@ -159,6 +162,8 @@ final class PartDecoder {
 
   static LockMode mode(LockModeCode code) {
     return switch (code) {
+      case LOCK_MODE_KEY_SHARED -> LockMode.KEY_SHARED;
+      case LOCK_MODE_NO_KEY_EXCLUSIVE -> LockMode.NO_KEY_EXCLUSIVE;
       case LOCK_MODE_SHARED -> LockMode.SHARED;
       case LOCK_MODE_EXCLUSIVE -> LockMode.EXCLUSIVE;
       case LOCK_MODE_UNSPECIFIED, UNRECOGNIZED -> throw Bounds.unknown("lock mode");

@@ -90,6 +90,8 @@ final class PartEncoder {
     WriteRecord.Builder message =
         WriteRecord.newBuilder()
             .setKey(key(write.key()))
+            .setKeepsKey(write.keepsKey())
+            .setGrant(write.grant())
             .setKind(
                 switch (write.kind()) {
                   case PUT -> WriteKind.WRITE_KIND_UNSPECIFIED;
@@ -107,7 +109,11 @@ final class PartEncoder {
   }
 
   static CheckRecord check(Request.Check check) {
-    return CheckRecord.newBuilder().setSpan(span(check.span())).setFrom(check.from()).build();
+    return CheckRecord.newBuilder()
+        .setSpan(span(check.span()))
+        .setFrom(check.from())
+        .setGrant(check.grant())
+        .build();
   }
 
   static VerdictRecord verdict(Verdict verdict) {
@@ -145,6 +151,8 @@ final class PartEncoder {
 
   static LockModeCode mode(LockMode mode) {
     return switch (mode) {
+      case KEY_SHARED -> LockModeCode.LOCK_MODE_KEY_SHARED;
+      case NO_KEY_EXCLUSIVE -> LockModeCode.LOCK_MODE_NO_KEY_EXCLUSIVE;
       case SHARED -> LockModeCode.LOCK_MODE_SHARED;
       case EXCLUSIVE -> LockModeCode.LOCK_MODE_EXCLUSIVE;
     };

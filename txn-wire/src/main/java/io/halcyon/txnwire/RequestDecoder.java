@@ -1,6 +1,7 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.internal.v1.LockModeCode;
 import io.halcyon.proto.internal.v1.TxnCall;
 import io.halcyon.proto.internal.v1.TxnCommit;
 import io.halcyon.proto.internal.v1.TxnCommitOnePhase;
@@ -10,6 +11,7 @@ import io.halcyon.proto.internal.v1.TxnPush;
 import io.halcyon.proto.internal.v1.TxnRead;
 import io.halcyon.proto.internal.v1.TxnRefresh;
 import io.halcyon.proto.internal.v1.TxnResolve;
+import io.halcyon.proto.internal.v1.TxnUnlock;
 import io.halcyon.txn.participant.Request;
 
 /// Requests from messages; throws `Invalid` for what is missing, unknown or out of bounds.
@@ -20,6 +22,7 @@ final class RequestDecoder {
     return switch (call.getKindCase()) {
       case READ -> read(call.getRead());
       case LOCK -> lock(call.getLock());
+      case UNLOCK -> unlock(call.getUnlock());
       case REFRESH -> refresh(call.getRefresh());
       case PREPARE -> prepare(call.getPrepare());
       case COMMIT_ONE_PHASE -> commitOnePhase(call.getCommitOnePhase());
@@ -64,7 +67,18 @@ final class RequestDecoder {
         Lists.map(lock.getKeysList(), PartDecoder::key),
         PartDecoder.mode(lock.getMode()),
         PartDecoder.policy(lock.getPolicy()),
-        PartDecoder.timestamp(lock.getReadAt()));
+        PartDecoder.timestamp(lock.getReadAt()),
+        Bounds.natural(lock.getSequence(), "sequence"));
+  }
+
+  private static Request.Unlock unlock(TxnUnlock unlock) {
+    return new Request.Unlock(
+        PartDecoder.ref(unlock.hasTxn(), unlock.getTxn()),
+        Lists.map(unlock.getKeysList(), PartDecoder::key),
+        unlock.getKeep() == LockModeCode.LOCK_MODE_UNSPECIFIED
+            ? null
+            : PartDecoder.mode(unlock.getKeep()),
+        Bounds.natural(unlock.getSequence(), "sequence"));
   }
 
   private static Request.Refresh refresh(TxnRefresh refresh) {

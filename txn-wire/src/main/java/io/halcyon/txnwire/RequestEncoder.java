@@ -1,6 +1,7 @@
 package io.halcyon.txnwire;
 
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.proto.internal.v1.LockModeCode;
 import io.halcyon.proto.internal.v1.TxnAbort;
 import io.halcyon.proto.internal.v1.TxnCall;
 import io.halcyon.proto.internal.v1.TxnCommit;
@@ -16,6 +17,8 @@ import io.halcyon.proto.internal.v1.TxnRelease;
 import io.halcyon.proto.internal.v1.TxnResolve;
 import io.halcyon.proto.internal.v1.TxnStatus;
 import io.halcyon.proto.internal.v1.TxnTouch;
+import io.halcyon.proto.internal.v1.TxnUnlock;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.record.TxnId;
 
@@ -29,6 +32,7 @@ final class RequestEncoder {
     switch (request) {
       case Request.Read read -> call.setRead(read(read));
       case Request.Lock lock -> call.setLock(lock(lock));
+      case Request.Unlock unlock -> call.setUnlock(unlock(unlock));
       case Request.Refresh refresh -> call.setRefresh(refresh(refresh));
       case Request.Prepare prepare -> call.setPrepare(prepare(prepare));
       case Request.CommitOnePhase commit -> call.setCommitOnePhase(commitOnePhase(commit));
@@ -74,6 +78,17 @@ final class RequestEncoder {
         .setMode(PartEncoder.mode(lock.mode()))
         .setPolicy(PartEncoder.policy(lock.policy()))
         .setReadAt(lock.readAt())
+        .setSequence(lock.sequence())
+        .build();
+  }
+
+  private static TxnUnlock unlock(Request.Unlock unlock) {
+    LockMode keep = unlock.keep();
+    return TxnUnlock.newBuilder()
+        .setTxn(PartEncoder.ref(unlock.txn()))
+        .addAllKeys(Lists.map(unlock.keys(), PartEncoder::key))
+        .setKeep(keep == null ? LockModeCode.LOCK_MODE_UNSPECIFIED : PartEncoder.mode(keep))
+        .setSequence(unlock.sequence())
         .build();
   }
 

@@ -32,6 +32,7 @@ final class ResponseDecoder {
       case BLOCKED -> blocked(result.getBlocked());
       case WAITING -> waiting(result.getWaiting());
       case LOCK_REFUSED -> lockRefused(result.getLockRefused());
+      case LOCK_LOST -> new Response.LockLost(PartDecoder.key(result.getLockLost().getKey()));
       case MUST_MOVE ->
           new Response.MustMove(PartDecoder.timestamp(result.getMustMove().getLeast()));
       case CHANGED -> changed(result.getChanged());
@@ -52,7 +53,8 @@ final class ResponseDecoder {
         PartDecoder.timestamp(locked.getAt()),
         Lists.map(locked.getRowsList(), PartDecoder::row),
         Lists.map(locked.getSkippedList(), PartDecoder::key),
-        Lists.map(locked.getIntentsList(), PartDecoder::obstacle));
+        Lists.map(locked.getIntentsList(), PartDecoder::obstacle),
+        locked.getGrant());
   }
 
   private static Response.Ended ended(TxnEnded ended) {

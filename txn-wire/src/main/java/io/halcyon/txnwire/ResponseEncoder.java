@@ -6,6 +6,7 @@ import io.halcyon.proto.internal.v1.TxnCallResult;
 import io.halcyon.proto.internal.v1.TxnChanged;
 import io.halcyon.proto.internal.v1.TxnDone;
 import io.halcyon.proto.internal.v1.TxnEnded;
+import io.halcyon.proto.internal.v1.TxnLockLost;
 import io.halcyon.proto.internal.v1.TxnLockRefused;
 import io.halcyon.proto.internal.v1.TxnLocked;
 import io.halcyon.proto.internal.v1.TxnMustMove;
@@ -41,6 +42,8 @@ final class ResponseEncoder {
       case Response.Blocked blocked -> result.setBlocked(blocked(blocked));
       case Response.Waiting waiting -> result.setWaiting(waiting(waiting));
       case Response.LockRefused refused -> result.setLockRefused(lockRefused(refused));
+      case Response.LockLost lost ->
+          result.setLockLost(TxnLockLost.newBuilder().setKey(PartEncoder.key(lost.key())));
       case Response.MustMove move ->
           result.setMustMove(TxnMustMove.newBuilder().setLeast(move.least()));
       case Response.Changed changed -> result.setChanged(changed(changed));
@@ -63,6 +66,7 @@ final class ResponseEncoder {
         .addAllRows(Lists.map(locked.rows(), PartEncoder::row))
         .addAllSkipped(Lists.map(locked.skipped(), PartEncoder::key))
         .addAllIntents(Lists.map(locked.intents(), PartEncoder::obstacle))
+        .setGrant(locked.grant())
         .build();
   }
 

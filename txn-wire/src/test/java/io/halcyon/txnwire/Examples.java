@@ -66,7 +66,15 @@ final class Examples {
           new Request.Resolve(TXN, List.of(A), new TxnOutcome.Committed(AT), true),
           new Request.Forget(TXN),
           new Request.Release(TXN),
-          new Request.Status(TXN));
+          new Request.Status(TXN),
+          new Request.Lock(TXN, List.of(A), LockMode.KEY_SHARED, Request.WaitPolicy.WAIT, AT, 3),
+          new Request.Unlock(TXN, List.of(A, B), LockMode.NO_KEY_EXCLUSIVE, 4),
+          new Request.Prepare(TXN, List.of(new Write(A, VALUE, AT, Write.Kind.PUT, true, 77)), AT),
+          new Request.Refresh(
+              ID,
+              List.of(new Request.Check(Span.point(A), Request.Check.KEY_ONLY, 77)),
+              AT,
+              List.of()));
 
   static final List<Response> RESPONSES =
       List.of(
@@ -85,7 +93,9 @@ final class Examples {
           new Response.NotDecided(),
           new Response.Done(),
           new Response.TooOld(),
-          new Response.TooLarge());
+          new Response.TooLarge(),
+          new Response.Locked(AT, ROWS, List.of(), List.of(), 77),
+          new Response.LockLost(A));
 
   private Examples() {}
 }

@@ -49,7 +49,11 @@ final class RandomRecords {
               list(this::key),
               any(LockMode.values()),
               any(Request.WaitPolicy.values()),
+              timestamp(),
               timestamp());
+      case Request.Unlock _ ->
+          new Request.Unlock(
+              ref(), list(this::key), maybe(() -> any(LockMode.values())), timestamp());
       case Request.Prepare _ -> new Request.Prepare(ref(), list(this::write), timestamp());
       case Request.CommitOnePhase _ ->
           new Request.CommitOnePhase(
@@ -86,7 +90,13 @@ final class RandomRecords {
       case Response.Waiting _ -> new Response.Waiting(key(), list(this::blocker), timestamp());
       case Response.LockRefused _ -> new Response.LockRefused(key(), list(this::blocker));
       case Response.Locked _ ->
-          new Response.Locked(timestamp(), list(this::row), list(this::key), list(this::obstacle));
+          new Response.Locked(
+              timestamp(),
+              list(this::row),
+              list(this::key),
+              list(this::obstacle),
+              random.nextLong());
+      case Response.LockLost _ -> new Response.LockLost(key());
       case Response.Prepared _ -> new Response.Prepared(timestamp());
       case Response.MustMove _ -> new Response.MustMove(timestamp());
       case Response.Changed _ -> new Response.Changed(key(), timestamp(), maybe(this::ref));
@@ -162,11 +172,13 @@ final class RandomRecords {
         key(),
         maybe(this::value),
         random.nextBoolean() ? Write.BLIND : timestamp(),
-        any(Write.Kind.values()));
+        any(Write.Kind.values()),
+        random.nextBoolean(),
+        random.nextLong());
   }
 
   private Request.Check check() {
-    return new Request.Check(span(), timestamp());
+    return new Request.Check(span(), timestamp(), random.nextLong());
   }
 
   private Verdict verdict() {

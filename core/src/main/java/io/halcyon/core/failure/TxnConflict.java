@@ -56,7 +56,7 @@ public record TxnConflict(Cause cause, String other, byte[] key, long waitedMill
           case DEADLOCK -> "deadlock with " + who + where;
           case LOCK_NOT_AVAILABLE -> who + " holds the lock" + where;
           case LOCK_TIMEOUT -> who + " held the lock" + where + " for too long";
-          case ABORTED_BY_OTHER -> "ended by others, who missed its heartbeats";
+          case ABORTED_BY_OTHER -> "it was ended by others, or lost a lock";
           case PUSHED -> "readers kept ahead of its commit timestamp";
           case TOO_LATE -> "what it relied on was promised for a shorter time than it took";
         };

@@ -51,7 +51,7 @@ final class HostedRequests {
       case Request.Heartbeat heartbeat -> ownership.check(heartbeat.txn().anchor().bytes());
       case Request.Forget forget -> ownership.check(forget.txn().anchor().bytes());
       case Request.Status status -> ownership.check(status.txn().anchor().bytes());
-      case Request.Release _, Request.Touch _ -> null;
+      case Request.Release _, Request.Unlock _, Request.Touch _ -> null;
       case Request.Apply _ -> new Failure.Invalid("an operation is not sent as a transaction");
     };
   }

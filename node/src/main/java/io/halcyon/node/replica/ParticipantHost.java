@@ -3,6 +3,7 @@ package io.halcyon.node.replica;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.transaction.ChangeWriter;
 import io.halcyon.raftstorage.transaction.StoredShardState;
@@ -97,7 +98,8 @@ final class ParticipantHost {
             new RaisedBound(bound, lowWater),
             new IndexedShardState(state, intents),
             new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
-            new RowPatcher());
+            new RowPatcher(),
+            Randomness.identity());
     this.answers = new HostedAnswers(replica, serving, this::retry);
     state.allIntents().forEach(intents::add);
     usedNanos = serving.nowNanos();

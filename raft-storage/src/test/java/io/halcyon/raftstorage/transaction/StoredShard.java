@@ -52,7 +52,8 @@ final class StoredShard implements AutoCloseable {
             TermBound.of(bound, term),
             db.state(),
             new TimestampCache(1 << 10, 4, bound.lowWater(term)),
-            (_, patch) -> patch);
+            (_, patch) -> patch,
+            term << 32);
   }
 
   /// Restarts the replica, which then leads again.

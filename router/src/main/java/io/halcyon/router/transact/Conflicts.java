@@ -34,7 +34,7 @@ public final class Conflicts {
       case DEADLOCK -> TxnConflict.Cause.DEADLOCK;
       case LOCK_NOT_AVAILABLE -> TxnConflict.Cause.LOCK_NOT_AVAILABLE;
       case LOCK_TIMEOUT -> TxnConflict.Cause.LOCK_TIMEOUT;
-      case ABORTED_BY_OTHER -> TxnConflict.Cause.ABORTED_BY_OTHER;
+      case ABORTED_BY_OTHER, LOCK_LOST -> TxnConflict.Cause.ABORTED_BY_OTHER;
       case PUSHED -> TxnConflict.Cause.PUSHED;
       case TOO_LATE -> TxnConflict.Cause.TOO_LATE;
     };
@@ -47,6 +47,8 @@ public final class Conflicts {
       case DEADLOCK -> "retry, and lock keys in one order";
       case LOCK_NOT_AVAILABLE -> "retry, or wait";
       case LOCK_TIMEOUT -> "retry, or end the other with `txn abort`";
+      case LOCK_LOST ->
+          "retry: locks do not outlast a change of leader, a rebalancing or missed heartbeats";
       case ABORTED_BY_OTHER, PUSHED, TOO_LATE -> "retry";
     };
   }

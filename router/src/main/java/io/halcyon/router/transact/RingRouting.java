@@ -108,6 +108,11 @@ final class RingRouting implements Routing {
   }
 
   @Override
+  public boolean hasLockModes() {
+    return Levels.of(ofStep.state()) >= Levels.ROW_LOCK_MODES;
+  }
+
+  @Override
   public long version() {
     return ofStatement.epoch();
   }
@@ -128,6 +133,7 @@ final class RingRouting implements Routing {
           Request.Resolve _,
           Request.Forget _,
           Request.Release _,
+          Request.Unlock _,
           Request.Status _ ->
           false;
     };

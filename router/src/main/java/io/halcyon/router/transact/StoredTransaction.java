@@ -373,7 +373,7 @@ final class StoredTransaction implements StorageTransaction {
 
   @Override
   public void rollbackTo(String name) {
-    expect(asker.ask(new Statement.RollbackTo(name)), Answer.Done.class);
+    expect(asker.ask(new Statement.RollbackTo(name, true)), Answer.Done.class);
   }
 
   @Override
@@ -392,7 +392,8 @@ final class StoredTransaction implements StorageTransaction {
   public long commit(long notAfter) {
     boolean writes = coordinator.writes() > 0;
     Answer answer = asker.ask(new Statement.Commit(Value.EMPTY, false, notAfter, reliedOn));
-    return writes ? expect(answer, Answer.Committed.class).at() : 0;
+    long at = expect(answer, Answer.Committed.class).at();
+    return writes ? at : 0;
   }
 
   @Override

@@ -277,7 +277,7 @@ final class TransactionDriver {
       return;
     }
     if (failure instanceof Failure.NotOwner) {
-      if (send.request() instanceof Request.Release) {
+      if (send.request() instanceof Request.Release || send.request() instanceof Request.Unlock) {
         // Only a shard that has ended says so, and its locks with it.
         input(new Input.Answered(send.call(), new Response.Done()));
         return;
@@ -356,6 +356,7 @@ final class TransactionDriver {
           Request.Resolve _,
           Request.Forget _,
           Request.Release _,
+          Request.Unlock _,
           Request.Status _ ->
           false;
     };

@@ -77,17 +77,18 @@ public final class TransactionStorage implements Storage {
 
   @Override
   public StorageTransaction begin(TransactionMode mode) {
-    return begin(mode, TransactionStorage::noShare);
+    return begin(mode, transactions.config().coordinator(0, 0, 0), TransactionStorage::noShare);
   }
 
   @Override
   public StorageTransaction beginForClient(TransactionMode mode) {
-    return begin(mode, OpenSession::shareOfThread);
+    return begin(mode, transactions.config().ofSession(0), OpenSession::shareOfThread);
   }
 
-  private StorageTransaction begin(TransactionMode mode, Supplier<@Nullable Share> shares) {
+  private StorageTransaction begin(
+      TransactionMode mode, CoordinatorConfig settings, Supplier<@Nullable Share> shares) {
     Long asOf = mode.readAt();
-    return begin(mode, asOf == null ? 0 : Beginning.past(asOf, transactions), shares);
+    return begin(mode, asOf == null ? 0 : Beginning.past(asOf, transactions), settings, shares);
   }
 
   @Override
@@ -107,7 +108,7 @@ public final class TransactionStorage implements Storage {
     return begin(
         mode,
         0,
-        transactions.config().ofKeeper(lockTimeout.toMillis()),
+        transactions.config().ofSession(lockTimeout.toMillis()),
         TransactionStorage::noShare);
   }
 

@@ -16,7 +16,7 @@ import java.time.Duration;
 /// @param readSpansMax reads of one transaction that are validated one by one; more are validated
 ///   as one range
 /// @param restartsMax how often a transaction may restart
-/// @param idleTimeout longest silence of a session whose transaction holds locks
+/// @param idleTimeout longest silence of a key-value session whose transaction holds locks
 /// @param lifetime longest life of a transaction that writes or locks
 /// @param readLifetime longest life of one until then
 /// @param holdAfter age of a snapshot from which on nodes are told to keep what it reads
@@ -42,7 +42,8 @@ public record TransactionsConfig(
             "Reads of one transaction that are validated one by one; more are validated as one range.")
         int readSpansMax,
     @Describe("How often a transaction may restart.") int restartsMax,
-    @Describe("Longest silence of a session whose transaction holds locks.") Duration idleTimeout,
+    @Describe("Longest silence of a key-value session whose transaction holds locks.")
+        Duration idleTimeout,
     @Describe(
             "Longest life of a transaction that writes or locks; in SQL from its first lock, or its commit, or when it has written a 64th of what it may.")
         Duration lifetime,
@@ -126,9 +127,10 @@ public record TransactionsConfig(
     return settings(lockMillis, limited(idleMillis, idleTimeout), lifeMillis);
   }
 
-  /// Returns the settings of one that keeps locks for another, and is silent for as long.
-  CoordinatorConfig ofKeeper(long lockMillis) {
-    return settings(lockMillis, lifetime.toMillis(), lifetime.toMillis());
+  /// Returns the settings of one that works for an SQL session. Only the session knows whether it
+  /// is idle, and ends it by `idle_in_transaction_session_timeout`.
+  CoordinatorConfig ofSession(long lockMillis) {
+    return settings(lockMillis, Long.MAX_VALUE, 0);
   }
 
   private CoordinatorConfig settings(long lockMillis, long idleMillis, long lifeMillis) {

@@ -1,5 +1,6 @@
 package io.halcyon.testkit.simulation;
 
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
@@ -43,7 +44,10 @@ final class TxnAnswers {
       rows(owned, read, rows);
     } else if (response instanceof Response.Locked locked && request instanceof Request.Lock lock) {
       Owner owner = lock.txn().id().owner();
-      locked.rows().forEach(row -> row(row, locked.at(), owner));
+      // What a key-share lock shows is no read: see TxnLocks.
+      if (lock.mode() != LockMode.KEY_SHARED) {
+        locked.rows().forEach(row -> row(row, locked.at(), owner));
+      }
     } else if (response instanceof Response.Done && request instanceof Request.Refresh refresh) {
       refreshed(owned, refresh);
     } else if (response instanceof Response.Pending pending
@@ -104,7 +108,7 @@ final class TxnAnswers {
     Owner reader = refresh.txn().owner();
     for (Request.Check check : refresh.checks()) {
       for (Key key : TxnScene.KEYS) {
-        if (owned.contains(key) && check.span().contains(key)) {
+        if (check.from() <= refresh.upTo() && owned.contains(key) && check.span().contains(key)) {
           long changed = truth.changed(key, check.from(), refresh.upTo(), reader);
           TxnOracle.check(changed == 0, "a refresh that missed a change at " + changed, refresh);
           truth.read(key, refresh.upTo(), reader);

@@ -65,10 +65,14 @@ final class TxnClient {
   private void next() {
     if (!stopped) {
       RandomGenerator random = world.scheduler().random();
-      run(
-          scene.inserting()
-              ? TxnProgram.inserting(nextRequest(), random)
-              : TxnProgram.random(nextRequest(), random));
+      if (scene.locking() && random.nextInt(4) > 0) {
+        run(TxnProgram.withLockModes(nextRequest(), random));
+      } else {
+        run(
+            scene.inserting()
+                ? TxnProgram.inserting(nextRequest(), random)
+                : TxnProgram.random(nextRequest(), random));
+      }
     }
   }
 

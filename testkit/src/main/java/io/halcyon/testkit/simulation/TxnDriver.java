@@ -5,6 +5,7 @@ import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Isolation;
 import io.halcyon.txn.coordinator.Statement;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
@@ -44,6 +45,10 @@ final class TxnDriver {
   private final Set<Key> prepared = new LinkedHashSet<>();
   private List<Key> presumed = List.of();
   private Statement.@Nullable Patch patch;
+  private final List<TxnLocks.Granted> locks = new ArrayList<>();
+  private int locksAtSavepoint;
+  private int seenAtSavepoint;
+  private long commitNanos;
   private int next;
   private int attempts;
   private boolean committing;
@@ -83,6 +88,16 @@ final class TxnDriver {
 
   List<Seen> seen() {
     return seen;
+  }
+
+  /// Returns the locks that this attempt holds and its commit verifies.
+  List<TxnLocks.Granted> locks() {
+    return locks;
+  }
+
+  /// Returns when it last asked to commit.
+  long commitNanos() {
+    return commitNanos;
   }
 
   Isolation isolation() {
@@ -156,7 +171,7 @@ final class TxnDriver {
     switch (answer) {
       case null -> {}
       case Answer.Rows rows -> saw(rows.readAt(), rows.rows());
-      case Answer.Locked locked -> saw(locked.readAt(), locked.rows());
+      case Answer.Locked locked -> locked(locked);
       case Answer.Done _, Answer.Refused _ -> {}
       case Answer.MustRestart _
           when (!presumed.isEmpty() || patch != null)
@@ -173,6 +188,7 @@ final class TxnDriver {
         next = 0;
         committing = false;
         seen.clear();
+        locks.clear();
         written.clear();
         deleted.clear();
         prepared.clear();
@@ -184,6 +200,34 @@ final class TxnDriver {
       }
     }
     return statement();
+  }
+
+  private void locked(Answer.Locked locked) {
+    if (!scene.locking()
+        || !(program.steps().get(next - 1) instanceof TxnProgram.Step.Say(Statement.Lock lock))) {
+      saw(locked.readAt(), locked.rows());
+      return;
+    }
+    for (Row row : locked.rows()) {
+      boolean held = row.version().exists() || !lock.existingOnly();
+      if (held) {
+        locks.add(new TxnLocks.Granted(row, lock.mode(), scene.nowNanos()));
+      }
+      if (lock.mode() != LockMode.KEY_SHARED) {
+        seen.add(
+            new Seen(held ? lock : new Statement.Get(lock.keys()), locked.readAt(), List.of(row)));
+      }
+    }
+  }
+
+  /// What the locks since the savepoint have shown is from now on only read.
+  private void unlock() {
+    locks.subList(locksAtSavepoint, locks.size()).clear();
+    seen.subList(seenAtSavepoint, seen.size())
+        .replaceAll(each ->
+            each.statement() instanceof Statement.Lock lock
+                ? new Seen(new Statement.Get(lock.keys()), each.readAt(), each.rows())
+                : each);
   }
 
   private void saw(long readAt, List<Row> rows) {
@@ -212,6 +256,11 @@ final class TxnDriver {
           deleted.remove(write.key());
           return new Statement.Put(write.key(), value);
         }
+        case TxnProgram.Step.Update(Key key) -> {
+          Value value = program.keyKeepingValue(coordinator.id(), step);
+          written.put(key, value);
+          return new Statement.Put(key, value, false, true);
+        }
         case TxnProgram.Step.Presume presume -> {
           if (attempts == 0) {
             presumed = presume.keys();
@@ -236,6 +285,7 @@ final class TxnDriver {
       }
     }
     committing = true;
+    commitNanos = scene.nowNanos();
     boolean remember = !scene.weak(TxnWeakening.FORGET_REFUSED_REQUEST);
     long snapshot = seen.stream().mapToLong(Seen::readAt).max().orElse(0);
     int hash = program.request().hashCode();
@@ -256,8 +306,15 @@ final class TxnDriver {
         written.remove(put.key());
         deleted.add(put.key());
       }
-      case Statement.Savepoint _ -> atSavepoint = Map.copyOf(written);
-      case Statement.RollbackTo _ -> {
+      case Statement.Savepoint _ -> {
+        atSavepoint = Map.copyOf(written);
+        locksAtSavepoint = locks.size();
+        seenAtSavepoint = seen.size();
+      }
+      case Statement.RollbackTo back -> {
+        if (back.unlocks()) {
+          unlock();
+        }
         written.clear();
         written.putAll(atSavepoint);
       }

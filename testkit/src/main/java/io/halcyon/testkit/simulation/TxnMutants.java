@@ -2,6 +2,7 @@ package io.halcyon.testkit.simulation;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.coordinator.Isolation;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.participant.Verdict;
@@ -38,7 +39,7 @@ final class TxnMutants {
         yield new Request.CommitOnePhase(
             commit.txn(),
             writes(commit.writes()),
-            blind ? List.of() : commit.checks(),
+            blind ? List.of() : checks(commit.checks()),
             commit.atLeast(),
             commit.mayMove(),
             commit.answer(),
@@ -67,6 +68,23 @@ final class TxnMutants {
         driver.learn(refresh.known());
         yield new Request.Refresh(refresh.txn(), refresh.checks(), refresh.upTo(), believed());
       }
+      case Request.Refresh refresh when scene.weak(TxnWeakening.READ_LOCKS_NOT_VERIFIED) ->
+          new Request.Refresh(
+              refresh.txn(), checks(refresh.checks()), refresh.upTo(), refresh.known());
+      case Request.Refresh refresh
+          when scene.weak(TxnWeakening.KEY_SHARE_NOT_PINNED)
+              && refresh.checks().stream().allMatch(Request.Check::keyOnly) ->
+          new Request.Refresh(refresh.txn(), refresh.checks(), 0, refresh.known());
+      case Request.Lock lock
+          when scene.weak(TxnWeakening.NO_KEY_LOCKS_SHARED)
+              && lock.mode() == LockMode.NO_KEY_EXCLUSIVE ->
+          new Request.Lock(
+              lock.txn(),
+              lock.keys(),
+              LockMode.SHARED,
+              lock.policy(),
+              lock.readAt(),
+              lock.sequence());
       case Request.Heartbeat beat when scene.weak(TxnWeakening.DEADLOCKS_UNSEEN) ->
           new Request.Heartbeat(beat.txn(), List.of());
       case Request.Apply _,
@@ -79,6 +97,7 @@ final class TxnMutants {
           Request.Resolve _,
           Request.Forget _,
           Request.Release _,
+          Request.Unlock _,
           Request.Touch _,
           Request.Status _ ->
           request;
@@ -97,9 +116,28 @@ final class TxnMutants {
     return believed;
   }
 
+  private List<Request.Check> checks(List<Request.Check> checks) {
+    return scene.weak(TxnWeakening.READ_LOCKS_NOT_VERIFIED)
+        ? checks.stream()
+            .filter(check -> !check.keyOnly())
+            .map(check -> new Request.Check(check.span(), check.from()))
+            .toList()
+        : checks;
+  }
+
+  private Write withWeakenedLock(Write write) {
+    return new Write(
+        write.key(),
+        write.value(),
+        write.basis(),
+        write.kind(),
+        write.keepsKey() || scene.weak(TxnWeakening.KEY_CHANGES_PASS_KEY_SHARE),
+        scene.weak(TxnWeakening.WRITTEN_LOCKS_NOT_VERIFIED) ? 0 : write.grant());
+  }
+
   private List<Write> writes(List<Write> writes) {
     if (!scene.weak(TxnWeakening.IGNORE_BASIS) && !trustsLocks()) {
-      return writes.stream().map(this::ofWeakenedKind).toList();
+      return writes.stream().map(this::ofWeakenedKind).map(this::withWeakenedLock).toList();
     }
     return writes.stream()
         .map(write -> new Write(write.key(), write.value(), Write.BLIND))
@@ -138,6 +176,7 @@ final class TxnMutants {
           Request.Resolve _,
           Request.Forget _,
           Request.Release _,
+          Request.Unlock _,
           Request.Touch _,
           Request.Status _ ->
           null;

@@ -42,6 +42,7 @@ final class TxnOracle {
   private final World world;
   private final TxnTruth truth = new TxnTruth();
   private final TxnHistory history = new TxnHistory(truth);
+  private final TxnLocks locks = new TxnLocks(truth);
   private final Map<ShardId, ShardLog> logs = new HashMap<>();
   private final Map<Key, Intent> intents = new TreeMap<>();
   private final Map<TxnId, TxnOutcome> decided = new HashMap<>();
@@ -55,6 +56,10 @@ final class TxnOracle {
   TxnOracle(World world) {
     this.world = world;
     this.answers = new TxnAnswers(truth, decided, aborted, pushed, this::unresolved);
+  }
+
+  TxnLocks locks() {
+    return locks;
   }
 
   TxnHistory history() {
@@ -212,6 +217,7 @@ final class TxnOracle {
     }
     world.oracle().shown(by, shown);
     answers.check(owned, request, response);
+    locks.answered(by.id(), request, response);
   }
 
   /// Returns whether a shard is asked about a request whose client has been answered.
@@ -248,6 +254,7 @@ final class TxnOracle {
           driver + " " + answer);
       if (outcome.winner().equals(driver.coordinator().id())) {
         history.committed(driver, committed.at());
+        locks.committed(driver, committed.at());
       }
     }
   }

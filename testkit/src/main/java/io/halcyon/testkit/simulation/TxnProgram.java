@@ -28,6 +28,9 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     /// Writes a value that no other attempt writes.
     record Write(Key key) implements Step {}
 
+    /// The same by a write that keeps the row's keys.
+    record Update(Key key) implements Step {}
+
     /// Presumes keys vacant, in the first attempt only: they may never be.
     record Presume(List<Key> keys) implements Step {}
 
@@ -54,6 +57,17 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
   Value value(TxnId attempt, int step) {
     String text = attempt + ":" + step;
     return new Value(text.getBytes(StandardCharsets.UTF_8), 0);
+  }
+
+  /// The same for a write that keeps the row's keys.
+  Value keyKeepingValue(TxnId attempt, int step) {
+    return new Value((attempt + ":" + step + "~").getBytes(StandardCharsets.UTF_8), 0);
+  }
+
+  /// Returns whether a value is of a write that has kept the row's keys, as patches do.
+  static boolean keptKey(Value value) {
+    String text = new String(value.bytes(), StandardCharsets.UTF_8);
+    return text.endsWith("~") || text.lastIndexOf('/') > text.lastIndexOf(':');
   }
 
   /// Returns what a patch makes of a value: another one for each of both, and no longer.
@@ -108,8 +122,41 @@ record TxnProgram(RequestId request, Key anchor, Isolation isolation, List<Step>
     return new TxnProgram(request, like.anchor(), like.isolation(), steps);
   }
 
+  /// Returns one that locks keys in any modes, upgrades, goes back to a savepoint, and may write.
+  static TxnProgram withLockModes(RequestId request, RandomGenerator random) {
+    List<Step> steps = new ArrayList<>();
+    Key own = any(random);
+    steps.add(lock(own, random));
+    if (random.nextInt(3) == 0) {
+      steps.add(new Step.Say(new Statement.Savepoint("s")));
+      steps.add(lock(own, random));
+      steps.add(lock(any(random), random));
+      steps.add(new Step.Say(new Statement.RollbackTo("s", true)));
+    }
+    for (int i = random.nextInt(3); i > 0; i--) {
+      steps.add(lock(any(random), random));
+    }
+    for (int i = random.nextInt(3); i > 0; i--) {
+      Key key = random.nextBoolean() ? own : any(random);
+      steps.add(random.nextBoolean() ? new Step.Update(key) : new Step.Write(key));
+    }
+    Isolation isolation = any(List.of(Isolation.values()), random);
+    return new TxnProgram(request, any(random), isolation, steps);
+  }
+
+  private static Step lock(Key key, RandomGenerator random) {
+    LockMode mode =
+        random.nextInt(3) == 0 ? LockMode.KEY_SHARED : any(List.of(LockMode.values()), random);
+    return new Step.Say(
+        new Statement.Lock(List.of(key), mode, policy(random), random.nextBoolean()));
+  }
+
   private static Key any(RandomGenerator random) {
-    return TxnScene.KEYS.get(random.nextInt(TxnScene.KEYS.size()));
+    return any(TxnScene.KEYS, random);
+  }
+
+  private static <T> T any(List<T> among, RandomGenerator random) {
+    return among.get(random.nextInt(among.size()));
   }
 
   private static List<Step> locking(List<Key> keys, RandomGenerator random) {

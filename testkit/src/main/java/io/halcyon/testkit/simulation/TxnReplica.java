@@ -107,7 +107,8 @@ final class TxnReplica implements RaftMember.Listener {
               new Bound(now.term, now.raised),
               state,
               cache(now),
-              TxnProgram::patched);
+              TxnProgram::patched,
+              scene.nextGrantSeed());
     }
     node.later(() -> step(new Input.BoundMoved(), null));
   }

@@ -58,6 +58,11 @@ final class TxnRouting implements Routing {
   }
 
   @Override
+  public boolean hasLockModes() {
+    return scene.locking();
+  }
+
+  @Override
   public ShardId shardOf(Key key) {
     return ofStep.shardOf(key);
   }

@@ -28,6 +28,8 @@ final class TxnScene {
   private boolean moving;
   private boolean impatient;
   private boolean inserting;
+  private boolean locking;
+  private long participantsMade;
   private boolean calm;
   private long calmNanos;
   private final Map<TxnTurn, Integer> turns = new EnumMap<>(TxnTurn.class);
@@ -48,6 +50,10 @@ final class TxnScene {
   /// before it, as with nodes of the first release.
   boolean writesWithDecision() {
     return world.scheduler().chance(0.7);
+  }
+
+  long nowNanos() {
+    return world.scheduler().now();
   }
 
   boolean weak(TxnWeakening weakening) {
@@ -103,6 +109,21 @@ final class TxnScene {
 
   boolean inserting() {
     return inserting;
+  }
+
+  /// From now on shards know all lock modes, and most transactions lock.
+  void lock() {
+    locking = true;
+  }
+
+  boolean locking() {
+    return locking;
+  }
+
+  /// Returns a seed for grant numbers that is far from all before, and in no order with them.
+  long nextGrantSeed() {
+    participantsMade++;
+    return Long.reverse(participantsMade);
   }
 
   /// Returns whether somebody gives up now.

@@ -131,6 +131,23 @@ public final class TxnSimulation {
         tracing);
   }
 
+  /// Runs one seed with all four lock modes, upgrades and savepoints; with every third keys move,
+  /// with every fourth sessions are impatient, with every fifth keys are written without being
+  /// read.
+  public static Result runLocking(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner =
+        scene -> {
+          scene.lock();
+          if (seed % 4 == 0) {
+            scene.losePatience();
+          }
+          if (seed % 5 == 0) {
+            scene.insert();
+          }
+        };
+    return run(seed, weakenings, seed % 3 == 0, manner, tracing);
+  }
+
   private void play() {
     Settings settings = world.settings();
     Scheduler scheduler = world.scheduler();
@@ -162,6 +179,7 @@ public final class TxnSimulation {
     finish(faultsEnd + 2 * settings.healMillis() * Scheduler.MILLI);
     sweep();
     scene.oracle().history().verify();
+    scene.oracle().locks().verify();
   }
 
   /// Two take themselves for the one who moves keys, as after a failover that one has not heard of.

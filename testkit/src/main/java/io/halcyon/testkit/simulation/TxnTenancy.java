@@ -100,7 +100,7 @@ final class TxnTenancy {
       case Request.Heartbeat beat -> owns(List.of(beat.txn().anchor()));
       case Request.Forget forget -> owns(List.of(forget.txn().anchor()));
       case Request.Status status -> owns(List.of(status.txn().anchor()));
-      case Request.Release _, Request.Touch _ -> true;
+      case Request.Release _, Request.Unlock _, Request.Touch _ -> true;
     };
   }
 

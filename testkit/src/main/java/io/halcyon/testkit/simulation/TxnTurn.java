@@ -26,6 +26,8 @@ public enum TxnTurn {
   /// Somebody waited for a lock.
   WAITED,
   LOCK_REFUSED,
+  /// A commit found that a lock was not held any more.
+  LOCK_LOST,
   REFRESHED,
   REFRESH_FAILED,
   FIRST_COMMITTER_WON,
@@ -57,6 +59,7 @@ public enum TxnTurn {
       case Response.Pending pending -> pending.pushedTo() > 0 ? PUSHED : null;
       case Response.Waiting _ -> WAITED;
       case Response.LockRefused _ -> LOCK_REFUSED;
+      case Response.LockLost _ -> LOCK_LOST;
       case Response.Done _ -> request instanceof Request.Refresh ? REFRESHED : null;
       case Response.Changed _ -> REFRESH_FAILED;
       case Response.WriteConflict _ -> FIRST_COMMITTER_WON;
@@ -99,7 +102,8 @@ public enum TxnTurn {
                 LOCK_TIMEOUT,
                 ABORTED_BY_OTHER,
                 PUSHED,
-                TOO_LATE ->
+                TOO_LATE,
+                LOCK_LOST ->
                 RESTARTED;
           };
       case Answer.Ambiguous _ -> AMBIGUOUS;

@@ -69,6 +69,16 @@ public enum TxnWeakening {
   INSERT_OVERWRITES,
   /// A patch is written as it is, whatever is there.
   PATCH_OVERWRITES,
+  /// A commit does not verify that the locks of what it writes are still held.
+  WRITTEN_LOCKS_NOT_VERIFIED,
+  /// A commit does not verify its other locks, but only that their values are unchanged.
+  READ_LOCKS_NOT_VERIFIED,
+  /// `NO_KEY_EXCLUSIVE` locks admit `SHARED` ones, and each other.
+  NO_KEY_LOCKS_SHARED,
+  /// Writes that change a key do not wait for `KEY_SHARED` locks.
+  KEY_CHANGES_PASS_KEY_SHARE,
+  /// A `KEY_SHARED` lock is verified, but a key may then change below the commit timestamp.
+  KEY_SHARE_NOT_PINNED,
   /// R1: the source serves moving keys until the ring says that the target does.
   MOVE_WITHOUT_FREEZE,
   /// C1: the target may write under what the source has served.
@@ -89,6 +99,11 @@ public enum TxnWeakening {
   /// Returns whether it concerns keys that are inserted or patched without being read.
   public boolean ofUnreadKeys() {
     return this == INSERT_OVERWRITES || this == PATCH_OVERWRITES;
+  }
+
+  /// Returns whether it concerns the four lock modes, or the verification of locks.
+  public boolean ofLockModes() {
+    return compareTo(WRITTEN_LOCKS_NOT_VERIFIED) >= 0 && compareTo(KEY_SHARE_NOT_PINNED) <= 0;
   }
 
   /// Returns whether it concerns keys that move between shards.

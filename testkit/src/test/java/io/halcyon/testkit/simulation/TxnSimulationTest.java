@@ -60,7 +60,7 @@ class TxnSimulationTest {
           .as("every turn was taken")
           .containsOnlyKeys(
               Arrays.stream(TxnTurn.values())
-                  .filter(turn -> !turn.ofMovement())
+                  .filter(turn -> !turn.ofMovement() && turn != TxnTurn.LOCK_LOST)
                   .toArray(TxnTurn[]::new));
     }
   }
@@ -99,6 +99,21 @@ class TxnSimulationTest {
       assertThat(TxnSimulation.runInserting(seed, Set.of(), false).violation())
           .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runInserting(seed, Set.of(), true)))
           .isEmpty();
+    }
+  }
+
+  @Test
+  void locksOfAllModesHoldUntilTheCommitOrItFails() {
+    int lost = 0;
+    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+      TxnSimulation.Result result = TxnSimulation.runLocking(seed, Set.of(), false);
+      assertThat(result.violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runLocking(seed, Set.of(), true)))
+          .isEmpty();
+      lost += result.turns().getOrDefault(TxnTurn.LOCK_LOST, 0);
+    }
+    if (System.getProperty("halcyon.seed", "").isBlank()) {
+      assertThat(lost).as("commits that found a lock lost").isPositive();
     }
   }
 

@@ -31,15 +31,21 @@ class TxnWeakeningTest {
       mode = Mode.EXCLUDE,
       names = {"ABANDON_WITHOUT_RECORD", "STATUS_WITHOUT_BOUND", "MOVE_WITHOUT_MARK"})
   void everyClauseIsThereForAReason(TxnWeakening weakening) {
-    Set<TxnWeakening> weakenings = EnumSet.of(weakening);
     boolean caught =
         LongStream.concat(LongStream.of(TELLING), LongStream.rangeClosed(1, SEEDS_MAX))
-            .mapToObj(seed ->
-                weakening.ofUnreadKeys()
-                    ? TxnSimulation.runInserting(seed, weakenings, false)
-                    : TxnSimulation.run(seed, weakenings, false))
+            .mapToObj(seed -> run(seed, weakening))
             .anyMatch(result -> result.violation().isPresent());
     assertThat(caught).as(weakening + " is caught").isTrue();
+  }
+
+  private static TxnSimulation.Result run(long seed, TxnWeakening weakening) {
+    Set<TxnWeakening> weakenings = EnumSet.of(weakening);
+    if (weakening.ofLockModes()) {
+      return TxnSimulation.runLocking(seed, weakenings, false);
+    }
+    return weakening.ofUnreadKeys()
+        ? TxnSimulation.runInserting(seed, weakenings, false)
+        : TxnSimulation.run(seed, weakenings, false);
   }
 
   /// A commit is seldom given up while a copy of it can still succeed, but by the impatient.

@@ -3,6 +3,7 @@ package io.halcyon.txn.coordinator;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
@@ -23,6 +24,7 @@ final class Attempt {
   private final long givenReadAt;
   private final WriteBuffer writes = new WriteBuffer();
   private final ReadSet reads;
+  private final HeldLocks locks = new HeldLocks();
   // Of all attempts: locks outlive a restart.
   private final Set<ShardId> lockShards = new LinkedHashSet<>();
   private final Set<Key> contended = new LinkedHashSet<>();
@@ -96,6 +98,22 @@ final class Attempt {
     return reads;
   }
 
+  HeldLocks locks() {
+    return locks;
+  }
+
+  /// Takes note that a key's lock does not keep its value from changing any more. What it has shown
+  /// counts as read.
+  void unlocked(Key key) {
+    hasRead |= reads.lockedAt(key) != null;
+    reads.unlocked(key, isolation == Isolation.SERIALIZABLE);
+  }
+
+  /// Returns what a commit has to check up to a timestamp, by shard: all but what is written.
+  Map<ShardId, List<Check>> commitChecks(Routing routing, long upTo) {
+    return reads.checks(routing, upTo, writes::contains, locks);
+  }
+
   Set<ShardId> lockShards() {
     return lockShards;
   }
@@ -153,7 +171,7 @@ final class Attempt {
     if (sharesSnapshots && readAt != 0 && !put.derived() && reads.lockedAt(key) == null) {
       snapshots.putIfAbsent(key, readAt);
     }
-    writes.put(key, put.value());
+    writes.put(key, put.value(), put.keepsKey());
   }
 
   /// Keys are to be written only if they are vacant.
@@ -272,6 +290,7 @@ final class Attempt {
     presumed.clear();
     patched = null;
     reads.clear();
+    locks.clear();
     readAt = givenReadAt;
     hasRead = false;
     preparing = false;
@@ -287,7 +306,14 @@ final class Attempt {
       var version = writes.get(key);
       byShard
           .computeIfAbsent(routing.shardOf(key), _ -> new ArrayList<>())
-          .add(new Write(key, version == null ? null : version.value(), basis(key), kind(key)));
+          .add(
+              new Write(
+                  key,
+                  version == null ? null : version.value(),
+                  basis(key),
+                  kind(key),
+                  writes.keepsKey(key) && routing.hasLockModes(),
+                  locks.grant(key)));
     }
     return byShard;
   }

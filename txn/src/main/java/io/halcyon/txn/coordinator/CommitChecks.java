@@ -22,8 +22,14 @@ final class CommitChecks {
 
   /// Returns what was read and is not written, by shard.
   Map<ShardId, List<Check>> byShard() {
+    return desk.attempt().commitChecks(desk.routing(), Long.MAX_VALUE);
+  }
+
+  /// Returns the least timestamp at which it may write: not below a version that it has seen. 0 if
+  /// a leader's clock is to say.
+  long least() {
     Attempt attempt = desk.attempt();
-    return attempt.reads().checks(desk.routing(), Long.MAX_VALUE, attempt.writes()::contains);
+    return attempt.readAt() == 0 ? 0 : Math.max(attempt.readAt(), attempt.locks().latest());
   }
 
   /// Moves the snapshot of `READ_COMMITTED` up to what was locked since: the commit must not lie
@@ -32,24 +38,27 @@ final class CommitChecks {
     Attempt attempt = desk.attempt();
     if (attempt.isolation() == Isolation.READ_COMMITTED && attempt.readAt() != 0) {
       for (List<Check> checks : byShard().values()) {
-        checks.forEach(check -> attempt.readAt(Math.max(attempt.readAt(), check.from())));
+        checks.stream()
+            .filter(check -> !check.keyOnly())
+            .forEach(check -> attempt.readAt(Math.max(attempt.readAt(), check.from())));
       }
     }
   }
 
   /// Returns whether one message to the anchor's shard can check all, for a commit at the snapshot:
   /// what is there must fit, and what is elsewhere must be known up to the snapshot, which under
-  /// `READ_COMMITTED` it need not be.
+  /// `READ_COMMITTED` it need not be. Locks that are elsewhere must be verified there.
   boolean fit(ShardId anchor) {
     if (desk.attempt().writes().isEmpty()) {
       return true;
     }
     Map<ShardId, List<Check>> elsewhere = byShard();
     List<Check> there = elsewhere.remove(anchor);
-    long snapshot = desk.attempt().readAt();
+    long snapshot = least();
     return (there == null || Pieces.size(there) <= desk.config().pieceBytesMax())
         && !Lists.any(
-            elsewhere.values(), checks -> Lists.any(checks, check -> check.from() < snapshot));
+            elsewhere.values(),
+            checks -> Lists.any(checks, check -> check.from() < snapshot || check.grant() != 0));
   }
 
   /// The commit is to be at a timestamp: what was relied on for less is from now on checked, too.

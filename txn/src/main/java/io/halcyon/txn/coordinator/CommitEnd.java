@@ -2,6 +2,7 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
@@ -27,7 +28,8 @@ final class CommitEnd {
     unheard = true;
   }
 
-  /// Ends the attempt if the response is `Changed` or `WriteConflict`, and returns whether it is.
+  /// Ends the attempt if the response is `Changed`, `WriteConflict` or `LockLost`, and returns
+  /// whether it is.
   boolean lost(Turn turn, Response response) {
     Conflict conflict = null;
     boolean lasting = true;
@@ -37,6 +39,9 @@ final class CommitEnd {
       conflict =
           Conflict.of(Conflict.Kind.WRITE_CHANGED, written.by(), written.key(), written.at());
       lasting = !written.undecided();
+    } else if (response instanceof Response.LockLost(Key key)) {
+      conflict = Conflict.of(Conflict.Kind.LOCK_LOST, null, key, 0);
+      lasting = false;
     }
     if (conflict == null) {
       return false;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Commits a transaction.
 ///
@@ -27,7 +28,8 @@ import java.util.Map;
 /// | decide | later than it may be | abandon |
 /// | decide | `MustMove` | refresh up to there, and a little further each time |
 /// | decide, with what the anchor's own shard writes | `Ended` committed | told; intents are resolved in the background |
-/// | any | `Changed`, `WriteConflict`, deadlock | abandon |
+/// | nothing written, locks verified | `Done` of all | told |
+/// | any | `Changed`, `WriteConflict`, `LockLost`, deadlock | abandon |
 /// | abandon, a commit may still happen | | abort recorded at the anchor, then lost |
 /// | abandon otherwise | | lost |
 /// | any | `Ended` aborted | lost |
@@ -67,6 +69,30 @@ final class CommitTask {
       onePhase(turn, txn, List.of(), attempt.readAt(), List.of());
       return;
     }
+    if (attempt.writes().isEmpty() && attempt.locks().count() > 0) {
+      refresher.verifyLocks(turn, unlessChanged(next -> verified(next, txn)));
+    } else {
+      verified(turn, txn);
+    }
+  }
+
+  private Refresher.Refreshed unlessChanged(Again then) {
+    return new Refresher.Refreshed() {
+      @Override
+      public void unchanged(Turn next) {
+        then.go(next);
+      }
+
+      @Override
+      public void changed(Turn next, Conflict conflict) {
+        end.abandon(next, conflict);
+      }
+    };
+  }
+
+  /// It writes, and verifies its locks by the way; or these are known to be held.
+  private void verified(Turn turn, @Nullable TxnRef txn) {
+    Attempt attempt = desk.attempt();
     if (txn == null || (attempt.writes().isEmpty() && !commit.remember())) {
       // A read-only transaction is as of its snapshot; nobody else needs to know.
       desk.release(turn);
@@ -88,7 +114,7 @@ final class CommitTask {
                 && desk.routing().shardOf(pieces.getFirst().getFirst().key()).equals(anchor));
     if (local && checks.fit(anchor)) {
       List<Write> writes = pieces.isEmpty() ? List.of() : pieces.getFirst();
-      onePhase(turn, txn, writes, attempt.readAt(), List.of());
+      onePhase(turn, txn, writes, writes.isEmpty() ? attempt.readAt() : checks.least(), List.of());
     } else if (attempt.decisionOpen()) {
       // It may have committed in one phase before the keys parted: intents would write them again.
       end.abandon(turn, Conflict.of(Conflict.Kind.ABORTED_BY_OTHER, null, null, 0));
@@ -189,7 +215,7 @@ final class CommitTask {
 
   private void prepare(Turn turn, TxnRef txn, List<List<Write>> pieces) {
     desk.attempt().prepares();
-    at = Math.max(at, desk.attempt().readAt());
+    at = Math.max(at, Math.max(desk.attempt().readAt(), desk.attempt().locks().latest()));
     pieces.forEach(
         piece -> desk.attempt().lockShards().add(desk.routing().shardOf(piece.getFirst().key())));
     along = desk.alongWithDecision(txn, pieces);
@@ -301,21 +327,7 @@ final class CommitTask {
 
   private void refresh(Turn turn, TxnRef txn) {
     checks.goUpTo(at);
-    refresher.refresh(
-        turn,
-        at,
-        desk.attempt().writes()::contains,
-        new Refresher.Refreshed() {
-          @Override
-          public void unchanged(Turn next) {
-            decide(next, txn, true);
-          }
-
-          @Override
-          public void changed(Turn next, Conflict conflict) {
-            end.abandon(next, conflict);
-          }
-        });
+    refresher.refresh(turn, at, unlessChanged(next -> decide(next, txn, true)));
   }
 
   /// @param altered whether it is not what was asked for before

@@ -29,7 +29,9 @@ public record Conflict(
     /// Readers pushed its commit timestamp again and again (40001).
     PUSHED,
     /// It could not commit by the timestamp that it was bound to (40001).
-    TOO_LATE
+    TOO_LATE,
+    /// A lock expired, or was lost to a change of leader or a move of its key (40001).
+    LOCK_LOST
   }
 
   static Conflict of(Kind kind, @Nullable TxnRef other, @Nullable Key key, long at) {
@@ -62,6 +64,10 @@ public record Conflict(
               + " ms; retry, or end it with `txn abort`";
       case ABORTED_BY_OTHER ->
           "ended by others: an operator, one who missed its heartbeats, or a rebalancing of its keys; retry";
+      case LOCK_LOST ->
+          "the lock"
+              + where
+              + " expired, or was lost to a change of leader or a rebalancing; retry";
       case PUSHED -> "readers kept ahead of its commit timestamp; retry";
       case TOO_LATE -> "what it relied on was promised for a shorter time than it took; retry";
     };

@@ -233,7 +233,12 @@ public final class Coordinator {
 
   /// Returns how many keys are locked.
   public int locks() {
-    return desk.attempt().reads().locks();
+    return Math.max(desk.attempt().reads().locks(), desk.attempt().locks().count());
+  }
+
+  /// Returns how a key is locked; null if it is not, or shards do not know all modes.
+  public @Nullable LockMode lockMode(Key key) {
+    return desk.attempt().locks().mode(key);
   }
 
   /// Returns for whom the statement under way waits; empty if it does not wait for others.
@@ -334,6 +339,7 @@ public final class Coordinator {
                   pusher,
                   refresher,
                   lock,
+                  true,
                   (next, rows, skipped) ->
                       desk.tell(
                           next,
@@ -346,7 +352,7 @@ public final class Coordinator {
       }
       case Statement.Patch patch -> {
         attempt.patch(patch.key());
-        put(turn, new Statement.Put(patch.key(), patch.patch()));
+        put(turn, new Statement.Put(patch.key(), patch.patch(), false, patch.patch() != null));
       }
       case Statement.NewSnapshot _ -> {
         attempt.beginsSnapshot();
@@ -357,12 +363,11 @@ public final class Coordinator {
       case Statement.Advance advance -> advance(turn, advance.to());
       case Statement.Savepoint savepoint -> {
         attempt.writes().savepoint(savepoint.name());
+        attempt.locks().savepoint();
         desk.tell(turn, new Answer.Done());
       }
-      case Statement.RollbackTo back ->
-          savepoint(turn, back.name(), attempt.writes().rollbackTo(back.name()));
-      case Statement.ReleaseSavepoint release ->
-          savepoint(turn, release.name(), attempt.writes().release(release.name()));
+      case Statement.RollbackTo back -> rollbackTo(turn, back);
+      case Statement.ReleaseSavepoint release -> releaseSavepoint(turn, release.name());
       case Statement.Commit commit -> {
         CommitTask task = new CommitTask(desk, pusher, refresher, commit);
         committing = task;
@@ -383,13 +388,39 @@ public final class Coordinator {
     }
   }
 
-  private void savepoint(Turn turn, String name, boolean known) {
-    desk.tell(
-        turn,
-        known
-            ? new Answer.Done()
-            : new Answer.Failed(
-                Answer.Reason.INVALID, "savepoint \"" + name + "\" does not exist", null));
+  private void rollbackTo(Turn turn, Statement.RollbackTo back) {
+    Attempt attempt = desk.attempt();
+    int depth = attempt.writes().depthOf(back.name());
+    if (!attempt.writes().rollbackTo(back.name())) {
+      noSuchSavepoint(turn, back.name());
+    } else if (back.unlocks()) {
+      Map<Key, @Nullable LockMode> kept = attempt.locks().rollbackTo(depth);
+      kept.forEach((key, mode) -> {
+        if (mode == null || mode == LockMode.KEY_SHARED) {
+          attempt.unlocked(key);
+        }
+      });
+      new UnlockTask(desk, Calls.Scope.STATEMENT, next -> desk.tell(next, new Answer.Done()))
+          .start(turn, kept);
+    } else {
+      attempt.locks().release(depth + 1);
+      desk.tell(turn, new Answer.Done());
+    }
+  }
+
+  private void releaseSavepoint(Turn turn, String name) {
+    int depth = desk.attempt().writes().depthOf(name);
+    if (desk.attempt().writes().release(name)) {
+      desk.attempt().locks().release(depth);
+      desk.tell(turn, new Answer.Done());
+    } else {
+      noSuchSavepoint(turn, name);
+    }
+  }
+
+  private void noSuchSavepoint(Turn turn, String name) {
+    String why = "savepoint \"" + name + "\" does not exist";
+    desk.tell(turn, new Answer.Failed(Answer.Reason.INVALID, why, null));
   }
 
   /// Each statement has a snapshot of its own if the isolation says so.
@@ -434,6 +465,7 @@ public final class Coordinator {
             pusher,
             refresher,
             lock,
+            false,
             (next, rows, _) ->
                 new ReadTask(desk, pusher).get(next, get, new HashMap<Key, Row>(rows)))
         .start(turn);

@@ -2,6 +2,7 @@ package io.halcyon.txn.coordinator;
 
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.lock.Blocker;
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.participant.Response;
@@ -17,7 +18,9 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Locks keys and reads them; then moves the snapshot up to where they were read, if what was read
 /// before allows it.
@@ -27,6 +30,10 @@ final class LockTask {
     void locked(Turn turn, Map<Key, Row> rows, List<Key> skipped);
   }
 
+  /// @param at when the key was read
+  /// @param number 0 if the lock is not verified
+  private record Grant(long at, long number) {}
+
   /// Of the rows of one statement.
   private static final long BYTES_MAX = 16 << 20;
 
@@ -35,21 +42,36 @@ final class LockTask {
   private final Refresher refresher;
   private final Statement.Lock lock;
   private final Then then;
+  private final LockMode mode;
+  // 0 if the locks are not verified.
+  private final long sequence;
   private final Map<Key, Row> rows = new LinkedHashMap<>();
-  private final Map<Key, Long> lockedAt = new LinkedHashMap<>();
+  private final Map<Key, Grant> grants = new LinkedHashMap<>();
   private final List<Key> skipped = new ArrayList<>();
+  private final List<Key> absent = new ArrayList<>();
   // Pieces that are asked for one after the other.
   private final Deque<List<Key>> later = new ArrayDeque<>();
   private long latest;
   private long bytes;
   private int open;
 
-  LockTask(Desk desk, Pusher pusher, Refresher refresher, Statement.Lock lock, Then then) {
+  /// @param promised whether the session relies on the locks; else they only spare it a restart
+  LockTask(
+      Desk desk,
+      Pusher pusher,
+      Refresher refresher,
+      Statement.Lock lock,
+      boolean promised,
+      Then then) {
     this.desk = desk;
     this.pusher = pusher;
     this.refresher = refresher;
     this.lock = lock;
     this.then = then;
+    boolean modes = desk.routing().hasLockModes();
+    LockMode coarse = lock.mode().isExclusive() ? LockMode.EXCLUSIVE : LockMode.SHARED;
+    this.mode = modes ? lock.mode() : coarse;
+    this.sequence = modes && promised ? desk.attempt().locks().nextSequence() : 0;
   }
 
   void start(Turn turn) {
@@ -57,7 +79,12 @@ final class LockTask {
       then.locked(turn, rows, skipped);
       return;
     }
-    desk.attempt().anchoredAt(lock.keys().getFirst());
+    // A row that is only referred to is rarely on the shard that the transaction writes.
+    Key written = mode == LockMode.KEY_SHARED ? desk.attempt().writes().first() : null;
+    desk.attempt().anchoredAt(written == null ? lock.keys().getFirst() : written);
+    if (sequence != 0) {
+      desk.attempt().locks().asking(lock.keys(), mode);
+    }
     Map<ShardId, List<Key>> byShard = new LinkedHashMap<>();
     // In key order: those who lock the same keys do not meet head-on in one shard.
     for (Key key : new TreeSet<>(lock.keys())) {
@@ -90,7 +117,7 @@ final class LockTask {
             turn,
             Calls.Scope.STATEMENT,
             () -> desk.routing().shardOf(keys.getFirst()),
-            new Request.Lock(txn, keys, lock.mode(), lock.policy(), readAt),
+            new Request.Lock(txn, keys, mode, lock.policy(), readAt, sequence),
             new Calls.Reaction() {
               @Override
               public void answered(Turn next, Response response) {
@@ -136,7 +163,7 @@ final class LockTask {
           .rows()
           .forEach(row -> {
             rows.put(row.key(), row);
-            lockedAt.put(row.key(), locked.at());
+            grants.put(row.key(), new Grant(locked.at(), locked.grant()));
           });
       skipped.addAll(locked.skipped());
       locked.intents().forEach(intent -> pusher.cleanIfOver(turn, intent.txn(), intent.key()));
@@ -196,8 +223,15 @@ final class LockTask {
     Attempt attempt = desk.attempt();
     // Not before: after a refusal the transaction goes on with its snapshot, and without these
     // rows.
-    lockedAt.forEach(attempt.reads()::locked);
+    grants.forEach(this::granted);
     long before = attempt.readAt();
+    if (mode == LockMode.KEY_SHARED) {
+      if (before == 0 && attempt.isolation() != Isolation.READ_COMMITTED) {
+        attempt.readAt(latest);
+      }
+      done(turn);
+      return;
+    }
     if (attempt.isolation() == Isolation.READ_COMMITTED || rows.isEmpty()) {
       done(turn);
       return;
@@ -210,7 +244,36 @@ final class LockTask {
     refresher.advance(turn, Math.max(before, latest), this::done);
   }
 
+  private void granted(Key key, Grant grant) {
+    Attempt attempt = desk.attempt();
+    if (isNeedless(key)) {
+      absent.add(key);
+    } else if (grant.number != 0) {
+      attempt.locks().granted(key, mode, grant.number, grant.at);
+    }
+    if (mode != LockMode.KEY_SHARED) {
+      attempt.reads().locked(key, grant.at);
+    }
+  }
+
+  /// Returns whether a key is absent, and was locked only to find that out.
+  private boolean isNeedless(Key key) {
+    Attempt attempt = desk.attempt();
+    return lock.existingOnly()
+        && sequence != 0
+        && !Objects.requireNonNull(rows.get(key)).version().exists()
+        && !attempt.writes().contains(key)
+        && attempt.locks().mode(key) == null
+        && attempt.reads().lockedAt(key) == null;
+  }
+
   private void done(Turn turn) {
+    Map<Key, @Nullable LockMode> released = new LinkedHashMap<>();
+    for (Key key : absent) {
+      desk.attempt().unlocked(key);
+      released.put(key, null);
+    }
+    new UnlockTask(desk, Calls.Scope.BACKGROUND, _ -> {}).start(turn, released);
     rows.replaceAll((key, row) -> {
       Version own = desk.attempt().writes().get(key);
       return own == null ? row : new Row(key, new Version(row.version().timestamp(), own.value()));

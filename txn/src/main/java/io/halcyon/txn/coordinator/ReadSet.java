@@ -73,6 +73,16 @@ final class ReadSet {
     locks.merge(key, at, Math::min);
   }
 
+  /// A key's lock does not keep its value from changing any more.
+  ///
+  /// @param staysRead whether it must be unchanged all the same
+  void unlocked(Key key, boolean staysRead) {
+    Long from = locks.remove(key);
+    if (from != null && staysRead) {
+      read(Span.point(key), from);
+    }
+  }
+
   /// Returns since when a key is locked; null if it is not.
   @Nullable Long lockedAt(Key key) {
     return locks.get(key);
@@ -117,9 +127,23 @@ final class ReadSet {
   /// @param held whether a key is held by a write that was, or is to be, checked against {@link
   ///   #since}
   Map<ShardId, List<Check>> checks(Routing routing, long timestamp, Predicate<Key> held) {
+    return checks(routing, timestamp, held, new HeldLocks());
+  }
+
+  /// The same for a commit.
+  ///
+  /// @param verified locks that must still be held, however recently they were checked
+  Map<ShardId, List<Check>> checks(
+      Routing routing, long timestamp, Predicate<Key> held, HeldLocks verified) {
     Map<ShardId, List<Check>> byShard = new LinkedHashMap<>();
-    locks.forEach((key, from) -> {
+    verified.forEach((key, grant) -> {
       if (!held.test(key)) {
+        Check check = new Check(Span.point(key), locks.getOrDefault(key, Check.KEY_ONLY), grant);
+        byShard.computeIfAbsent(routing.shardOf(key), _ -> new ArrayList<>()).add(check);
+      }
+    });
+    locks.forEach((key, from) -> {
+      if (!held.test(key) && verified.mode(key) == null) {
         add(byShard, routing, new Check(Span.point(key), from), timestamp);
       }
     });

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Moves what a transaction has read and locked to a later timestamp, if nobody has changed it.
 final class Refresher {
@@ -30,9 +30,22 @@ final class Refresher {
     this.pusher = pusher;
   }
 
-  /// @param held whether a key is held by an intent, so that nobody can have changed it
-  void refresh(Turn turn, long upTo, Predicate<Key> held, Refreshed then) {
-    Map<ShardId, List<Check>> checks = desk.attempt().reads().checks(desk.routing(), upTo, held);
+  /// Refreshes for a commit: what is written checks itself, and the other locks are verified.
+  void refresh(Turn turn, long upTo, Refreshed then) {
+    refresh(turn, upTo, () -> desk.attempt().commitChecks(desk.routing(), upTo), then);
+  }
+
+  /// Verifies that all locks are still held, for a transaction that writes nothing.
+  void verifyLocks(Turn turn, Refreshed then) {
+    Attempt attempt = desk.attempt();
+    // Nothing has to be unchanged beyond where it was read.
+    refresh(turn, 0, () -> attempt.commitChecks(desk.routing(), 0), then);
+  }
+
+  /// @param due asked anew if keys move
+  private void refresh(
+      Turn turn, long upTo, Supplier<Map<ShardId, List<Check>>> due, Refreshed then) {
+    Map<ShardId, List<Check>> checks = due.get();
     if (checks.isEmpty()) {
       desk.attempt().reads().refreshed(upTo);
       then.unchanged(turn);
@@ -46,7 +59,7 @@ final class Refresher {
       pieces.put(ofShard.getKey(), split);
       count += split.size();
     }
-    Run run = new Run(upTo, count, then, held);
+    Run run = new Run(upTo, count, then, due);
     pieces.forEach(
         (shard, split) -> split.forEach(piece -> run.send(turn, shard, piece, List.of())));
   }
@@ -56,7 +69,7 @@ final class Refresher {
     refresh(
         turn,
         to,
-        _ -> false,
+        () -> desk.attempt().reads().checks(desk.routing(), to, _ -> false),
         new Refreshed() {
           @Override
           public void unchanged(Turn next) {
@@ -74,16 +87,16 @@ final class Refresher {
   private final class Run {
     private final long upTo;
     private final Refreshed then;
-    private final Predicate<Key> held;
+    private final Supplier<Map<ShardId, List<Check>>> due;
     private final long version = desk.routing().version();
     private int open;
     private boolean failed;
 
-    Run(long upTo, int open, Refreshed then, Predicate<Key> held) {
+    Run(long upTo, int open, Refreshed then, Supplier<Map<ShardId, List<Check>>> due) {
       this.upTo = upTo;
       this.open = open;
       this.then = then;
-      this.held = held;
+      this.due = due;
     }
 
     void send(Turn turn, ShardId shard, List<Check> checks, List<Verdict> known) {
@@ -112,7 +125,7 @@ final class Refresher {
         return false;
       }
       desk.calls().cancelStatement();
-      refresh(turn, upTo, held, then);
+      refresh(turn, upTo, due, then);
       return true;
     }
 
@@ -132,6 +145,9 @@ final class Refresher {
         then.changed(
             turn,
             Conflict.of(Conflict.Kind.READ_CHANGED, changed.by(), changed.key(), changed.at()));
+      } else if (response instanceof Response.LockLost(Key key)) {
+        failed = true;
+        then.changed(turn, Conflict.of(Conflict.Kind.LOCK_LOST, null, key, 0));
       } else if (response instanceof Response.Blocked blocked) {
         pusher.push(
             turn,

@@ -25,6 +25,12 @@ public interface Routing {
     return true;
   }
 
+  /// Returns whether shards know all four lock modes, grant numbers and `Request.Unlock`. Else
+  /// locks are shared or exclusive, stay until the end, and a commit only validates their values.
+  default boolean hasLockModes() {
+    return false;
+  }
+
   /// Returns a number that changes when the statement under way has met keys that have moved to
   /// another shard: what it has read in parts must then be read anew, all of it.
   default long version() {

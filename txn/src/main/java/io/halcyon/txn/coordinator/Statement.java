@@ -79,9 +79,19 @@ public sealed interface Statement {
   }
 
   /// Locks keys and reads them. Answer: `Locked`, `Refused`.
-  record Lock(List<Key> keys, LockMode mode, WaitPolicy policy) implements Statement {
+  ///
+  /// `KEY_SHARED` shows the newest versions, too; but that is no read, and moves no snapshot.
+  ///
+  /// @param existingOnly whether keys that turn out to be absent are only read
+  record Lock(List<Key> keys, LockMode mode, WaitPolicy policy, boolean existingOnly)
+      implements Statement {
     public Lock {
       keys = List.copyOf(keys);
+    }
+
+    /// Of absent keys, too.
+    public Lock(List<Key> keys, LockMode mode, WaitPolicy policy) {
+      this(keys, mode, policy, false);
     }
   }
 
@@ -89,7 +99,13 @@ public sealed interface Statement {
   ///
   /// @param derived whether it follows from another write, whose check stands for both:
   ///   `READ_COMMITTED` then goes on from whoever has written it since the statement's snapshot
-  record Put(Key key, @Nullable Value value, boolean derived) implements Statement {
+  /// @param keepsKey as in {@link io.halcyon.txn.record.Write}
+  record Put(Key key, @Nullable Value value, boolean derived, boolean keepsKey)
+      implements Statement {
+    public Put(Key key, @Nullable Value value, boolean derived) {
+      this(key, value, derived, false);
+    }
+
     public Put(Key key, @Nullable Value value) {
       this(key, value, false);
     }
@@ -108,7 +124,8 @@ public sealed interface Statement {
   /// there is none. Nothing but the commit or a rollback may follow, since nobody here knows what
   /// comes of it. Only for shards as in `Presume`. Answer: `Done`.
   ///
-  /// @param patch for the shards' {@link io.halcyon.txn.participant.Patcher}; null deletes
+  /// @param patch for the shards' {@link io.halcyon.txn.participant.Patcher}, which keeps the row's
+  ///   keys; null deletes
   record Patch(Key key, @Nullable Value patch) implements Statement {}
 
   /// With `READ_COMMITTED`: all reads from here to the next of these have one snapshot, which is
@@ -129,8 +146,15 @@ public sealed interface Statement {
   /// Answer: `Done`.
   record Savepoint(String name) implements Statement {}
 
-  /// Undoes the writes since the savepoint, which stays; locks stay. Answer: `Done`.
-  record RollbackTo(String name) implements Statement {}
+  /// Undoes the writes since the savepoint, which stays. Answer: `Done`.
+  ///
+  /// @param unlocks whether the locks go back to what they were, too
+  record RollbackTo(String name, boolean unlocks) implements Statement {
+    /// Locks stay.
+    public RollbackTo(String name) {
+      this(name, false);
+    }
+  }
 
   /// Forgets the savepoint and those after it, keeps the writes. Answer: `Done`.
   record ReleaseSavepoint(String name) implements Statement {}

@@ -7,9 +7,11 @@ import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,23 +20,35 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL's semantics: rolling back to a savepoint keeps it and ends those after it; a name may
 /// be used again and then hides the older one.
 final class WriteBuffer {
-  private record Undo(Key key, boolean was, @Nullable Value value) {}
+  private record Undo(Key key, boolean was, @Nullable Value value, boolean keptKey) {}
 
   private record Mark(String name, int undone) {}
 
   private final NavigableMap<Key, Version> writes = new TreeMap<>();
   private final List<Undo> undo = new ArrayList<>();
   private final List<Mark> marks = new ArrayList<>();
+  // Those whose every write has kept the row's keys.
+  private final Set<Key> keepingKey = new HashSet<>();
   private long bytes;
   private @Nullable Key first;
 
   void put(Key key, @Nullable Value value) {
+    put(key, value, false);
+  }
+
+  void put(Key key, @Nullable Value value, boolean keepsKey) {
     if (first == null) {
       first = key;
     }
     Version before = writes.put(key, new Version(0, value));
     if (!marks.isEmpty()) {
-      undo.add(new Undo(key, before != null, before == null ? null : before.value()));
+      undo.add(
+          new Undo(key, before != null, before == null ? null : before.value(), keepsKey(key)));
+    }
+    if (!keepsKey) {
+      keepingKey.remove(key);
+    } else if (before == null) {
+      keepingKey.add(key);
     }
     bytes += size(key, value) - (before == null ? 0L : size(key, before.value()));
   }
@@ -43,13 +57,18 @@ final class WriteBuffer {
     return (long) key.bytes().length + (value == null ? 0 : value.bytes().length);
   }
 
+  /// Returns whether all writes of a key have kept the row's keys.
+  boolean keepsKey(Key key) {
+    return keepingKey.contains(key);
+  }
+
   void savepoint(String name) {
     marks.add(new Mark(name, undo.size()));
   }
 
   /// @return false if there is no such savepoint
   boolean rollbackTo(String name) {
-    int at = find(name);
+    int at = depthOf(name);
     if (at < 0) {
       return false;
     }
@@ -57,6 +76,11 @@ final class WriteBuffer {
       Undo last = undo.removeLast();
       Version now = writes.get(last.key);
       bytes -= now == null ? 0L : size(last.key, now.value());
+      if (last.keptKey) {
+        keepingKey.add(last.key);
+      } else {
+        keepingKey.remove(last.key);
+      }
       if (last.was) {
         writes.put(last.key, new Version(0, last.value));
         bytes += size(last.key, last.value);
@@ -70,7 +94,7 @@ final class WriteBuffer {
 
   /// @return false if there is no such savepoint
   boolean release(String name) {
-    int at = find(name);
+    int at = depthOf(name);
     if (at < 0) {
       return false;
     }
@@ -81,7 +105,8 @@ final class WriteBuffer {
     return true;
   }
 
-  private int find(String name) {
+  /// Returns how many savepoints are older than one; -1 if there is no such savepoint.
+  int depthOf(String name) {
     for (int i = marks.size() - 1; i >= 0; i--) {
       if (marks.get(i).name.equals(name)) {
         return i;
@@ -92,6 +117,7 @@ final class WriteBuffer {
 
   void clear() {
     writes.clear();
+    keepingKey.clear();
     undo.clear();
     marks.clear();
     bytes = 0;

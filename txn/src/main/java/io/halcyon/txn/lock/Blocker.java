@@ -12,7 +12,7 @@ public record Blocker(TxnRef txn, LockMode mode, boolean queued, long forMillis)
     return "transaction "
         + txn
         + (queued ? " waits before it for a " : " holds a ")
-        + (mode == LockMode.SHARED ? "shared" : "write")
+        + (mode.isExclusive() ? "write" : "shared")
         + " lock since "
         + forMillis
         + " ms; wait for it to finish, end it with `txn abort`, or use NOWAIT or SKIP LOCKED";

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Per key a set of holders and one queue, the oldest request first: whoever is compatible with the
 /// holders still waits behind older ones, so a stream of shared locks does not starve an exclusive
-/// one. A holder of a shared lock that wants more comes before all others.
+/// one. A holder that upgrades its lock comes before all others.
 ///
 /// Why by age and not first come first served: the victim of a deadlock is the youngest, too, so
 /// what it lets go of is not taken by another young one that would soon be a victim as well. Locks
@@ -41,7 +41,11 @@ import org.jspecify.annotations.Nullable;
 /// | queued | `acquire` again, no holder and nobody older in the way | holder |
 /// | queued | `expire`, not asked again for long, or who asked has given up | none |
 /// | holder | `expire`, owner not heard of for long, or who asked has given up | none |
+/// | holder, queued | `unlock` | holder in a weaker mode, or none |
 /// | any | `release` | none |
+///
+/// Each new lock gets the next *grant number*. An owner that remembers {@link #lastGrant} can later
+/// ask whether it has held a lock without interruption since.
 ///
 /// Not thread-safe.
 public final class LockTable {
@@ -51,6 +55,9 @@ public final class LockTable {
     private final long sinceMillis;
     private long askedMillis;
     private long untilMillis;
+    private long grant;
+    // The last statement that has asked for it.
+    private long sequence;
 
     Claim(TxnRef txn, LockMode mode, long nowMillis, long untilMillis) {
       this.txn = txn;
@@ -61,7 +68,8 @@ public final class LockTable {
     }
 
     void asked(TxnRef by, long nowMillis, long until) {
-      txn = by;
+      // A late copy of an earlier attempt's request must not expose it to that one's release.
+      txn = by.id().attempt() < txn.id().attempt() ? txn : by;
       askedMillis = nowMillis;
       untilMillis = until;
     }
@@ -70,7 +78,7 @@ public final class LockTable {
   private static final class Entry {
     // In the order of granting: iteration must be the same in every run.
     private final Map<Owner, Claim> holders = new LinkedHashMap<>();
-    // Both by age. Those in the first hold a shared lock, or did when they came.
+    // Both by age. Those in the first hold a weaker lock, or did when they came.
     private final NavigableMap<Owner, Claim> upgrades = new TreeMap<>();
     private final NavigableMap<Owner, Claim> queue = new TreeMap<>();
 
@@ -96,6 +104,14 @@ public final class LockTable {
   // In the order of coming, so that a run can be repeated.
   private final Map<Owner, Set<Key>> byOwner = new LinkedHashMap<>();
   private long bytes;
+  private final long firstGrant;
+  private long lastGrant;
+
+  /// @param firstGrant positive, and far from that of any other table: drawn at random
+  public LockTable(long firstGrant) {
+    this.firstGrant = firstGrant;
+    this.lastGrant = firstGrant;
+  }
 
   /// Takes a lock, or a place in the queue.
   ///
@@ -106,7 +122,7 @@ public final class LockTable {
     Entry entry = entries.computeIfAbsent(key, this::newEntry);
     Owner owning = owner.id().owner();
     Claim held = entry.holders.get(owning);
-    if (held != null && (held.mode == LockMode.EXCLUSIVE || mode == LockMode.SHARED)) {
+    if (held != null && held.mode.covers(mode)) {
       held.asked(owner, nowMillis, untilMillis);
       return List.of();
     }
@@ -123,7 +139,7 @@ public final class LockTable {
     }
     if (waiting != null) {
       waiting.asked(owner, nowMillis, untilMillis);
-      waiting.mode = mode == LockMode.EXCLUSIVE ? mode : waiting.mode;
+      waiting.mode = mode.covers(waiting.mode) ? mode : waiting.mode;
     } else if (mayQueue) {
       (held == null ? entry.queue : entry.upgrades)
           .put(owning, new Claim(owner, mode, nowMillis, untilMillis));
@@ -134,10 +150,75 @@ public final class LockTable {
     return blockers;
   }
 
-  private static void grant(Entry entry, Owner owning, Claim claim, LockMode mode) {
+  private void grant(Entry entry, Owner owning, Claim claim, LockMode mode) {
     entry.leaveQueue(owning);
     claim.mode = mode;
-    entry.holders.put(owning, claim);
+    Claim weaker = entry.holders.put(owning, claim);
+    if (weaker == null) {
+      claim.grant = ++lastGrant;
+    } else {
+      claim.grant = weaker.grant;
+      claim.sequence = Math.max(claim.sequence, weaker.sequence);
+    }
+  }
+
+  /// Returns the grant number of the newest lock.
+  public long lastGrant() {
+    return lastGrant;
+  }
+
+  /// Returns whether an owner has held a lock without interruption since {@link #lastGrant}
+  /// returned `grant`; false if that was another table's.
+  public boolean heldSince(Owner owner, Key key, long grant) {
+    Entry entry = entries.get(key);
+    Claim held = entry == null ? null : entry.holders.get(owner);
+    return held != null && grant >= firstGrant && grant <= lastGrant && held.grant <= grant;
+  }
+
+  /// Records which of an owner's statements has asked for a key, for {@link #unlock}.
+  public void askedBy(Owner owner, Key key, long sequence) {
+    Entry entry = entries.get(key);
+    if (entry == null) {
+      return;
+    }
+    Claim held = entry.holders.get(owner);
+    if (held != null) {
+      held.sequence = Math.max(held.sequence, sequence);
+    }
+    Claim waiting = entry.waiting(owner);
+    if (waiting != null) {
+      waiting.sequence = Math.max(waiting.sequence, sequence);
+    }
+  }
+
+  /// Releases or downgrades an owner's locks of some keys, and gives up its places in their queues.
+  /// What a later statement has asked for stays: the message may be late.
+  ///
+  /// @param keep the mode that the owner keeps; null for none
+  /// @return the keys whose queues may move
+  public Set<Key> unlock(Owner owner, List<Key> keys, @Nullable LockMode keep, long sequence) {
+    Set<Key> moved = new LinkedHashSet<>();
+    for (Key key : keys) {
+      Entry entry = entries.get(key);
+      if (entry == null) {
+        continue;
+      }
+      Claim held = entry.holders.get(owner);
+      Claim waiting = entry.waiting(owner);
+      if (waiting != null && waiting.sequence < sequence) {
+        leave(owner, key, true, moved);
+      }
+      if (held == null || held.sequence >= sequence) {
+        continue;
+      }
+      if (keep == null) {
+        leave(owner, key, false, moved);
+      } else if (!keep.covers(held.mode)) {
+        held.mode = keep;
+        moved.add(key);
+      }
+    }
+    return moved;
   }
 
   /// Returns who is in the way of an owner: incompatible holders; if there are none, incompatible
@@ -153,7 +234,12 @@ public final class LockTable {
       // Those in the queue wait for the same holders.
       return found;
     }
-    if (entry.holders.containsKey(owning) || entry.upgrades.containsKey(owning)) {
+    Claim held = entry.holders.get(owning);
+    if (held != null) {
+      before(entry.upgrades.headMap(owning), mode, nowMillis, found);
+      // To wait behind an upgrade that waits for this very holder would be a needless deadlock.
+      found.removeIf(upgrade -> !upgrade.mode().admits(held.mode));
+    } else if (entry.upgrades.containsKey(owning)) {
       before(entry.upgrades.headMap(owning), mode, nowMillis, found);
     } else {
       before(entry.upgrades, mode, nowMillis, found);
@@ -224,11 +310,14 @@ public final class LockTable {
     }
   }
 
-  /// Forgets an owner's lock unless somebody waits for it: its intent stands for it, until that is
-  /// [adopted][#adopt].
+  /// Forgets an owner's lock unless others share it or wait for it: its intent stands for it, until
+  /// that is [adopted][#adopt].
   public void leaveToIntent(Owner owner, Key key) {
     Entry entry = entries.get(key);
-    if (entry != null && entry.upgrades.isEmpty() && entry.queue.isEmpty()) {
+    if (entry != null
+        && entry.holders.size() == 1
+        && entry.upgrades.isEmpty()
+        && entry.queue.isEmpty()) {
       entry.holders.remove(owner);
       forget(owner, key);
       drop(key, entry);

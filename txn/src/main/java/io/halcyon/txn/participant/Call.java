@@ -1,5 +1,6 @@
 package io.halcyon.txn.participant;
 
+import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.record.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ final class Call {
 
   /// The lock it waits for.
   @Nullable Key lock;
+
+  /// The mode in which it has last asked for a lock.
+  LockMode mode = LockMode.EXCLUSIVE;
 
   /// When it was evaluated last: so its lock has changed hands, if it waits for one.
   long triedMillis;

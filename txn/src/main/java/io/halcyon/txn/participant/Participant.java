@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.txn.cache.ReadCache;
 import io.halcyon.txn.lock.Blocker;
-import io.halcyon.txn.lock.LockMode;
 import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Key;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The part of one shard's leader in transactions, in one term.
@@ -60,7 +60,7 @@ public final class Participant {
   private final ShardState state;
   private final Flights flights = new Flights();
   private final Parking parking = new Parking();
-  private final LockTable locks = new LockTable();
+  private final LockTable locks;
   private final Anchor anchor;
   private final Reader reader;
   private final Writer writer;
@@ -71,12 +71,15 @@ public final class Participant {
   private long expiredMillis;
 
   /// @param cache empty, and counting everything at or below the term's low-water mark as read
+  /// @param seed drawn at random, so that no other participant gives out the same grant numbers
   public Participant(
       ParticipantConfig config,
       TermBound bound,
       ShardState state,
       ReadCache cache,
-      Patcher patcher) {
+      Patcher patcher,
+      long seed) {
+    this.locks = new LockTable((seed >>> 2) + 1);
     this.config = config;
     this.state = state;
     Scene scene = new Scene(bound, state, cache, flights, locks, new RecentWriters(), patcher);
@@ -175,6 +178,7 @@ public final class Participant {
         yield resolver.resolve(turn, call, resolve);
       }
       case Request.Release release -> release(turn, call, release);
+      case Request.Unlock unlock -> unlock(turn, call, unlock);
       case Request.Touch touch -> {
         locks.touch(touch.txn().id().owner(), turn.millis());
         yield turn.reply(call, new Response.Done(), 0);
@@ -193,10 +197,27 @@ public final class Participant {
   }
 
   private Wait release(Turn turn, Call call, Request.Release release) {
-    Set<Key> moved = locks.release(release.txn().id());
+    TxnId attempt = release.txn().id();
+    return released(turn, call, locks.release(attempt), parked -> locksFor(parked, attempt));
+  }
+
+  private Wait unlock(Turn turn, Call call, Request.Unlock unlock) {
+    TxnId attempt = unlock.txn().id();
+    Set<Key> moved = locks.unlock(attempt.owner(), unlock.keys(), unlock.keep(), unlock.sequence());
+    return released(
+        turn,
+        call,
+        moved,
+        parked ->
+            locksFor(parked, attempt)
+                && ((Request.Lock) parked.request).sequence() < unlock.sequence());
+  }
+
+  /// @param abandoned whether a parked `Lock` is one that its coordinator has given up
+  private Wait released(Turn turn, Call call, Set<Key> moved, Predicate<Call> abandoned) {
     turn.reply(call, new Response.Done(), 0);
     // Evaluated again, they would take locks that nobody releases until they expire.
-    for (Call left : parking.withdraw(moved, parked -> locksFor(parked, release.txn().id()))) {
+    for (Call left : parking.withdraw(moved, abandoned)) {
       Key first = ((Request.Lock) left.request).keys().getFirst();
       turn.reply(left, new Response.Waiting(first, List.of(), 0), 0);
     }
@@ -271,11 +292,11 @@ public final class Participant {
   /// is told of as seldom as may be.
   private void report(Turn turn, Call call) {
     Key key = call.lock;
-    Wanted wanted = wanted(call.request);
-    if (key == null || wanted == null) {
+    TxnRef owner = locker(call.request);
+    if (key == null || owner == null) {
       throw new IllegalStateException("waits for a lock without wanting one: " + call.request);
     }
-    long since = locks.waitingSince(wanted.owner(), key, call.sinceMillis);
+    long since = locks.waitingSince(owner, key, call.sinceMillis);
     long least = config.reportWaitMillis();
     boolean moves = turn.millis() - call.triedMillis < least;
     long most = REPORT_STEPS * least;
@@ -284,20 +305,18 @@ public final class Participant {
       parking.park(call, new Wait.ForLock(key));
       return;
     }
-    List<Blocker> blockers = writer.blockers(turn, wanted.owner(), key, wanted.mode());
+    List<Blocker> blockers = writer.blockers(turn, owner, key, call.mode);
     long waited = turn.millis() - since;
     turn.reply(call, new Response.Waiting(key, blockers, waited), 0);
   }
 
-  private record Wanted(TxnRef owner, LockMode mode) {}
-
-  private static @Nullable Wanted wanted(Request request) {
+  private static @Nullable TxnRef locker(Request request) {
     return switch (request) {
-      case Request.Lock lock -> new Wanted(lock.txn(), lock.mode());
-      case Request.Prepare prepare -> new Wanted(prepare.txn(), LockMode.EXCLUSIVE);
-      case Request.CommitOnePhase commit -> new Wanted(commit.txn(), LockMode.EXCLUSIVE);
-      case Request.Apply apply -> new Wanted(apply.txn(), LockMode.EXCLUSIVE);
-      case Request.Commit commit -> new Wanted(commit.txn(), LockMode.EXCLUSIVE);
+      case Request.Lock lock -> lock.txn();
+      case Request.Prepare prepare -> prepare.txn();
+      case Request.CommitOnePhase commit -> commit.txn();
+      case Request.Apply apply -> apply.txn();
+      case Request.Commit commit -> commit.txn();
       case Request.Read _,
           Request.Refresh _,
           Request.Push _,
@@ -306,6 +325,7 @@ public final class Participant {
           Request.Resolve _,
           Request.Forget _,
           Request.Release _,
+          Request.Unlock _,
           Request.Touch _,
           Request.Status _ ->
           null;

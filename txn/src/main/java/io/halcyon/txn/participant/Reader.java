@@ -11,6 +11,7 @@ import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,6 +44,7 @@ final class Reader {
 
   private final Scene scene;
   private final Resolver resolver;
+  private long keysPinnedUpTo;
 
   Reader(Scene scene, Resolver resolver) {
     this.scene = scene;
@@ -128,6 +130,36 @@ final class Reader {
       }
     }
     return scene.bound().covers(readAt) ? Turn.SETTLED : new Wait.ForBound(readAt);
+  }
+
+  /// As {@link #admit}, for what a transaction has read or locked.
+  Wait admitChecks(Call call, List<Check> checks, long upTo, Owner by) {
+    List<Span> spans = new ArrayList<>(checks.size());
+    for (Check check : checks) {
+      if (check.keyOnly()) {
+        keysPinnedUpTo = Math.max(keysPinnedUpTo, upTo);
+        spans.add(Span.point(pin(check.span().start())));
+      } else {
+        spans.add(check.span());
+      }
+    }
+    return admit(call, spans, upTo, by);
+  }
+
+  /// Returns up to when others have verified `KEY_SHARED` locks of a key; `above` if not beyond.
+  long pinnedUpTo(Key key, Owner writer, long above) {
+    return keysPinnedUpTo <= above ? above : scene.cache().latest(pin(key), writer, above);
+  }
+
+  /// Returns the key by which the cache knows a row's identity apart from its value: below every
+  /// stored key of users, `00 | "key" | key`.
+  private static Key pin(Key key) {
+    byte[] prefix = {0, 'k', 'e', 'y'};
+    return new Key(
+        ByteBuffer.allocate(prefix.length + key.bytes().length)
+            .put(prefix)
+            .put(key.bytes())
+            .array());
   }
 
   /// Keeps later writes of others above a read.
@@ -237,10 +269,16 @@ final class Reader {
 
   Wait refresh(Turn turn, Call call, Request.Refresh refresh) {
     Owner by = refresh.txn().owner();
-    List<Span> spans = refresh.checks().stream().map(Check::span).toList();
-    Wait wait = admit(call, spans, refresh.upTo(), by);
+    Wait wait = admitChecks(call, refresh.checks(), refresh.upTo(), by);
     if (!wait.settled()) {
       return wait;
+    }
+    if (Lists.any(refresh.checks(), check -> check.grant() != 0)) {
+      // That a lock is held is a read as of now: a deposed leader must not answer it.
+      call.readAt = call.readAt == 0 ? turn.hlc() : call.readAt;
+      if (!scene.bound().covers(call.readAt)) {
+        return new Wait.ForBound(call.readAt);
+      }
     }
     Response changed = unchanged(refresh.txn(), refresh.checks(), refresh.upTo(), refresh.known());
     if (changed == null) {
@@ -257,11 +295,15 @@ final class Reader {
     return response instanceof Response.WriteConflict conflict ? conflict.at() : 0;
   }
 
-  /// Returns `Changed` or `Blocked` unless everything is as it was up to `upTo`; the caller has
-  /// noted and admitted the read at `upTo`.
+  /// Returns `LockLost`, `Changed` or `Blocked` unless everything is as it was up to `upTo`; the
+  /// caller has noted and admitted the read at `upTo`.
   @Nullable Response unchanged(TxnId own, List<Check> checks, long upTo, List<Verdict> known) {
     Findings findings = new Findings(upTo, known);
     for (Check check : checks) {
+      Key key = check.span().start();
+      if (check.grant() != 0 && !scene.locks().heldSince(own.owner(), key, check.grant())) {
+        return new Response.LockLost(key);
+      }
       if (check.from() >= upTo) {
         continue;
       }

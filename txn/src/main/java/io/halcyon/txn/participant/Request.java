@@ -25,7 +25,16 @@ public sealed interface Request {
       case Refresh refresh -> refresh.upTo();
       case Push push -> push.above();
       case Commit commit -> commit.at();
-      case Apply _, Abort _, Heartbeat _, Resolve _, Forget _, Release _, Touch _, Status _ -> 0;
+      case Apply _,
+          Abort _,
+          Heartbeat _,
+          Resolve _,
+          Forget _,
+          Release _,
+          Unlock _,
+          Touch _,
+          Status _ ->
+          0;
     };
   }
 
@@ -70,7 +79,10 @@ public sealed interface Request {
   /// Answers: `Locked`, `Waiting`, `LockRefused`, `Blocked` never.
   ///
   /// @param readAt 0 lets this leader assign the timestamp
-  record Lock(TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt)
+  /// @param sequence counts the owner's statements that lock or unlock, from 1; with 0 the answer
+  ///   has no grant number
+  record Lock(
+      TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt, long sequence)
       implements Request {
     /// Of the rows of an answer together, which has to fit into a message of 4 MiB.
     public static final int BYTES_MAX = 2 << 20;
@@ -78,12 +90,28 @@ public sealed interface Request {
     public Lock {
       keys = List.copyOf(keys);
     }
+
+    /// Of locks that are neither verified nor released early.
+    public Lock(TxnRef txn, List<Key> keys, LockMode mode, WaitPolicy policy, long readAt) {
+      this(txn, keys, mode, policy, readAt, 0);
+    }
+  }
+
+  /// Releases or downgrades locks before the transaction ends. Answers: `Done`.
+  ///
+  /// @param keep the mode that stays; null for none
+  /// @param sequence as in `Lock`: locks that a later statement has asked for stay
+  record Unlock(TxnRef txn, List<Key> keys, @Nullable LockMode keep, long sequence)
+      implements Request {
+    public Unlock {
+      keys = List.copyOf(keys);
+    }
   }
 
   /// First phase: lays intents. Takes the locks it needs.
   ///
   /// Answers: `Prepared`, `Waiting`, `WriteConflict`, `Ended` if the attempt is known to be over,
-  /// `TooOld`.
+  /// `TooOld`, `LockLost`.
   ///
   /// @param atLeast the least timestamp wanted; 0 lets this leader choose from its clock
   record Prepare(TxnRef txn, List<Write> writes, long atLeast) implements Request {
@@ -95,7 +123,7 @@ public sealed interface Request {
   /// Commits at once what concerns this shard only, which is the anchor's.
   ///
   /// Answers: `Ended` with what the request came to, `MustMove`, `Changed`, `WriteConflict`,
-  /// `Waiting`, `Blocked`, `TooOld`.
+  /// `Waiting`, `Blocked`, `TooOld`, `LockLost`.
   ///
   /// @param checks what the transaction has read or locked in this shard
   /// @param atLeast as in `Prepare`
@@ -172,7 +200,7 @@ public sealed interface Request {
 
   /// Asks whether what was read is unchanged up to `upTo`, and keeps it so.
   ///
-  /// Answers: `Done`, `Changed`, `Blocked`.
+  /// Answers: `Done`, `Changed`, `Blocked`, `LockLost`.
   record Refresh(TxnId txn, List<Check> checks, long upTo, List<Verdict> known) implements Request {
     public Refresh {
       checks = List.copyOf(checks);
@@ -191,7 +219,8 @@ public sealed interface Request {
 
   /// Second phase: decides on the anchor's shard. The first decision stands.
   ///
-  /// Answers: `Ended`, `MustMove`, `TooOld`; with writes also `Waiting`, `WriteConflict`.
+  /// Answers: `Ended`, `MustMove`, `TooOld`; with writes also `Waiting`, `WriteConflict`,
+  /// `LockLost`.
   ///
   /// @param at at or above every timestamp at which its participants prepared or refreshed
   /// @param notAfter the greatest timestamp that the anchor may choose instead: `at` if something
@@ -247,7 +276,23 @@ public sealed interface Request {
   record Status(TxnRef txn) implements Request {}
 
   /// Something that was read or locked: unchanged from `from` on.
-  record Check(Span span, long from) {}
+  ///
+  /// @param from {@link #KEY_ONLY} if the value may have changed
+  /// @param grant the key must have been locked without interruption since this grant number; 0 if
+  ///   that is not verified
+  record Check(Span span, long from, long grant) {
+    /// For a `KEY_SHARED` lock: only writes that do not keep the row's keys must come later.
+    public static final long KEY_ONLY = Long.MAX_VALUE;
+
+    /// Of something that was only read.
+    public Check(Span span, long from) {
+      this(span, from, 0);
+    }
+
+    public boolean keyOnly() {
+      return grant != 0 && from == KEY_ONLY;
+    }
+  }
 
   /// What to do when a lock is held.
   enum WaitPolicy {

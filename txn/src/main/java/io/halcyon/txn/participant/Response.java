@@ -72,14 +72,23 @@ public sealed interface Response {
   /// @param at the timestamp of the read: at or above every version shown
   /// @param rows of each key that is not skipped its newest version
   /// @param intents some of those for which keys were skipped
-  record Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents)
+  /// @param grant the grant number by which a commit verifies these locks; 0 if none was asked for
+  record Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents, long grant)
       implements Response {
     public Locked {
       rows = List.copyOf(rows);
       skipped = List.copyOf(skipped);
       intents = List.copyOf(intents);
     }
+
+    /// Without a grant number.
+    public Locked(long at, List<Row> rows, List<Key> skipped, List<Obstacle> intents) {
+      this(at, rows, skipped, intents, 0);
+    }
   }
+
+  /// A lock that the transaction was granted is not held any more, or not without interruption.
+  record LockLost(Key key) implements Response {}
 
   /// Intents are laid; they can commit at or above `at`.
   record Prepared(long at) implements Response {}

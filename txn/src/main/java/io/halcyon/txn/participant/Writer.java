@@ -4,7 +4,6 @@ import io.halcyon.core.id.RequestId;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.lock.Blocker;
 import io.halcyon.txn.lock.LockMode;
-import io.halcyon.txn.participant.Request.Check;
 import io.halcyon.txn.participant.Request.WaitPolicy;
 import io.halcyon.txn.record.Change;
 import io.halcyon.txn.record.Intent;
@@ -67,9 +66,15 @@ final class Writer {
     for (Key key : lock.keys()) {
       List<Blocker> blockers =
           take(turn, call, lock.txn(), key, lock.mode(), lock.policy() == WaitPolicy.WAIT);
+      scene.locks().askedBy(lock.txn().id().owner(), key, lock.sequence());
       if (blockers.isEmpty()) {
         locked.add(key);
         continue;
+      }
+      if (lock.mode() == LockMode.KEY_SHARED
+          && scene.locks().heldSince(lock.txn().id().owner(), key, scene.locks().lastGrant())) {
+        // No lock conflicts, whatever the policy: only the outcome of a commit is not known yet.
+        return new Wait.ForLock(key);
       }
       switch (lock.policy()) {
         case WAIT -> {
@@ -92,6 +97,7 @@ final class Writer {
   /// Takes a lock; returns who is in the way.
   private List<Blocker> take(
       Turn turn, Call call, TxnRef txn, Key key, LockMode mode, boolean mayQueue) {
+    call.mode = mode;
     Intent intent = scene.flights().resolving(key) == null ? scene.state().intent(key) : null;
     boolean foreign = intent != null && !intent.txn().id().equals(txn.id());
     if (intent != null && foreign) {
@@ -113,8 +119,13 @@ final class Writer {
       long last = resolving == null ? scene.state().lastWriteAfter(key, at) : resolving.timestamp();
       at = Math.max(at, last);
     }
-    // Other keys may be locked than at the last evaluation (SKIP LOCKED), so all are noted anew.
-    reader.note(Lists.map(locked, Span::point), at, lock.txn().id().owner());
+    // A key-share lock promises nothing about the value, and must not push those who update it.
+    if (lock.mode()
+        != LockMode
+            .KEY_SHARED) { // Other keys may be locked than at the last evaluation (SKIP LOCKED), so
+      // all are noted anew.
+      reader.note(Lists.map(locked, Span::point), at, lock.txn().id().owner());
+    }
     call.readAt = at;
     if (!scene.bound().covers(at)) {
       return new Wait.ForBound(at);
@@ -133,7 +144,9 @@ final class Writer {
       }
       rows.add(row);
     }
-    return turn.reply(call, new Response.Locked(at, rows, skipped, intentsOn(skipped)), shown);
+    long grant = lock.sequence() == 0 ? 0 : scene.locks().lastGrant();
+    return turn.reply(
+        call, new Response.Locked(at, rows, skipped, intentsOn(skipped), grant), shown);
   }
 
   private List<Response.Obstacle> intentsOn(List<Key> keys) {
@@ -157,7 +170,7 @@ final class Writer {
     if (ended != null) {
       return turn.reply(call, ended, Anchor.shownBy(ended));
     }
-    Response doom = doom(turn, txn, prepare.writes());
+    Response doom = refusal(turn, txn, prepare.writes());
     if (doom != null) {
       return turn.reply(call, doom, 0);
     }
@@ -230,7 +243,7 @@ final class Writer {
 
   private Wait lockAll(Turn turn, Call call, TxnRef txn, List<Write> writes) {
     for (Write write : writes) {
-      if (!take(turn, call, txn, write.key(), LockMode.EXCLUSIVE, true).isEmpty()) {
+      if (!take(turn, call, txn, write.key(), modeOf(write), true).isEmpty()) {
         return new Wait.ForLock(write.key());
       }
     }
@@ -240,6 +253,31 @@ final class Writer {
       }
     }
     return Turn.SETTLED;
+  }
+
+  private static LockMode modeOf(Write write) {
+    return write.keepsKey() ? LockMode.NO_KEY_EXCLUSIVE : LockMode.EXCLUSIVE;
+  }
+
+  /// Returns why writes should not even wait for their locks; null if they should.
+  private @Nullable Response refusal(Turn turn, TxnRef txn, List<Write> writes) {
+    Response lost = lostLock(txn, writes);
+    return lost == null ? doom(turn, txn, writes) : lost;
+  }
+
+  /// Returns `LockLost` if a key was locked and is not any more. Once the attempt has laid its
+  /// intent, that stands for the lock.
+  private @Nullable Response lostLock(TxnRef txn, List<Write> writes) {
+    for (Write write : writes) {
+      if (write.grant() != 0
+          && !scene.locks().heldSince(txn.id().owner(), write.key(), write.grant())) {
+        Intent intent = scene.state().intent(write.key());
+        if (intent == null || !intent.txn().id().equals(txn.id())) {
+          return new Response.LockLost(write.key());
+        }
+      }
+    }
+    return null;
   }
 
   /// First committer wins: nobody has written above a write's basis.
@@ -276,7 +314,7 @@ final class Writer {
         continue;
       }
       for (Blocker other : scene.locks().blockers(txn, key, LockMode.EXCLUSIVE, turn.millis())) {
-        boolean holds = !other.queued() && other.mode() == LockMode.EXCLUSIVE;
+        boolean holds = !other.queued() && other.mode().isExclusive();
         if (holds && other.txn().id().attempt() > 0) {
           return new Response.WriteConflict(key, 0, other.txn(), true);
         }
@@ -295,6 +333,9 @@ final class Writer {
     long at = Math.max(atLeast == 0 ? turn.hlc() : atLeast, Math.max(lowWater, closed) + 1);
     for (Write write : writes) {
       at = scene.cache().latest(write.key(), writer, at - 1) + 1;
+      if (!write.keepsKey()) {
+        at = reader.pinnedUpTo(write.key(), writer, at - 1) + 1;
+      }
       long last = scene.state().lastWriteAfter(write.key(), at - 1);
       at = Math.max(at, last + 1);
     }
@@ -325,6 +366,10 @@ final class Writer {
       return known;
     }
     anchor.heardOf(turn, txn);
+    Response lost = lostLock(txn, commit.writes());
+    if (lost != null) {
+      return turn.reply(call, lost, 0);
+    }
     Wait wait = lockAll(turn, call, txn, commit.writes());
     if (!wait.settled()) {
       return wait;
@@ -363,8 +408,7 @@ final class Writer {
     }
     call.noted = call.noted && at == call.readAt;
     call.readAt = at;
-    List<Span> spans = Lists.map(commit.checks(), Check::span);
-    Wait wait = reader.admit(call, spans, at, owner);
+    Wait wait = reader.admitChecks(call, commit.checks(), at, owner);
     if (!wait.settled()) {
       return wait;
     }
@@ -426,7 +470,7 @@ final class Writer {
       return known;
     }
     anchor.heardOf(turn, txn);
-    Response doom = doom(turn, txn, commit.writes());
+    Response doom = refusal(turn, txn, commit.writes());
     if (doom != null) {
       return turn.reply(call, doom, 0);
     }

@@ -59,7 +59,8 @@ public final class FakeShard {
             TermBound.of(bound, term),
             state,
             new TimestampCache(1 << 10, 4, bound.lowWater(term)),
-            FakeShard::appended);
+            FakeShard::appended,
+            term << 32);
   }
 
   /// Asks and returns the number of the call.

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LockTableTest {
   private static final Key KEY = Key.of("k");
   private static final long NEVER = Long.MAX_VALUE;
-  private final LockTable locks = new LockTable();
+  private final LockTable locks = new LockTable(1_000);
 
   private static TxnRef txn(int number) {
     return new TxnRef(new TxnId(new RequestId(number, 0, number), 1, 0), Key.of("anchor"));
