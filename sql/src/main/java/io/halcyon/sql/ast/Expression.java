@@ -1,5 +1,6 @@
 package io.halcyon.sql.ast;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,20 @@ public sealed interface Expression {
 
   /// `left operator right`, comparisons included.
   record Binary(Position at, OperatorName operator, Expression left, Expression right)
-      implements Operation {}
+      implements Operation {
+    /// So many links of a chain make a bound tree one level deeper, beyond the first so many.
+    public static final int SEGMENT_LINKS = 128;
+
+    /// Returns this and the operations that are its left operand in turn, the first one first. A
+    /// chain may be too long to be walked by recursion.
+    public List<Binary> chain() {
+      List<Binary> links = new ArrayList<>(2);
+      for (Expression at = this; at instanceof Binary link; at = link.left()) {
+        links.add(link);
+      }
+      return links.reversed();
+    }
+  }
 
   /// Operands joined by `AND`; at least two.
   record And(Position at, List<Expression> operands) implements Operation {}

@@ -1,5 +1,6 @@
 package io.halcyon.sql.ast;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,11 @@ public record Query(
     @Nullable Limit limit,
     List<Locking> locking)
     implements Statement {
+  /// Returns whether anything surrounds its body.
+  public boolean hasClauses() {
+    return with != null || !orderBy.isEmpty() || limit != null || !locking.isEmpty();
+  }
+
   /// Returns whether its `WITH` has statements that change rows.
   public boolean changesRows() {
     return with != null
@@ -93,7 +99,23 @@ public record Query(
 
   /// `left UNION right`.
   public record SetOperation(
-      Position at, SetOperator operator, boolean all, Query left, Query right) implements Body {}
+      Position at, SetOperator operator, boolean all, Query left, Query right) implements Body {
+    /// Returns this and the operations without clauses of their own that are its left operand in
+    /// turn, the first one first. A chain may be too long to be walked by recursion.
+    public List<SetOperation> chain() {
+      List<SetOperation> links = new ArrayList<>(List.of(this));
+      while (!links.getLast().left.hasClauses()
+          && links.getLast().left.body instanceof SetOperation link) {
+        links.add(link);
+      }
+      return links.reversed();
+    }
+
+    /// Returns whether this, with another as its left operand, is one operation on a list.
+    public boolean continues(SetOperation before) {
+      return operator == before.operator && (all == before.all || operator == SetOperator.UNION);
+    }
+  }
 
   /// The set operators.
   public enum SetOperator {

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Expression.CallQuantifier;
 import io.halcyon.sql.ast.SortItem;
@@ -35,9 +36,15 @@ final class AggregateBinder {
             : arguments.values();
     boolean ordered = function.kind() != Function.Kind.AGGREGATE;
     int directCount = ordered ? Math.min(direct, values.size()) : 0;
-    List<BoundExpression> aggregated = List.copyOf(values.subList(directCount, values.size()));
     boolean distinct = call.arguments().quantifier() == CallQuantifier.DISTINCT;
-    List<SortKey> order = order(call, aggregated, ordered);
+    List<BoundExpression> aggregated =
+        Lists.map(
+            values.subList(directCount, values.size()),
+            each ->
+                distinct && each.type().equals(Types.UNKNOWN)
+                    ? context.coercion.implicit(each, Types.TEXT)
+                    : each);
+    List<SortKey> order = order(call, given.values(), aggregated, ordered);
     if (distinct) {
       requireSortable(aggregated, order, call);
     }
@@ -57,7 +64,9 @@ final class AggregateBinder {
             distinct,
             filter);
     int levels = levelsUp(aggregate);
-    requireAllowed(call, values, levels);
+    List<BoundExpression> evaluated = new ArrayList<>(values);
+    order.forEach(key -> evaluated.add(key.expression()));
+    requireAllowed(call, evaluated, levels);
     return levels == 0
         ? aggregate
         : new BoundExpression.OuterAggregate(
@@ -182,13 +191,21 @@ final class AggregateBinder {
     return expression;
   }
 
+  /// A key that is written as an argument is means that argument, with its implicit cast.
+  ///
+  /// @param written the arguments before they were converted
   private List<SortKey> order(
-      Expression.Call call, List<BoundExpression> aggregated, boolean ordered) {
+      Expression.Call call,
+      List<BoundExpression> written,
+      List<BoundExpression> aggregated,
+      boolean ordered) {
     List<SortKey> keys = new ArrayList<>();
     List<SortItem> items = call.arguments().orderBy();
     for (int i = 0; i < items.size(); i++) {
       BoundExpression expression =
           ordered ? aggregated.get(i) : expressions.bind(items.get(i).expression());
+      int argument = ordered ? -1 : written.indexOf(expression);
+      expression = argument < 0 ? expression : aggregated.get(argument);
       keys.add(SortKeys.of(items.get(i), expression, context.coercion));
     }
     return List.copyOf(keys);
@@ -197,7 +214,7 @@ final class AggregateBinder {
   private static void requireSortable(
       List<BoundExpression> aggregated, List<SortKey> order, Expression.Call call) {
     for (BoundExpression argument : aggregated) {
-      if (!Order.exists(argument.type()) && !argument.type().equals(Types.UNKNOWN)) {
+      if (!Order.exists(argument.type())) {
         throw new SqlError(
             SqlState.UNDEFINED_FUNCTION,
             "could not identify an equality operator for type " + argument.type(),

@@ -16,7 +16,7 @@ public final class BoundTrees {
   private BoundTrees() {}
 
   /// Returns where the text of an expression begins, which for operators is where their left
-  /// operand does (`exprLocation`).
+  /// operand does .
   static Position start(BoundExpression expression) {
     Position start = expression.at();
     if (ownsStart(expression)) {
@@ -359,8 +359,13 @@ public final class BoundTrees {
 
   /// Returns a query that does not look at the row right around it as one without that row.
   public static BoundQuery withoutRowAround(BoundQuery query) {
+    return raise(query, -1);
+  }
+
+  /// Returns a query with so many more rows between it and those that it refers to.
+  static BoundQuery raise(BoundQuery query, int levels) {
     return InnerRewriting.rewrite(
-        query, (inner, depth) -> looksUp(inner, depth) ? raise(inner, -1) : null);
+        query, (inner, depth) -> looksUp(inner, depth) ? raise(inner, levels) : null);
   }
 
   private static boolean looksUp(BoundExpression expression, int levels) {

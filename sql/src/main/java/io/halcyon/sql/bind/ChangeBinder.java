@@ -9,14 +9,12 @@ import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundChange.Returning;
 import io.halcyon.sql.bind.BoundChange.Target;
-import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -249,40 +247,8 @@ public final class ChangeBinder {
     if (items.isEmpty()) {
       return Returning.NONE;
     }
-    List<OutputColumn> columns = new ArrayList<>();
-    List<BoundExpression> bound = new ArrayList<>();
-    for (Query.Item item : items) {
-      if (item.expression() instanceof Expression.ColumnRef reference && reference.star()) {
-        star(reference, scope, columns, bound);
-        continue;
-      }
-      BoundExpression value = expressions(scope, Clause.RETURNING).bind(item.expression());
-      if (value.type().equals(Types.UNKNOWN)) {
-        value = context.coercion.implicit(value, Types.TEXT);
-      }
-      columns.add(new OutputColumn(ColumnNames.of(item), value.type(), value.modifier()));
-      bound.add(value);
-    }
-    return new Returning(true, List.copyOf(columns), List.copyOf(bound));
-  }
-
-  private static void star(
-      Expression.ColumnRef reference,
-      Scope scope,
-      List<OutputColumn> columns,
-      List<BoundExpression> bound) {
-    String table = reference.parts().isEmpty() ? null : reference.parts().getLast();
-    List<Scope.Named> found = scope.star(reference.parts(), reference.at());
-    if (found == null) {
-      throw new SqlError(
-          SqlState.UNDEFINED_TABLE,
-          "missing FROM-clause entry for table \"" + table + "\"",
-          reference.at());
-    }
-    for (Scope.Named column : found) {
-      BoundExpression value = column.expression();
-      columns.add(new OutputColumn(column.name(), value.type(), value.modifier()));
-      bound.add(value);
-    }
+    SelectList list = SelectList.of(items, expressions(scope, Clause.RETURNING), scope, context);
+    list.resolveUnknowns((_, unknown) -> text(unknown));
+    return new Returning(true, list.columns(), list.expressions());
   }
 }

@@ -117,6 +117,9 @@ public final class ColumnNames {
   }
 
   private static @Nullable Found ofQuery(Query query) {
+    if (query.body() instanceof Query.SetOperation operation) {
+      return ofQuery(operation.chain().getFirst().left());
+    }
     if (query.body() instanceof Query.Select select && select.items().size() == 1) {
       return strong(of(select.items().getFirst()));
     }

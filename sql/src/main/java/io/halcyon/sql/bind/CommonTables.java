@@ -1,58 +1,65 @@
 package io.halcyon.sql.bind;
 
 import io.halcyon.sql.ast.Position;
-import io.halcyon.sql.bind.BoundQuery.CommonTable;
-import io.halcyon.sql.bind.BoundQuery.OutputColumn;
-import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.error.SqlState;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of the `WITH` clauses around a place, the nearest first. Immutable.
+/// The tables of the `WITH` clauses around a place, and the constructs between them and it, the
+/// nearest first. Immutable.
 ///
-/// @param working set for the table of a recursion while its step is bound
+/// @param table null if this is a construct
 record CommonTables(
     @Nullable CommonTables around,
     String name,
-    CommonTable.@Nullable Definition definition,
-    BoundQuery.@Nullable Working working,
-    List<OutputColumn> columns,
-    int depth) {
-  static final CommonTables NONE = new CommonTables(null, "", null, null, List.of(), 0);
+    @Nullable Table table,
+    @Nullable Enclosure enclosure) {
+  static final CommonTables NONE = new CommonTables(null, "", null, null);
 
-  CommonTables with(
-      String newName, CommonTable.Definition query, List<OutputColumn> named, int newDepth) {
-    return new CommonTables(this, newName, query, null, named, newDepth);
+  /// What a name of a `WITH` stands for.
+  interface Table {
+    /// Returns its rows; null if the name means something further out.
+    ///
+    /// @param enclosure the construct that the reference stands in, within the `WITH`; null if none
+    @Nullable BoundQuery read(Position at, Scope scope, @Nullable Enclosure enclosure);
   }
 
-  CommonTables recursing(String newName, BoundQuery.Working rows) {
-    return new CommonTables(this, newName, null, rows, rows.columns(), 0);
+  /// A construct within which a recursive query must not refer to itself: its result there would
+  /// not be the union of what each round gives.
+  enum Enclosure {
+    SUBQUERY("a subquery"),
+    OUTER_JOIN("an outer join"),
+    INTERSECT("INTERSECT"),
+    EXCEPT("EXCEPT");
+
+    final String words;
+
+    Enclosure(String words) {
+      this.words = words;
+    }
+  }
+
+  CommonTables with(String newName, Table newTable) {
+    return new CommonTables(this, newName, newTable, null);
+  }
+
+  CommonTables within(Enclosure construct) {
+    return around == null || construct == enclosure
+        ? this
+        : new CommonTables(this, "", null, construct);
   }
 
   /// Returns the rows that a name means at a place; null if it means none.
   @Nullable BoundQuery find(String wanted, Position at, Scope scope) {
+    Enclosure passed = null;
     for (CommonTables tables = this; tables != null; tables = tables.around) {
-      if (!tables.name.equals(wanted)) {
-        continue;
+      if (tables.enclosure != null && passed != Enclosure.SUBQUERY) {
+        passed = tables.enclosure;
       }
-      if (tables.working != null) {
-        return tables.working;
-      }
-      CommonTable.Definition found = tables.definition;
-      if (found != null) {
-        if (scope.depth() != tables.depth && OuterReferences.in(found.query())) {
-          throw SqlError.unsupported(
-              "a WITH query that looks at the rows around it, read from a subquery");
-        }
-        if (found.query() instanceof BoundQuery.Changed changed
-            && !changed.change().returning().given()) {
-          throw new SqlError(
-              SqlState.FEATURE_NOT_SUPPORTED,
-              "WITH query \"%s\" does not have a RETURNING clause".formatted(wanted),
-              at);
-        }
-        found.refer();
-        return new CommonTable(found, tables.columns);
+      BoundQuery rows =
+          tables.table != null && tables.name.equals(wanted)
+              ? tables.table.read(at, scope, passed)
+              : null;
+      if (rows != null) {
+        return rows;
       }
     }
     return null;

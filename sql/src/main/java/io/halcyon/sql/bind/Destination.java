@@ -52,7 +52,7 @@ record Destination(
     String name = alias == null ? named.name() : alias;
     String schema = alias == null ? named.schema() : null;
     if (columns == null) {
-      scope.add(name, schema, rows.outputs());
+      scope.addTable(name, schema, rows.outputs(), table.definition() == null ? table.id() : 0);
     } else {
       scope.addComputed(name, schema, named.outputs(), columns, rows.columns().size());
     }

@@ -57,7 +57,8 @@ final class Expansion {
     return expression;
   }
 
-  private void copied(BoundQuery query) {
+  /// Counts the parts of a query that is written out once more.
+  void copied(BoundQuery query) {
     make(1, NOWHERE);
     for (BoundExpression expression : QueryParts.expressions(query)) {
       make(1, NOWHERE);

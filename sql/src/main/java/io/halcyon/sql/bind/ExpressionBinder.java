@@ -135,6 +135,7 @@ final class ExpressionBinder {
       } else {
         columns.forEach(column -> bound.add(column.expression()));
       }
+      Limits.requireRow(bound.size(), field.at());
     }
     return bound;
   }
@@ -163,7 +164,7 @@ final class ExpressionBinder {
   }
 
   BoundQuery rows(Query query) {
-    return scope.within(clause, () -> queries.query(query, scope));
+    return scope.within(clause, () -> queries.subquery(query, scope));
   }
 
   /// Returns where this expression stands in the query that is `levels` levels up.
@@ -238,7 +239,7 @@ final class ExpressionBinder {
       case Expression.Indirection indirection -> values.indirection(indirection);
       case Expression.Unary(Position at, var operator, Expression operand) ->
           context.operators.call(operator, null, bind(operand), at);
-      case Expression.Binary binary -> predicates.binary(binary);
+      case Expression.Binary binary -> new OperatorChain(context, this, predicates).bind(binary);
       case Expression.And(Position at, List<Expression> operands) ->
           new BoundExpression.And(at, conditions(operands, "AND"));
       case Expression.Or(Position at, List<Expression> operands) ->
@@ -365,10 +366,10 @@ final class ExpressionBinder {
         return context.expansion.copied(whole);
       }
       if (reference.star()) {
-        throw noSource(parts.getFirst(), at);
+        throw scope.noItem(parts.getFirst(), at);
       }
     } else if (!scope.hasSource(parts.get(parts.size() - 2))) {
-      throw noSource(parts.get(parts.size() - 2), at);
+      throw scope.noItem(parts.get(parts.size() - 2), at);
     } else if (parts.size() == 2
         && context.isOwnText()
         && takesRow(parts.getFirst(), parts.getLast(), at)) {
@@ -411,21 +412,6 @@ final class ExpressionBinder {
         && parts.size() == 1
         && scope.hasSource(parts.getFirst())
         && (star || (scope.find(parts, at) == null && context.variable(parts, false, at) == null));
-  }
-
-  private SqlError noSource(String name, Position at) {
-    if (scope.hides(name)) {
-      return new SqlError(
-              SqlState.UNDEFINED_TABLE,
-              "invalid reference to FROM-clause entry for table \"%s\"".formatted(name),
-              at)
-          .withHint(
-              ("There is an entry for table \"%s\","
-                      + " but it cannot be referenced from this part of the query.")
-                  .formatted(name));
-    }
-    return new SqlError(
-        SqlState.UNDEFINED_TABLE, "missing FROM-clause entry for table \"%s\"".formatted(name), at);
   }
 
   private BoundExpression contextValue(Expression.ContextValue value) {

@@ -2,20 +2,18 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.Expression;
-import io.halcyon.sql.ast.OperatorName;
-import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Function;
-import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +23,38 @@ final class FromBinder {
   private final QueryBinder queries;
   private final Scope scope;
   private final LockingClauses locking;
+  // Of the items before the join that this one binds the sides of; null if there are none.
+  private final @Nullable FromBinder preceding;
+
+  /// A bound item.
+  ///
+  /// @param lateral whether it refers to the items before it, whose row is then the nearest around
+  ///   it
+  record Item(BoundQuery rows, boolean lateral) {
+    /// Returns an item that was bound with the row of the items before it around it.
+    static Item seeingPreceding(BoundQuery rows) {
+      return OuterReferences.columns(rows).isEmpty()
+          ? new Item(BoundTrees.withoutRowAround(rows), false)
+          : new Item(rows, true);
+    }
+  }
 
   /// @param locking clauses of the query, for the tables that are among the items
   FromBinder(BindContext context, QueryBinder queries, Scope scope, List<Query.Locking> locking) {
+    this(context, queries, scope, new LockingClauses(locking), null);
+  }
+
+  private FromBinder(
+      BindContext context,
+      QueryBinder queries,
+      Scope scope,
+      LockingClauses locking,
+      @Nullable FromBinder preceding) {
     this.context = context;
     this.queries = queries;
     this.scope = scope;
-    this.locking = new LockingClauses(locking);
+    this.locking = locking;
+    this.preceding = preceding;
   }
 
   BoundQuery bind(List<TableRef> items) {
@@ -46,158 +69,59 @@ final class FromBinder {
   BoundQuery bind(@Nullable BoundQuery first, List<TableRef> items) {
     @Nullable BoundQuery input = first;
     for (TableRef item : items) {
-      BoundQuery bound = bind(item);
-      boolean lateral = lateral(item, bound);
-      if (input == null) {
-        // What looks at the items before it finds a row without columns.
-        input = lateral ? apply(new BoundQuery.SingleRow(), bound) : bound;
-      } else {
-        input = lateral ? apply(input, bound) : BoundQuery.Join.cross(input, bound);
-      }
+      Item bound = bind(item);
+      input =
+          input == null
+              ? bound.rows()
+              : JoinBinder.joined(BoundQuery.Join.Kind.INNER, input, bound, null);
     }
     return input == null ? new BoundQuery.SingleRow() : input;
   }
 
-  private static BoundQuery apply(BoundQuery left, BoundQuery right) {
-    return BoundQuery.Join.of(BoundQuery.Join.Kind.INNER, left, right, null, true);
-  }
-
-  private BoundQuery bind(TableRef item) {
+  Item bind(TableRef item) {
     return switch (item) {
-      case TableRef.Relation relation -> relation(relation);
-      case TableRef.Subquery subquery -> subquery(subquery);
-      case TableRef.Functions functions -> functions(functions);
+      case TableRef.Relation relation -> new Item(relation(relation), false);
+      case TableRef.Subquery subquery when subquery.lateral() ->
+          Item.seeingPreceding(seeingPreceding(Clause.FROM, () -> subquery(subquery)));
+      case TableRef.Subquery subquery -> new Item(subquery(subquery), false);
+      case TableRef.Functions functions ->
+          Item.seeingPreceding(seeingPreceding(Clause.FROM_FUNCTION, () -> functions(functions)));
       case TableRef.Join join -> join(join);
     };
   }
 
-  /// Returns whether an item looks at the items before it.
-  private static boolean lateral(TableRef item, BoundQuery bound) {
-    return switch (item) {
-      case TableRef.Subquery subquery -> subquery.lateral();
-      case TableRef.Functions _ -> OuterReferences.in(bound);
-      case TableRef.Relation _, TableRef.Join _ -> false;
-    };
+  /// Binds an item that sees all items before it, also those before the joins that it is in.
+  private BoundQuery seeingPreceding(Clause clause, Supplier<BoundQuery> binding) {
+    Supplier<BoundQuery> own = () -> scope.showing(true, () -> scope.within(clause, binding));
+    return preceding == null ? own.get() : preceding.seeingPreceding(clause, own);
   }
 
-  private BoundQuery join(TableRef.Join join) {
-    Scope inner = new Scope(scope.outer());
-    FromBinder sides = new FromBinder(context, queries, inner, locking.clauses());
-    BoundQuery first = sides.bind(join.left());
-    // What looks at the rows around it finds them a level further out, as in the list of FROM.
-    BoundQuery left =
-        lateral(join.left(), first) ? apply(new BoundQuery.SingleRow(), first) : first;
-    int leftWidth = inner.width();
-    List<Scope.Named> leftColumns = shown(inner);
-    BoundQuery right = sides.bind(join.right());
-    List<Scope.Named> rightColumns = shown(inner);
-    rightColumns.removeIf(leftColumns::contains);
-    boolean lateral = lateral(join.right(), right);
-    BoundQuery.Join.Kind kind =
-        switch (join.kind()) {
-          case CROSS, INNER -> BoundQuery.Join.Kind.INNER;
-          case LEFT -> BoundQuery.Join.Kind.LEFT;
-          case RIGHT -> BoundQuery.Join.Kind.RIGHT;
-          case FULL -> BoundQuery.Join.Kind.FULL;
-        };
-    if (lateral && (kind == BoundQuery.Join.Kind.RIGHT || kind == BoundQuery.Join.Kind.FULL)) {
-      throw new SqlError(
-          SqlState.INVALID_COLUMN_REFERENCE,
-          "the combining JOIN type must be INNER or LEFT for a LATERAL reference",
-          join.at());
-    }
-    BoundExpression condition = null;
-    if (join.on() != null) {
-      condition =
-          ConditionOrder.cheapFirst(
-              new ExpressionBinder(context, inner, Clause.ON, queries)
-                  .condition(join.on(), "JOIN/ON"));
-    } else if (join.using() != null || join.natural()) {
-      condition = using(join, kind, inner, leftColumns, rightColumns);
-    }
-    if (kind == BoundQuery.Join.Kind.LEFT || kind == BoundQuery.Join.Kind.FULL) {
-      inner.makeOptional(leftWidth, inner.width());
-    }
-    if (kind == BoundQuery.Join.Kind.RIGHT || kind == BoundQuery.Join.Kind.FULL) {
-      inner.makeOptional(0, leftWidth);
-    }
+  private Item join(TableRef.Join join) {
+    boolean lateral = !scope.isEmpty() && mayBeLateral(join);
+    Scope inner = new Scope(lateral ? scope : scope.outer());
+    FromBinder sides = new FromBinder(context, queries, inner, locking, lateral ? this : preceding);
+    JoinBinder joins = new JoinBinder(context, queries, sides, inner, join);
+    Item item =
+        lateral
+            ? Item.seeingPreceding(scope.showing(false, joins::bind))
+            : new Item(joins.bind(), false);
     TableRef.Alias alias = join.alias();
     if (alias != null && alias.name() != null) {
-      scope.addNamed(inner, alias.name(), alias.columns());
+      locking.refuse(alias.name(), "a join");
+      scope.addNamed(inner, alias, alias.name());
     } else {
       scope.addAll(inner);
     }
-    if (leftWidth != left.columns().size()) {
-      throw new IllegalStateException("a scope that is not as wide as its rows");
-    }
-    return BoundQuery.Join.of(kind, left, right, condition, lateral);
+    return item;
   }
 
-  private static List<Scope.Named> shown(Scope scope) {
-    return new ArrayList<>(Objects.requireNonNull(scope.star(List.of(), new Position(0))));
-  }
-
-  private @Nullable BoundExpression using(
-      TableRef.Join join,
-      BoundQuery.Join.Kind kind,
-      Scope inner,
-      List<Scope.Named> left,
-      List<Scope.Named> right) {
-    List<String> names =
-        join.using() == null
-            ? left.stream()
-                .map(Scope.Named::name)
-                .filter(name -> right.stream().anyMatch(other -> other.name().equals(name)))
-                .distinct()
-                .toList()
-            : join.using().columns();
-    if (join.using() != null && join.using().alias() != null) {
-      throw SqlError.unsupported("an alias of USING", join.at());
-    }
-    List<BoundExpression> conditions = new ArrayList<>();
-    for (String name : names) {
-      Scope.Named leftColumn = named(name, left, "left", join);
-      Scope.Named rightColumn = named(name, right, "right", join);
-      List<BoundExpression> both = List.of(leftColumn.expression(), rightColumn.expression());
-      SqlType common = context.coercion.commonType(both, "JOIN/USING");
-      conditions.add(
-          context.operators.call(OperatorName.of("="), both.getFirst(), both.getLast(), join.at()));
-      List<BoundExpression> same = context.coercion.allToCommon(both, common, "JOIN/USING");
-      BoundExpression one =
-          switch (kind) {
-            case INNER, LEFT -> same.getFirst();
-            case RIGHT -> same.getLast();
-            case FULL ->
-                new BoundExpression.Coalesce(
-                    join.at(), common, Coercion.commonModifier(same), same);
-          };
-      inner.merge(conditions.size() - 1, leftColumn, rightColumn, one);
-    }
-    return switch (conditions.size()) {
-      case 0 -> null;
-      case 1 -> conditions.getFirst();
-      default -> new BoundExpression.And(join.at(), List.copyOf(conditions));
+  private static boolean mayBeLateral(TableRef item) {
+    return switch (item) {
+      case TableRef.Relation _ -> false;
+      case TableRef.Subquery subquery -> subquery.lateral();
+      case TableRef.Functions _ -> true;
+      case TableRef.Join join -> mayBeLateral(join.right()) || mayBeLateral(join.left());
     };
-  }
-
-  private static Scope.Named named(
-      String name, List<Scope.Named> columns, String side, TableRef.Join join) {
-    List<Scope.Named> found =
-        columns.stream().filter(column -> column.name().equals(name)).toList();
-    if (found.isEmpty()) {
-      throw new SqlError(
-          SqlState.UNDEFINED_COLUMN,
-          "column \"%s\" specified in USING clause does not exist in %s table"
-              .formatted(name, side),
-          join.at());
-    }
-    if (found.size() > 1) {
-      throw new SqlError(
-          SqlState.AMBIGUOUS_COLUMN,
-          "common column name \"%s\" appears more than once in %s table".formatted(name, side),
-          join.at());
-    }
-    return found.getFirst();
   }
 
   private BoundQuery relation(TableRef.Relation relation) {
@@ -233,7 +157,7 @@ final class FromBinder {
     }
     List<OutputColumn> columns = found.outputs();
     context.expansion.make(1 + columns.size(), relation.at());
-    List<OutputColumn> named = named(columns, relation.alias(), found.name());
+    List<OutputColumn> named = named(columns, relation.alias(), known);
     long oid = found.kind() == RelationDescriptor.Kind.VIEW ? 0 : found.id();
     scope.addTable(known, alias == null ? found.schema() : null, named, oid);
     scope.typeRows(found.row());
@@ -276,10 +200,7 @@ final class FromBinder {
                   : "For example, FROM (SELECT ...) [AS] foo.");
     }
     Query query = locking.within(subquery.query(), alias.name());
-    BoundQuery bound =
-        subquery.lateral()
-            ? scope.within(Clause.FROM, () -> queries.query(query, scope))
-            : queries.query(query, scope.outer());
+    BoundQuery bound = queries.query(query, subquery.lateral() ? scope : scope.outer());
     List<OutputColumn> named = named(bound.columns(), alias, alias.name());
     scope.add(alias.name(), null, named);
     return bound;
@@ -297,7 +218,7 @@ final class FromBinder {
     List<TableRef.FunctionItem> items = apart(ColumnDefinitions.items(functions));
     for (TableRef.FunctionItem item : items) {
       BoundExpression call =
-          scope.within(Clause.FROM_FUNCTION, () -> expressions.bind(item.call()));
+          expressions.bind(item.call());
       call = ColumnDefinitions.applied(call, item.columns(), context.types);
       calls.add(call);
       @Nullable String single = items.size() == 1 ? aliasName(alias) : null;

@@ -230,7 +230,11 @@ final class InsertBinder {
           "there is no unique or exclusion constraint matching the ON CONFLICT specification");
     }
     Scope own = new Scope(null);
+    // The index's own expressions have the table's name.
     aim.named().addTo(own, null, aim.target().relation());
+    if (insert.alias() != null && !own.hasSource(insert.alias())) {
+      own.alias(insert.alias());
+    }
     ExpressionBinder ofTable = changes.expressions(own, Clause.WHERE);
     List<BoundExpression> elements = new ArrayList<>();
     for (IndexElement element : conflict.elements()) {

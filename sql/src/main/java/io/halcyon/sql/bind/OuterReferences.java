@@ -11,6 +11,11 @@ public final class OuterReferences {
     return in(query, 0);
   }
 
+  /// Returns whether an expression refers to the rows around its query.
+  static boolean in(BoundExpression expression) {
+    return in(expression, 0);
+  }
+
   private static boolean in(BoundExpression expression, int level) {
     return switch (expression) {
       case BoundExpression.Column column -> column.levelsUp() > level;

@@ -1,9 +1,10 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
-import io.halcyon.sql.ast.SortItem;
+import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundChange.Target;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
@@ -20,12 +21,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Binds queries: the entrance of the package.
-///
-/// What is bound: `SELECT` with `FROM` of `VALUES`, subqueries, functions and the catalog's
-/// relations, `WHERE`, `GROUP BY`, `HAVING`, `DISTINCT`, `ORDER BY`, `LIMIT`; `VALUES`; scalar
-/// subqueries. Anything else is refused with 0A000. One binder binds one statement; not
-/// thread-safe.
+/// Binds queries: the entrance of the package. One binder binds one statement; not thread-safe.
 public final class QueryBinder {
   private final BindContext context;
   private CommonTables commonTables = CommonTables.NONE;
@@ -108,7 +104,7 @@ public final class QueryBinder {
     inside = true;
     try {
       if (with != null) {
-        commonTables = new WithBinder(this, context).bind(with, commonTables, outer, outermost);
+        commonTables = new WithBinder(this, context, outer).bind(with, commonTables, outermost);
       }
       return body.get();
     } finally {
@@ -128,43 +124,46 @@ public final class QueryBinder {
     }
   }
 
+  /// Binds something that stands in a construct where no recursive query may refer to itself.
+  <T> T enclosed(CommonTables.Enclosure construct, Supplier<T> body) {
+    return knowing(commonTables.within(construct), body);
+  }
+
   private BoundQuery body(Query query, @Nullable Scope outer) {
-    boolean listed = query.body() instanceof Query.Values;
-    if (!query.locking().isEmpty() && (listed || query.body() instanceof Query.SetOperation)) {
-      throw new SqlError(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          LockingClauses.words(query.locking().getFirst())
-              + (listed
-                  ? " cannot be applied to VALUES"
-                  : " is not allowed with UNION/INTERSECT/EXCEPT"));
-    }
     return switch (query.body()) {
-      case Query.Select select ->
-          new SelectBinder(context, this, new Scope(outer), select).bind(query, select);
-      case Query.Values values -> ordered(query, rows(values, new Scope(outer)), outer);
-      case Query.Table table -> ordered(query, table(query, table, outer), outer);
+      case Query.Select select -> select(query, select, outer);
+      case Query.Table table -> select(query, allOf(table.relation(), table.at()), outer);
+      case Query.Values values when query.orderBy().isEmpty() || !query.locking().isEmpty() ->
+          ordered(query, rows(values, new Scope(outer)), outer);
+      case Query.Values values -> {
+        Query list = new Query(values.at(), null, values, List.of(), null, List.of());
+        TableRef.Alias name = new TableRef.Alias("*VALUES*", List.of(), List.of());
+        TableRef item = new TableRef.Subquery(values.at(), false, list, name);
+        yield select(query, allOf(item, values.at()), outer);
+      }
       case Query.SetOperation operation ->
-          ordered(query, new SetBinder(this, context).bind(operation, outer), outer);
+          ordered(query, new SetBinder(this, context, outer).bind(operation), outer);
     };
   }
 
-  private BoundQuery table(Query query, Query.Table table, @Nullable Scope outer) {
-    Scope scope = new Scope(outer);
-    BoundQuery rows =
-        new FromBinder(context, this, scope, query.locking()).bind(List.of(table.relation()));
-    List<OutputColumn> columns = new ArrayList<>();
-    List<BoundExpression> expressions = new ArrayList<>();
-    for (Scope.Named named : Objects.requireNonNull(scope.star(List.of(), table.at()))) {
-      BoundExpression value = named.expression();
-      columns.add(new OutputColumn(named.name(), value.type(), value.modifier()));
-      expressions.add(value);
-    }
-    return new BoundQuery.Project(rows, List.copyOf(columns), List.copyOf(expressions));
+  private BoundQuery select(Query query, Query.Select select, @Nullable Scope outer) {
+    return new SelectBinder(context, this, new Scope(outer), select).bind(query, select);
   }
 
-  /// Binds a `WITH` query's body once more, as what stands in it now means.
-  BoundQuery bodyWith(Query query, CommonTables tables, @Nullable Scope outer) {
-    return knowing(tables, () -> query(query, outer));
+  /// Returns `SELECT * FROM item`.
+  private static Query.Select allOf(TableRef item, Position at) {
+    Query.Item star = new Query.Item(at, new Expression.ColumnRef(at, List.of(), true), null);
+    return new Query.Select(
+        at,
+        Query.Distinct.NONE,
+        List.of(star),
+        null,
+        List.of(item),
+        null,
+        null,
+        null,
+        null,
+        List.of());
   }
 
   /// Returns the table of a `WITH` that a name means; null if none does.
@@ -196,48 +195,48 @@ public final class QueryBinder {
   }
 
   /// Puts `ORDER BY` and `LIMIT` on rows whose columns alone may be named.
-  private BoundQuery ordered(Query query, BoundQuery rows, @Nullable Scope outer) {
+  BoundQuery ordered(Query query, BoundQuery rows, @Nullable Scope outer) {
+    if (!query.locking().isEmpty()) {
+      throw new SqlError(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          LockingClauses.words(query.locking().getFirst())
+              + (query.body() instanceof Query.Values
+                  ? " cannot be applied to VALUES"
+                  : " is not allowed with UNION/INTERSECT/EXCEPT"));
+    }
     BoundQuery sorted = rows;
     if (!query.orderBy().isEmpty()) {
-      List<SortKey> keys = new ArrayList<>();
-      for (SortItem item : query.orderBy()) {
-        keys.add(SortKeys.of(item, orderKey(item.expression(), rows), context.coercion));
-      }
-      sorted = new BoundQuery.Sort(rows, List.copyOf(keys), rows.columns());
+      Scope scope = new Scope(outer);
+      scope.add("", null, rows.columns());
+      List<SortKey> keys =
+          Lists.map(
+              query.orderBy(),
+              item ->
+                  SortKeys.of(item, orderKey(item.expression(), rows, scope), context.coercion));
+      sorted = new BoundQuery.Sort(rows, keys, rows.columns());
     }
     return query.limit() == null ? sorted : limit(sorted, query.limit(), new Scope(outer));
   }
 
-  private static BoundExpression orderKey(Expression written, BoundQuery rows) {
+  private BoundExpression orderKey(Expression written, BoundQuery rows, Scope scope) {
     List<OutputColumn> columns = rows.columns();
-    int index = -1;
-    if (written instanceof Expression.IntegerLiteral(Position at, int number)) {
-      if (number < 1 || number > columns.size()) {
-        throw new SqlError(
-            SqlState.INVALID_COLUMN_REFERENCE,
-            "ORDER BY position %d is not in select list".formatted(number),
-            at);
-      }
-      index = number - 1;
-    } else if (written instanceof Expression.ColumnRef reference
-        && !reference.star()
-        && reference.parts().size() == 1) {
-      String name = reference.parts().getFirst();
-      for (int i = 0; i < columns.size() && index < 0; i++) {
-        index = columns.get(i).name().equals(name) ? i : -1;
-      }
-      if (index < 0) {
-        throw new SqlError(
-            SqlState.UNDEFINED_COLUMN,
-            "column \"%s\" does not exist".formatted(name),
-            written.at());
+    int index = SelectList.position(written, Clause.ORDER_BY, columns.size());
+    if (written instanceof Expression.ColumnRef(Position at, List<String> parts, boolean star)
+        && !star
+        && parts.size() == 1) {
+      List<String> names = Lists.map(columns, OutputColumn::name);
+      index = names.indexOf(parts.getFirst());
+      if (index != names.lastIndexOf(parts.getFirst()) && !at.stored()) {
+        throw SelectList.ambiguous(Clause.ORDER_BY, parts.getFirst(), at);
       }
     }
     if (index < 0) {
+      BoundExpression key =
+          new ExpressionBinder(context, scope, Clause.ORDER_BY, this).bind(written);
       throw new SqlError(
               SqlState.FEATURE_NOT_SUPPORTED,
               "invalid UNION/INTERSECT/EXCEPT ORDER BY clause",
-              written.at())
+              BoundTrees.start(key))
           .withDetail("Only result column names can be used, not expressions or functions.")
           .withHint(
               "Add the expression/function to every SELECT, or move the UNION into a FROM clause.");
@@ -253,6 +252,7 @@ public final class QueryBinder {
     List<List<BoundExpression>> rows = new ArrayList<>();
     List<List<Expression>> written = expressions.spread(values);
     int width = written.getFirst().size();
+    Limits.requireSelectList(width, values.at());
     for (List<Expression> row : written) {
       if (row.size() != width) {
         throw new SqlError(
@@ -321,8 +321,13 @@ public final class QueryBinder {
         .orElse(expression.at());
   }
 
+  /// Binds a query within an expression.
+  BoundQuery subquery(Query query, Scope scope) {
+    return enclosed(CommonTables.Enclosure.SUBQUERY, () -> query(query, scope));
+  }
+
   BoundExpression.Subquery scalar(Query query, Scope scope, Position at) {
-    BoundQuery bound = query(query, scope);
+    BoundQuery bound = subquery(query, scope);
     OutputColumn column = onlyColumn(bound, "subquery must return only one column", at);
     return new BoundExpression.Subquery(
         at, column.type(), column.modifier(), BoundExpression.Subquery.SubqueryKind.SCALAR, bound);
@@ -330,12 +335,12 @@ public final class QueryBinder {
 
   BoundExpression.Subquery exists(Query query, Scope scope, Position at) {
     return new BoundExpression.Subquery(
-        at, Types.BOOL, -1, BoundExpression.Subquery.SubqueryKind.EXISTS, query(query, scope));
+        at, Types.BOOL, -1, BoundExpression.Subquery.SubqueryKind.EXISTS, subquery(query, scope));
   }
 
   /// @param list whether arrays stay what they are, rather than become parts of one array
   BoundExpression.Subquery array(Query query, Scope scope, boolean list, Position at) {
-    BoundQuery bound = query(query, scope);
+    BoundQuery bound = subquery(query, scope);
     OutputColumn column = onlyColumn(bound, "subquery must return only one column", at);
     SqlType element = column.type();
     @Nullable SqlType array =

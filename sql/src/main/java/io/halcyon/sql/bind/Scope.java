@@ -2,6 +2,7 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
+import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -28,6 +29,8 @@ public final class Scope {
   private int width;
   // Where in its query the subquery stands that is being bound.
   private Clause inner = Clause.SELECT;
+  // Whether names pass over it: within a join only LATERAL items see the items before the join.
+  private boolean concealed;
 
   public Scope(@Nullable Scope outer) {
     this.outer = outer;
@@ -94,6 +97,15 @@ public final class Scope {
     inner = clause;
     T bound = query.get();
     inner = before;
+    return bound;
+  }
+
+  /// Binds something within that sees its items, or does not.
+  <T> T showing(boolean visible, Supplier<T> binding) {
+    boolean before = concealed;
+    concealed = !visible;
+    T bound = binding.get();
+    concealed = before;
     return bound;
   }
 
@@ -195,23 +207,41 @@ public final class Scope {
   }
 
   /// Adds a join that has a name: its items are not known any more, only its columns.
-  void addNamed(Scope join, String name, List<String> columns) {
+  void addNamed(Scope join, TableRef.Alias alias, String name) {
+    if (alias.columns().size() > join.shown.size()) {
+      throw new SqlError(
+          SqlState.INVALID_COLUMN_REFERENCE,
+          "join expression \"%s\" has %d columns available but %d columns specified"
+              .formatted(name, join.shown.size(), alias.columns().size()));
+    }
+    addComputed(
+        name,
+        null,
+        FromBinder.named(columnsOf(join.shown), alias, name),
+        Lists.map(join.shown, Named::expression),
+        join.width);
+    join.sources.forEach(source -> hide(source.name()));
+  }
+
+  /// Gives all its columns a further name to be qualified by.
+  void alias(String name) {
+    nameMerged(name, shown.size());
+  }
+
+  /// Gives the first columns of this join, which `USING` has merged, a name to be qualified by.
+  void nameMerged(String name, int count) {
     requireNew(name, null);
-    List<OutputColumn> whole = new ArrayList<>();
-    for (int i = 0; i < join.width; i++) {
-      whole.add(UNSHOWN);
-    }
-    int at = 0;
-    for (Named named : join.shown) {
-      if (named.expression() instanceof BoundExpression.Column column) {
-        String shownAs = at < columns.size() ? columns.get(at) : named.name();
-        whole.set(column.index(), new OutputColumn(shownAs, column.type(), column.modifier()));
-      } else {
-        throw SqlError.unsupported("an alias of a FULL JOIN with USING");
-      }
-      at++;
-    }
-    add(name, null, whole);
+    List<Named> merged = shown.subList(0, count);
+    sources.add(
+        new Source(
+            name, null, columnsOf(merged), 0, Shape.ROW, 0, Lists.map(merged, Named::expression), null));
+  }
+
+  private static List<OutputColumn> columnsOf(List<Named> columns) {
+    return Lists.map(
+        columns,
+        each ->
+            new OutputColumn(each.name(), each.expression().type(), each.expression().modifier()));
   }
 
   /// Makes one of two columns that a join requires to be equal.
@@ -237,8 +267,26 @@ public final class Scope {
   }
 
   /// Returns whether there is an item of a name which cannot be seen from here.
-  boolean hides(String name) {
-    return hidden.contains(name) || (outer != null && outer.hides(name));
+  private boolean hides(String name) {
+    return hidden.contains(name)
+        || (concealed && has(name))
+        || (outer != null && outer.hides(name));
+  }
+
+  /// Returns the error for a name that no visible item has.
+  SqlError noItem(String name, Position at) {
+    if (hides(name)) {
+      return new SqlError(
+              SqlState.UNDEFINED_TABLE,
+              "invalid reference to FROM-clause entry for table \"%s\"".formatted(name),
+              at)
+          .withHint(
+              ("There is an entry for table \"%s\","
+                      + " but it cannot be referenced from this part of the query.")
+                  .formatted(name));
+    }
+    return new SqlError(
+        SqlState.UNDEFINED_TABLE, "missing FROM-clause entry for table \"%s\"".formatted(name), at);
   }
 
   public boolean isEmpty() {
@@ -249,6 +297,10 @@ public final class Scope {
   public @Nullable BoundExpression find(List<String> parts, Position at) {
     int levels = 0;
     for (@Nullable Scope scope = this; scope != null; scope = scope.outer) {
+      if (scope.concealed) {
+        levels++;
+        continue;
+      }
       BoundExpression found =
           parts.size() == 1
               ? scope.findBare(parts.getFirst(), levels, at)
@@ -256,7 +308,8 @@ public final class Scope {
       if (found == null && parts.getLast().equals("tableoid")) {
         found = scope.tableOid(parts, levels, at);
       }
-      if (found != null) {
+      // An item hides those of its name further out, also if it lacks the column.
+      if (found != null || (parts.size() == 2 && scope.has(parts.getFirst()) && !at.stored())) {
         return found;
       }
       levels++;
@@ -317,7 +370,8 @@ public final class Scope {
   ///
   /// @throws SqlError 42P09 if there are several, and the name has no schema
   private @Nullable Source item(List<String> name, Position at) {
-    List<Source> named = Lists.filter(sources, each -> each.name().equals(name.getLast()));
+    List<Source> named =
+        concealed ? List.of() : Lists.filter(sources, each -> each.name().equals(name.getLast()));
     if (named.size() > 1 && name.size() > 1) {
       named = Lists.filter(named, each -> name.get(name.size() - 2).equals(each.schema()));
     }
@@ -386,8 +440,7 @@ public final class Scope {
   private static BoundExpression ifFound(Source source, BoundExpression value) {
     return source.shape() == Shape.ROW
         ? value
-        : RowFields.nullIfMissing(
-            value, row(source, value.at(), column -> !column.equals(UNSHOWN)));
+        : RowFields.nullIfMissing(value, row(source, value.at(), _ -> true));
   }
 
   private static BoundExpression row(Source source, Position at, Predicate<OutputColumn> wanted) {
@@ -412,11 +465,15 @@ public final class Scope {
   /// Returns whether there is a `FROM` item of a name.
   public boolean hasSource(String name) {
     for (@Nullable Scope scope = this; scope != null; scope = scope.outer) {
-      if (scope.sources.stream().anyMatch(source -> source.name().equals(name))) {
+      if (!scope.concealed && scope.has(name)) {
         return true;
       }
     }
     return false;
+  }
+
+  private boolean has(String name) {
+    return Lists.any(sources, source -> source.name().equals(name));
   }
 
   /// Returns all columns of all items, or of the named one; null if there is none of that name.
@@ -445,7 +502,7 @@ public final class Scope {
   }
 
   /// Returns the column of the nearest spelling in the query's own items, as `item.column`, if it
-  /// is near enough to be what was meant (`errorMissingColumn`); null if none is.
+  /// is near enough to be what was meant ; null if none is.
   @Nullable String suggestion(List<String> parts) {
     return ColumnSuggestion.among(
         parts,
@@ -458,7 +515,4 @@ public final class Scope {
   }
 
   private static final Position NOWHERE = new Position(0);
-
-  /// Stands for a column of a join that its alias does not show.
-  private static final OutputColumn UNSHOWN = new OutputColumn("", Types.UNKNOWN, -1);
 }

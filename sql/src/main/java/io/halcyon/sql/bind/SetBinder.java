@@ -3,6 +3,7 @@ package io.halcyon.sql.bind;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.CommonTables.Enclosure;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.SqlType;
@@ -10,6 +11,7 @@ import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Order;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Binds `UNION`, `INTERSECT` and `EXCEPT`.
@@ -17,26 +19,70 @@ final class SetBinder {
   private final QueryBinder queries;
   private final BindContext context;
 
-  SetBinder(QueryBinder queries, BindContext context) {
+  private final @Nullable Scope outer;
+
+  SetBinder(QueryBinder queries, BindContext context, @Nullable Scope outer) {
     this.queries = queries;
     this.context = context;
+    this.outer = outer;
   }
 
-  BoundQuery bind(Query.SetOperation operation, @Nullable Scope outer) {
-    BoundQuery left = side(operation.left(), outer);
-    BoundQuery right = side(operation.right(), outer);
+  /// Binds a chain of operations. Their types are resolved pair by pair, from the left.
+  BoundQuery bind(Query.SetOperation operation) {
+    List<Query.SetOperation> links = operation.chain();
+    // For each link what its left operand stands within.
+    @Nullable Enclosure[] enclosures = new Enclosure[links.size() + 1];
+    for (int i = links.size() - 1; i >= 0; i--) {
+      enclosures[i] = enclosure(enclosures[i + 1], links.get(i), links.get(i).all());
+    }
+    BoundQuery first = side(links.getFirst().left(), enclosures[0]);
+    SetOperands operands = null;
+    for (int i = 0; i < links.size(); i++) {
+      Query.SetOperation link = links.get(i);
+      boolean subtracted = link.operator() == Query.SetOperator.EXCEPT;
+      BoundQuery right =
+          side(link.right(), enclosure(enclosures[i + 1], link, link.all() || subtracted));
+      List<OutputColumn> columns = common(link, operands == null ? first : operands.shape(), right);
+      if (operands == null || !operands.accepts(link, columns)) {
+        BoundQuery left = operands == null ? first : operands.result();
+        operands = new SetOperands(link, converted(left, columns, link.left().at()), columns);
+      }
+      operands.add(link, converted(right, columns, link.right().at()), columns);
+    }
+    return Objects.requireNonNull(operands).result();
+  }
+
+  /// @param counts whether the operation counts or subtracts the rows of the operand
+  private static @Nullable Enclosure enclosure(
+      @Nullable Enclosure around, Query.SetOperation operation, boolean counts) {
+    if (around != null || !counts) {
+      return around;
+    }
+    return switch (operation.operator()) {
+      case UNION -> null;
+      case INTERSECT -> Enclosure.INTERSECT;
+      case EXCEPT -> Enclosure.EXCEPT;
+    };
+  }
+
+  /// Returns one operation on two sides that are bound.
+  BoundQuery combined(Query.SetOperation operation, BoundQuery left, BoundQuery right) {
     List<OutputColumn> columns = common(operation, left, right);
     return new BoundQuery.SetOperation(
         operation.operator(),
         operation.all(),
-        converted(typed(left, columns), columns, operation.left().at()),
-        converted(typed(right, columns), columns, operation.right().at()),
+        converted(left, columns, operation.left().at()),
+        converted(right, columns, operation.right().at()),
         columns);
+  }
+
+  private BoundQuery side(Query query, @Nullable Enclosure enclosure) {
+    return enclosure == null ? side(query) : queries.enclosed(enclosure, () -> side(query));
   }
 
   /// Binds a side. A literal in its select list has the type of what stands in its column on the
   /// other side, so it has none yet.
-  BoundQuery side(Query query, @Nullable Scope outer) {
+  BoundQuery side(Query query) {
     return queries.typed(query, outer, (_, unknown) -> unknown);
   }
 
@@ -116,13 +162,16 @@ final class SetBinder {
             "could not identify an equality operator for type " + common,
             operation.right().at());
       }
-      int modifier = first.modifier() == second.modifier() ? first.modifier() : -1;
+      boolean alike = first.modifier() == second.modifier() && first.type().equals(second.type());
+      int modifier = alike ? first.modifier() : -1;
       columns.add(new OutputColumn(first.name(), common, modifier));
     }
     return List.copyOf(columns);
   }
 
-  BoundQuery converted(BoundQuery query, List<OutputColumn> columns, Position at) {
+  /// Brings a side to the types of the columns.
+  BoundQuery converted(BoundQuery side, List<OutputColumn> columns, Position at) {
+    BoundQuery query = typed(side, columns);
     List<BoundExpression> expressions = new ArrayList<>();
     boolean same = true;
     for (int i = 0; i < columns.size(); i++) {

@@ -1,72 +1,233 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.bind.BoundQuery.CommonTable;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.CommonTables.Enclosure;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.TypeNames;
+import io.halcyon.sql.type.Types;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Binds `WITH`.
+/// Binds one `WITH` clause. With `RECURSIVE` each of its queries sees all, so one is bound when it
+/// is first referred to; it is recursive if it is referred to while it is being bound.
 final class WithBinder {
   private final QueryBinder queries;
   private final BindContext context;
+  private final @Nullable Scope outer;
+  // Those that are being bound, the innermost first.
+  private final Deque<Member> binding = new ArrayDeque<>();
 
-  WithBinder(QueryBinder queries, BindContext context) {
+  WithBinder(QueryBinder queries, BindContext context, @Nullable Scope outer) {
     this.queries = queries;
     this.context = context;
+    this.outer = outer;
   }
 
   /// Returns the tables that are known behind the clause.
   ///
   /// @param outermost whether the clause is that of the statement itself
-  CommonTables bind(
-      Query.With with, CommonTables around, @Nullable Scope outer, boolean outermost) {
+  CommonTables bind(Query.With with, CommonTables around, boolean outermost) {
     CommonTables known = around;
-    Set<String> names = new HashSet<>();
+    Map<String, Member> members = new LinkedHashMap<>();
     for (Query.CommonTable table : with.tables()) {
-      if (!names.add(table.name())) {
+      Member member = new Member(table, with.recursive(), known);
+      if (members.put(table.name(), member) != null) {
         throw new SqlError(
             SqlState.DUPLICATE_ALIAS,
             "WITH query name \"%s\" specified more than once".formatted(table.name()),
             table.at());
       }
-      if (table.statement() instanceof DataStatement change) {
+      if (table.statement() instanceof DataStatement) {
         requireOutermost(outermost, table);
-        BoundQuery.Changed changed = changed(table, change, known);
-        List<OutputColumn> columns = named(changed.columns(), table);
-        known = known.with(table.name(), new CommonTable.Definition(changed, null), columns, 0);
-        continue;
       }
+      known = known.with(table.name(), member);
+    }
+    if (with.recursive()) {
+      for (Member member : members.values()) {
+        member.known = known;
+      }
+    }
+    members.values().forEach(Member::definition);
+    return known;
+  }
+
+  /// One query of the clause.
+  private final class Member implements CommonTables.Table {
+    private final Query.CommonTable table;
+    // Null unless it has the form of a recursive query.
+    private final Query.@Nullable SetOperation union;
+    private CommonTables known;
+    private CommonTable.@Nullable Definition definition;
+    private List<OutputColumn> columns = List.of();
+    // Set once the non-recursive term is bound.
+    private BoundQuery.@Nullable Working working;
+    private boolean inTerms;
+    private boolean recursive;
+
+    Member(Query.CommonTable table, boolean mayRecurse, CommonTables known) {
+      this.table = table;
+      this.known = known;
+      this.union =
+          mayRecurse
+                  && table.statement() instanceof Query query
+                  && query.body() instanceof Query.SetOperation operation
+                  && operation.operator() == Query.SetOperator.UNION
+              ? operation
+              : null;
+    }
+
+    CommonTable.Definition definition() {
+      if (definition == null) {
+        binding.push(this);
+        CommonTable.Definition bound =
+            table.statement() instanceof DataStatement change
+                ? new CommonTable.Definition(changed(table, change, known), null)
+                : context.expansion.define(
+                    table.materialized(), () -> queries.knowing(known, this::query));
+        binding.pop();
+        columns = named(bound.query().columns(), table);
+        definition = bound;
+      }
+      return definition;
+    }
+
+    private BoundQuery query() {
       Query query = (Query) table.statement();
       if (table.search() != null || table.cycle() != null) {
         throw SqlError.unsupported("SEARCH and CYCLE", table.at());
       }
-      boolean recursive =
-          with.recursive()
-              && query.body() instanceof Query.SetOperation union
-              && union.operator() == Query.SetOperator.UNION
-              && query.with() == null;
-      CommonTables before = known;
-      CommonTable.Definition bound =
-          context.expansion.define(
-              table.materialized(),
-              () ->
-                  recursive
-                      ? recursion(table, query, before, outer)
-                      : queries.bodyWith(query, before, outer));
-      List<OutputColumn> columns = named(bound.query().columns(), table);
-      int depth = outer == null ? 0 : outer.depth() + 1;
-      known = known.with(table.name(), bound, columns, depth);
+      Query.SetOperation terms = union;
+      return terms == null
+          ? queries.query(query, outer)
+          : queries.with(query.with(), outer, () -> union(query, terms));
     }
-    return known;
+
+    private BoundQuery union(Query query, Query.SetOperation terms) {
+      SetBinder sets = new SetBinder(queries, context, outer);
+      inTerms = true;
+      BoundQuery start = sets.side(terms.left());
+      List<OutputColumn> first = Lists.map(named(start.columns(), table), WithBinder::decided);
+      BoundQuery.Working last = new BoundQuery.Working(first);
+      working = last;
+      BoundQuery step = sets.side(terms.right());
+      if (!recursive) {
+        return queries.ordered(query, sets.combined(terms, start, step), outer);
+      }
+      requireNoTail(query);
+      start = sets.typed(start, first);
+      requireSame(table.name(), first, sets.common(terms, start, step), start);
+      BoundQuery converted = sets.converted(step, first, query.at());
+      return new BoundQuery.Recursion(start, converted, terms.all(), last, first);
+    }
+
+    @Override
+    public @Nullable BoundQuery read(Position at, Scope scope, @Nullable Enclosure enclosure) {
+      if (equals(binding.peek())) {
+        return itself(at, enclosure);
+      }
+      if (binding.contains(this)) {
+        throw new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "mutual recursion between WITH items is not implemented",
+            table.at());
+      }
+      CommonTable.Definition found = definition();
+      if (found.query() instanceof BoundQuery.Changed changed
+          && !changed.change().returning().given()) {
+        throw new SqlError(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "WITH query \"%s\" does not have a RETURNING clause".formatted(table.name()),
+            at);
+      }
+      int levels = scope.depth() - (outer == null ? 0 : outer.depth() + 1);
+      if (levels > 0 && OuterReferences.in(found.query())) {
+        if (Repeatable.hasEffects(found.query())) {
+          throw SqlError.unsupported(
+              "a correlated WITH query that is volatile or locks, read from a subquery", at);
+        }
+        context.expansion.copied(found.query());
+        found = new CommonTable.Definition(BoundTrees.raise(found.query(), levels), null);
+      }
+      found.refer();
+      return new CommonTable(found, columns);
+    }
+
+    /// Returns the rows of the round before. A stored view has been accepted as it is.
+    private @Nullable BoundQuery itself(Position at, @Nullable Enclosure enclosure) {
+      if (!at.stored()) {
+        requireRecursiveTerm(at, enclosure);
+      }
+      recursive |= working != null;
+      return working;
+    }
+
+    private void requireRecursiveTerm(Position at, @Nullable Enclosure enclosure) {
+      if (union == null) {
+        String fault =
+            table.statement() instanceof DataStatement
+                ? "must not contain data-modifying statements"
+                : "does not have the form non-recursive-term UNION [ALL] recursive-term";
+        throw new SqlError(
+            SqlState.INVALID_RECURSION,
+            "recursive query \"%s\" %s".formatted(table.name(), fault),
+            table.at());
+      }
+      String where = null;
+      if (!inTerms || enclosure == Enclosure.SUBQUERY) {
+        where = "within " + Enclosure.SUBQUERY.words;
+      } else if (working == null) {
+        where = "within its non-recursive term";
+      } else if (enclosure != null) {
+        where = "within " + enclosure.words;
+      } else if (recursive) {
+        where = "more than once";
+      }
+      if (where != null) {
+        throw new SqlError(
+            SqlState.INVALID_RECURSION,
+            "recursive reference to query \"%s\" must not appear %s".formatted(table.name(), where),
+            at);
+      }
+    }
+  }
+
+  /// A literal of the non-recursive term is text: the recursive term needs its type beforehand.
+  private static OutputColumn decided(OutputColumn column) {
+    return column.type().equals(Types.UNKNOWN)
+        ? new OutputColumn(column.name(), Types.TEXT, -1)
+        : column;
+  }
+
+  private static void requireNoTail(Query query) {
+    Query.Limit limit = query.limit();
+    if (!query.orderBy().isEmpty()) {
+      throw notInRecursion("ORDER BY", query.orderBy().getFirst().expression().at());
+    }
+    if (limit != null && limit.offset() != null) {
+      throw notInRecursion("OFFSET", limit.offset().at());
+    }
+    if (limit != null && limit.count() != null) {
+      throw notInRecursion("LIMIT", limit.count().at());
+    }
+    if (!query.locking().isEmpty()) {
+      throw notInRecursion("FOR UPDATE/SHARE", query.locking().getFirst().at());
+    }
+  }
+
+  private static SqlError notInRecursion(String clause, Position at) {
+    return new SqlError(
+        SqlState.FEATURE_NOT_SUPPORTED, clause + " in a recursive query is not implemented", at);
   }
 
   private static void requireOutermost(boolean outermost, Query.CommonTable table) {
@@ -93,26 +254,6 @@ final class WithBinder {
             table.name(), queries.knowing(known, () -> changes.change(statement)));
     context.changed.add(changed);
     return changed;
-  }
-
-  private BoundQuery recursion(
-      Query.CommonTable table, Query query, CommonTables known, @Nullable Scope outer) {
-    Query.SetOperation union = (Query.SetOperation) query.body();
-    BoundQuery start = queries.bodyWith(union.left(), known, outer);
-    List<OutputColumn> columns = named(start.columns(), table);
-    BoundQuery.Working working = new BoundQuery.Working(columns);
-    CommonTables inside = known.recursing(table.name(), working);
-    SetBinder sets = new SetBinder(queries, context);
-    BoundQuery step = queries.knowing(inside, () -> sets.side(union.right(), outer));
-    if (!OuterReferences.toRecursion(step, working)) {
-      return queries.bodyWith(query, known, outer);
-    }
-    if (!query.orderBy().isEmpty() || query.limit() != null) {
-      throw SqlError.unsupported("ORDER BY or LIMIT of a recursive query", query.at());
-    }
-    requireSame(table.name(), columns, sets.common(union, start, step), start);
-    BoundQuery converted = sets.converted(sets.typed(step, columns), columns, query.at());
-    return new BoundQuery.Recursion(start, converted, union.all(), working, columns);
   }
 
   /// Requires that what the step gives does not change the types of the start.

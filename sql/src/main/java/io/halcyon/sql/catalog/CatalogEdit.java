@@ -164,4 +164,9 @@ public final class CatalogEdit {
     CatalogStore.write(
         transaction, temporary.isEmpty() ? base : base.with(List.of(), temporary), all, gone);
   }
+
+  /// @throws io.halcyon.sql.error.SqlError 3B001 if the transaction has no savepoint of a name
+  public void requireSavepoint(String name) {
+    savepoints.require(name);
+  }
 }

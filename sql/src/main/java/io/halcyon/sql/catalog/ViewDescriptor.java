@@ -138,6 +138,6 @@ public record ViewDescriptor(
         name,
         shown,
         RelationDescriptor.Kind.VIEW,
-        (Query) Parser.parse(query).getFirst());
+        (Query) Parser.stored(query));
   }
 }

@@ -144,6 +144,7 @@ public final class EngineTransaction {
   }
 
   void rollbackTo(String name) {
+    edit.requireSavepoint(name);
     storage.rollbackTo(name);
     edit.rollbackTo(name);
     changes.deferrals().rollbackTo(name);
@@ -151,6 +152,7 @@ public final class EngineTransaction {
   }
 
   void release(String name) {
+    edit.requireSavepoint(name);
     storage.release(name);
     edit.release(name);
     changes.deferrals().release(name);

@@ -204,7 +204,7 @@ final class Preparation {
 
   private PreparedStatement refresh(TableStatement.RefreshView refresh) {
     TableDescriptor view = Materializer.refreshed(within.view(context), refresh);
-    Query query = (Query) Parser.parse(Objects.requireNonNull(view.query())).getFirst();
+    Query query = (Query) Parser.stored(Objects.requireNonNull(view.query()));
     ReadingGuard inside =
         new ReadingGuard(within.view(context).inside(view), context).refreshing(view.id());
     QueryBinder.Bound bound = QueryBinder.prepare(query, inside, targets, context, List.of());

@@ -67,6 +67,7 @@ public final class SqlState {
   public static final String WINDOWING_ERROR = "42P20";
   public static final String PROGRAM_LIMIT_EXCEEDED = "54000";
   public static final String STATEMENT_TOO_COMPLEX = "54001";
+  public static final String INVALID_RECURSION = "42P19";
   public static final String TOO_MANY_COLUMNS = "54011";
   public static final String TOO_MANY_ARGUMENTS = "54023";
   public static final String QUERY_CANCELED = "57014";

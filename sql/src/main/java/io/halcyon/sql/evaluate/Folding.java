@@ -127,7 +127,7 @@ public final class Folding {
           new BoundExpression.When(
               replaced(when.condition(), branches.slot(), operand), when.result()));
     }
-    return rebuilt(branches, whens, branches.otherwise());
+    return rebuilt(branches, whens, replaced(branches.otherwise(), branches.slot(), operand));
   }
 
   private static BoundExpression replaced(

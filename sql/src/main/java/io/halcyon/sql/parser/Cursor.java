@@ -1,5 +1,6 @@
 package io.halcyon.sql.parser;
 
+import io.halcyon.sql.ast.Expression.Binary;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.lexer.Keyword;
 import io.halcyon.sql.lexer.KeywordKind;
@@ -14,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class Cursor {
   private final TokenList tokens;
   private final int nestingMax;
+  private final boolean stored;
   private int index = -1;
   private TokenKind kind = TokenKind.END;
   private String text = "";
   private int depth;
 
-  Cursor(TokenList tokens, int nestingMax) {
+  Cursor(TokenList tokens, int nestingMax, boolean stored) {
+    this.stored = stored;
     this.tokens = tokens;
     this.nestingMax = nestingMax;
     advance();
@@ -42,7 +45,7 @@ final class Cursor {
   }
 
   Position position() {
-    return new Position(tokens.start(index));
+    return new Position(tokens.start(index), stored);
   }
 
   /// Steps on; throws the lexer's error if it stands there.
@@ -174,8 +177,19 @@ final class Cursor {
     deepen(1);
   }
 
-  void unlink(int links) {
-    depth -= links;
+  /// Counts a link of a chain that is bound and printed in a loop, and so needs a level only now
+  /// and then.
+  ///
+  /// @param before how many links precede it
+  /// @return how many levels it takes
+  int flatLink(int before) {
+    int levels = before % Binary.SEGMENT_LINKS == 0 ? 1 : 0;
+    deepen(levels);
+    return levels;
+  }
+
+  void unlink(int levels) {
+    depth -= levels;
   }
 
   private void deepen(int levels) {

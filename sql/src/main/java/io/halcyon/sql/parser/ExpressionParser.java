@@ -123,10 +123,16 @@ final class ExpressionParser {
   private Expression continueFrom(Expression operand, int above, boolean restricted) {
     Expression left = operand;
     int chained = 0;
+    int operators = 0;
     for (int level = level(restricted); level > above; level = level(restricted)) {
-      cursor.link();
-      chained++;
+      if (operators < Binary.SEGMENT_LINKS) {
+        cursor.link();
+        chained++;
+      } else {
+        chained += cursor.flatLink(operators);
+      }
       left = infix(left, level, restricted);
+      operators = left instanceof Binary ? operators + 1 : 0;
     }
     cursor.unlink(chained);
     return left;

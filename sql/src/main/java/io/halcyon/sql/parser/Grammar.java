@@ -15,8 +15,8 @@ final class Grammar {
   final ClauseParser clauses;
   final StatementParser statements;
 
-  Grammar(TokenList tokens, ParserConfig config) {
-    cursor = new Cursor(tokens, config.nestingMax());
+  Grammar(TokenList tokens, ParserConfig config, boolean stored) {
+    cursor = new Cursor(tokens, config.nestingMax(), stored);
     names = new Names(cursor);
     types = new TypeParser(this);
     expressions = new ExpressionParser(this);

@@ -30,7 +30,15 @@ public final class Parser {
   ///
   /// @throws SyntaxError if any statement cannot be read
   public Script script(String sql) {
-    Grammar grammar = grammar(sql);
+    return script(grammar(sql, false));
+  }
+
+  /// Reads the one statement of a text that the catalog keeps: see {@link Position#stored}.
+  public static Statement stored(String sql) {
+    return script(new Parser(ParserConfig.DEFAULT).grammar(sql, true)).statements().getFirst();
+  }
+
+  private static Script script(Grammar grammar) {
     Cursor cursor = grammar.cursor;
     List<Script.Part> parts = new ArrayList<>(1);
     while (true) {
@@ -51,11 +59,21 @@ public final class Parser {
     return new Script(List.copyOf(parts), cursor.tokens().notices());
   }
 
-  /// Reads a single expression, as views, defaults and checks are stored.
+  /// Reads a single expression that the catalog keeps: see {@link Position#stored}.
   ///
   /// @throws SyntaxError if `sql` is not one expression
   public Expression expression(String sql) {
-    Grammar grammar = grammar(sql);
+    return expression(grammar(sql, true));
+  }
+
+  /// Reads a single expression that a statement has given, and whose names are yet to be resolved.
+  ///
+  /// @throws SyntaxError if `sql` is not one expression
+  public Expression newExpression(String sql) {
+    return expression(grammar(sql, false));
+  }
+
+  private static Expression expression(Grammar grammar) {
     Expression expression = grammar.expressions.parse();
     if (!grammar.cursor.atEnd() || grammar.cursor.at(";")) {
       throw grammar.cursor.unexpected();
@@ -63,7 +81,7 @@ public final class Parser {
     return expression;
   }
 
-  private Grammar grammar(String sql) {
+  private Grammar grammar(String sql, boolean stored) {
     if (sql.length() > config.statementCharsMax()) {
       throw new SyntaxError(
           SyntaxError.TOO_COMPLEX,
@@ -72,6 +90,6 @@ public final class Parser {
           "The bound is sql.parser.statement-chars-max.");
     }
     TokenList tokens = Lexer.scan(sql);
-    return new Grammar(tokens, config);
+    return new Grammar(tokens, config, stored);
   }
 }

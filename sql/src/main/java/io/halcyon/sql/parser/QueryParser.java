@@ -89,20 +89,29 @@ final class QueryParser {
   private Query setOperations(Query first, int above) {
     Query left = first;
     int chained = 0;
+    int links = 0;
     for (SetOperator operator = operator();
         operator != null && level(operator) > above;
         operator = operator()) {
-      // Two: the tree gets a query and a set operation deeper.
-      cursor.enter();
-      chained += 2;
+
       Position at = cursor.position();
       cursor.advance();
       boolean all = cursor.accept("all");
       if (!all) {
         cursor.accept("distinct");
       }
+      // Two: the tree gets a query and a set operation deeper.
+      cursor.enter();
       Query right = setOperations(level(operator));
-      left = plain(at, new Query.SetOperation(at, operator, all, left, right));
+      Query.SetOperation link = new Query.SetOperation(at, operator, all, left, right);
+      if (links > 0 && link.continues((Query.SetOperation) left.body())) {
+        cursor.leave();
+        chained += cursor.flatLink(links);
+      } else {
+        chained += 2;
+      }
+      links++;
+      left = plain(at, link);
     }
     cursor.unlink(chained);
     return left;

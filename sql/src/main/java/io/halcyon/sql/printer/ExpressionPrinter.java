@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Prints expressions. Operands are put in parentheses unless they cannot be misread.
 final class ExpressionPrinter {
+  /// Longer chains of different operators could not be read again with all their parentheses.
+  private static final int PARENTHESIZED_LINKS_MAX = 64;
+
   private final SqlText out;
   private final QueryPrinter queries;
 
@@ -120,13 +123,29 @@ final class ExpressionPrinter {
   }
 
   private void binary(Binary binary) {
-    if (binary.left() instanceof Binary left && chains(left.operator(), binary.operator())) {
-      print(left);
-    } else {
-      operand(binary.left());
+    List<Binary> links = binary.chain();
+    boolean lengthy = links.size() > PARENTHESIZED_LINKS_MAX;
+    int start = links.size() - 1;
+    while (start > 0) {
+      OperatorName before = links.get(start - 1).operator();
+      OperatorName next = links.get(start).operator();
+      if (!chains(before, next) && !(lengthy && bindAlike(before, next))) {
+        break;
+      }
+      start--;
     }
-    out.raw(" ").operator(binary.operator()).raw(" ");
-    operand(binary.right());
+    operand(links.get(start).left());
+    for (Binary link : links.subList(start, links.size())) {
+      out.raw(" ").operator(link.operator()).raw(" ");
+      operand(link.right());
+    }
+  }
+
+  private static boolean bindAlike(OperatorName left, OperatorName right) {
+    List<String> both = List.of(left.symbol(), right.symbol());
+    return !left.explicit()
+        && !right.explicit()
+        && (List.of("+", "-").containsAll(both) || List.of("*", "/", "%").containsAll(both));
   }
 
   /// Long chains of one operator get no parentheses, which would be as deep as they are long.

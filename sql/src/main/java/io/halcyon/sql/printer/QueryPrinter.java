@@ -120,26 +120,24 @@ final class QueryPrinter {
         out.raw("TABLE ");
         relation(table.relation());
       }
-      case Query.SetOperation operation -> {
-        setOperand(operation.left(), operation, true);
-        out.raw(" ").raw(operation.operator().name()).raw(operation.all() ? " ALL " : " ");
-        setOperand(operation.right(), operation, false);
-      }
+      case Query.SetOperation operation -> setOperations(operation.chain());
     }
   }
 
-  private void setOperand(Query operand, Query.SetOperation operation, boolean left) {
-    boolean tail =
-        operand.with() != null
-            || !operand.orderBy().isEmpty()
-            || operand.limit() != null
-            || !operand.locking().isEmpty();
-    boolean chained =
-        left
-            && operand.body() instanceof Query.SetOperation inner
-            && inner.operator() == operation.operator();
-    boolean simple = !(operand.body() instanceof Query.SetOperation) || chained;
-    if (tail || !simple) {
+  private void setOperations(List<Query.SetOperation> links) {
+    int start = links.size() - 1;
+    while (start > 0 && links.get(start - 1).operator() == links.get(start).operator()) {
+      start--;
+    }
+    setOperand(links.get(start).left());
+    for (Query.SetOperation link : links.subList(start, links.size())) {
+      out.raw(" ").raw(link.operator().name()).raw(link.all() ? " ALL " : " ");
+      setOperand(link.right());
+    }
+  }
+
+  private void setOperand(Query operand) {
+    if (operand.hasClauses() || operand.body() instanceof Query.SetOperation) {
       parenthesized(operand);
     } else {
       print(operand);

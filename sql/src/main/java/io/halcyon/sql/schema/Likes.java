@@ -33,7 +33,7 @@ final class Likes {
         TableText source = source(like);
         sources.add(source);
         String text = "CREATE TABLE t (" + String.join(", ", source.elements()) + ")";
-        elements.addAll(((TableStatement.CreateTable) Parser.parse(text).getFirst()).elements());
+        elements.addAll(((TableStatement.CreateTable) Parser.stored(text)).elements());
       } else {
         elements.add(element);
       }
@@ -73,7 +73,7 @@ final class Likes {
     for (TableText source : sources) {
       for (String statement : source.following(name)) {
         schema.transaction().catalogChanged();
-        Statement parsed = Parser.parse(statement).getFirst();
+        Statement parsed = Parser.stored(statement);
         var _ =
             parsed instanceof TableStatement.CreateIndex index
                 ? new IndexMaker(schema).add(index)

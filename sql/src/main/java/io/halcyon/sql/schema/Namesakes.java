@@ -48,7 +48,7 @@ record Namesakes(List<List<String>> tables, CatalogView names) implements Spelli
   }
 
   private static Query parse(String text) {
-    return (Query) Parser.parse(text).getFirst();
+    return (Query) Parser.stored(text);
   }
 
   /// Returns no parts for a table that has an alias.

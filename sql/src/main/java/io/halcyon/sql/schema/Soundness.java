@@ -163,7 +163,7 @@ record Soundness(Schema schema) {
   BoundQuery bind(Relation view, CatalogSnapshot catalog) {
     CatalogView along =
         new CatalogView(catalog, schema.session().searchPath(), SystemTables.byName());
-    Query query = (Query) Parser.parse(String.valueOf(view.query())).getFirst();
+    Query query = (Query) Parser.stored(String.valueOf(view.query()));
     return QueryBinder.bind(query, along.inside(view), schema.session());
   }
 

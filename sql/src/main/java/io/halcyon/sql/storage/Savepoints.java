@@ -1,5 +1,7 @@
 package io.halcyon.sql.storage;
 
+import io.halcyon.sql.error.SqlError;
+import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -23,21 +25,30 @@ public final class Savepoints<T> {
 
   /// Returns what was kept for a savepoint, which stays; later ones are gone.
   ///
-  /// @throws IllegalStateException if there is none of that name: the transaction's storage refuses
-  ///   such a name, and must be asked first
+  /// @throws SqlError as {@link #require}
   public T backTo(String name) {
+    stack.subList(indexOf(name) + 1, stack.size()).clear();
+    return stack.getLast().state();
+  }
+
+  /// @throws SqlError 3B001 if there is no savepoint of a name
+  public void require(String name) {
+    var _ = indexOf(name);
+  }
+
+  private int indexOf(String name) {
     for (int at = stack.size() - 1; at >= 0; at--) {
       if (stack.get(at).name().equals(name)) {
-        stack.subList(at + 1, stack.size()).clear();
-        return stack.getLast().state();
+        return at;
       }
     }
-    throw new IllegalStateException("no savepoint " + name);
+    throw new SqlError(
+        SqlState.INVALID_SAVEPOINT, "savepoint \"%s\" does not exist".formatted(name));
   }
 
   /// Forgets a savepoint and all later ones.
   ///
-  /// @throws IllegalStateException as {@link #backTo}
+  /// @throws SqlError as {@link #require}
   public void release(String name) {
     var _ = backTo(name);
     stack.removeLast();

@@ -163,7 +163,7 @@ public final class ViewText implements Spelling {
   }
 
   private static Query parse(String text) {
-    return (Query) Parser.parse(text).getFirst();
+    return (Query) Parser.stored(text);
   }
 
   /// Returns whether the query has tables of one name, which only their schemas tell apart.

@@ -76,6 +76,7 @@ public final class AnswerCorpus {
           "mentions",
           "impostors",
           "namesakes",
+          "scopes",
           "edges",
           "dependants",
           "prepared",
