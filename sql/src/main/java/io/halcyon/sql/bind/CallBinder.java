@@ -418,9 +418,10 @@ final class CallBinder {
 
   private List<Function> functions(QualifiedName name) {
     try {
-      return context.view == 0
-          ? catalog.functions(name.parts())
-          : catalog.functionsOfView(name.parts());
+      if (context.view != 0) {
+        return catalog.functionsOfView(name.parts());
+      }
+      return name.at().stored() ? catalog.functions(name.parts()) : catalog.overloads(name.parts());
     } catch (SqlError refused) {
       throw refused.at(name.at());
     }

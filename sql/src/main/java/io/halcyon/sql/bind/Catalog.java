@@ -63,7 +63,14 @@ public interface Catalog {
   /// Returns a type, or null.
   @Nullable SqlType type(List<String> name);
 
-  /// Returns all functions that a name may mean.
+  /// Returns all functions that a name in a statement's own text may mean, built-in ones and users'
+  /// alike, in the order of the search path.
+  default List<Function> overloads(List<String> name) {
+    return functions(name);
+  }
+
+  /// Returns all functions that a name in a stored text may mean: those of users are named with
+  /// their schema there, so a built-in one's name means that alone.
   List<Function> functions(List<String> name);
 
   /// Returns those for a name in the query of a view, whose reader needs no rights on schemas.

@@ -4,6 +4,8 @@ package io.halcyon.sql.bind;
 enum Clause {
   SELECT("SELECT"),
   VALUES("VALUES"),
+  /// The only row of the `VALUES` of an `INSERT`.
+  SINGLE_ROW("VALUES"),
   UPDATE("UPDATE"),
   WHERE("WHERE"),
   GROUP_BY("GROUP BY"),
@@ -39,13 +41,19 @@ enum Clause {
 
   /// Returns whether a function may return rows anywhere in it.
   boolean allowsSets() {
-    return this == SELECT || this == ORDER_BY || this == GROUP_BY || this == DISTINCT_ON;
+    return this == SELECT
+        || this == ORDER_BY
+        || this == GROUP_BY
+        || this == DISTINCT_ON
+        || this == WINDOW
+        || this == SINGLE_ROW;
   }
 
   boolean allowsAggregates() {
     return switch (this) {
       case SELECT, HAVING, ORDER_BY, DISTINCT_ON, WINDOW -> true;
       case VALUES,
+          SINGLE_ROW,
           UPDATE,
           WHERE,
           GROUP_BY,

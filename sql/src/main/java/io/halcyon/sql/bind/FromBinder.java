@@ -217,8 +217,7 @@ final class FromBinder {
     String name = ColumnNames.of(functions.items().getFirst().call());
     List<TableRef.FunctionItem> items = apart(ColumnDefinitions.items(functions));
     for (TableRef.FunctionItem item : items) {
-      BoundExpression call =
-          expressions.bind(item.call());
+      BoundExpression call = expressions.bind(item.call());
       call = ColumnDefinitions.applied(call, item.columns(), context.types);
       calls.add(call);
       @Nullable String single = items.size() == 1 ? aliasName(alias) : null;

@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.DataStatement;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.IndexElement;
@@ -42,6 +43,13 @@ final class InsertBinder {
           insert.columns().get(source.columns().size()).at());
     }
     List<@Nullable BoundExpression> values = values(insert, aim, ordinals, source);
+    if (isPlain(insert.source())
+        && source instanceof BoundQuery.Rows one
+        && one.rows().size() == 1) {
+      List<@Nullable BoundExpression> ordered = new ArrayList<>(values);
+      source = inColumnOrder(one, ordered);
+      values = Collections.unmodifiableList(ordered);
+    }
     BoundChange.Conflict conflict =
         insert.onConflict() == null ? null : conflict(insert, insert.onConflict(), aim);
     BoundChange.Returning returning = changes.returning(insert.returning(), scope(insert, aim));
@@ -56,6 +64,29 @@ final class InsertBinder {
         conflict,
         returning,
         reads);
+  }
+
+  /// A single row of `VALUES` and the defaults beside it are evaluated together, in the order of
+  /// the table's columns: `currval` there sees the row's own serial value. Where that matters,
+  /// moves the row's volatile cells among the values.
+  ///
+  /// @return the row without them
+  private static BoundQuery inColumnOrder(
+      BoundQuery.Rows row, List<@Nullable BoundExpression> values) {
+    if (!VolatileCalls.in(row).and(values).shareState(_ -> true)) {
+      return row;
+    }
+    List<BoundExpression> cells = new ArrayList<>(row.rows().getFirst());
+    for (int ordinal = 0; ordinal < values.size(); ordinal++) {
+      if (values.get(ordinal) instanceof BoundExpression.Column column) {
+        BoundExpression cell = cells.get(column.index());
+        if (!Repeatable.is(cell) && !BoundTrees.has(cell, BoundExpression.Subquery.class)) {
+          values.set(ordinal, cell);
+          cells.set(column.index(), new BoundExpression.Constant(cell.at(), cell.type(), -1, null));
+        }
+      }
+    }
+    return new BoundQuery.Rows(row.columns(), List.of(cells));
   }
 
   private static Scope scope(DataStatement.Insert insert, Aim aim) {
@@ -83,7 +114,9 @@ final class InsertBinder {
   /// Binds `VALUES` whose cells are brought to the columns' types one by one, and may be `DEFAULT`.
   private BoundQuery rows(
       Query.Values values, DataStatement.Insert insert, Aim aim, InsertedColumns ordinals) {
-    ExpressionBinder expressions = changes.expressions(new Scope(null), Clause.VALUES);
+    ExpressionBinder expressions =
+        changes.expressions(
+            new Scope(null), values.rows().size() == 1 ? Clause.SINGLE_ROW : Clause.VALUES);
     List<List<Expression>> written = expressions.spread(values);
     int width = written.getFirst().size();
     if (width > ordinals.size()) {
@@ -109,7 +142,9 @@ final class InsertBinder {
       }
       rows.add(cells);
     }
-    return new BoundQuery.Rows(List.copyOf(columns), rows);
+    return Lists.any(rows.getFirst(), SetCalls::occurIn)
+        ? new SetCalls(new BoundQuery.SingleRow()).project(List.copyOf(columns), rows.getFirst())
+        : new BoundQuery.Rows(List.copyOf(columns), rows);
   }
 
   private BoundExpression cell(

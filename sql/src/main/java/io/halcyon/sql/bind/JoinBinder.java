@@ -28,6 +28,7 @@ record JoinBinder(
     List<Scope.Named> leftColumns = shown();
     FromBinder.Item right = side(join.right(), rightOptional);
     List<Scope.Named> all = shown();
+    Limits.requireJoin(all.size(), join.at());
     if (right.lateral() && leftOptional) {
       throw new SqlError(
           SqlState.INVALID_COLUMN_REFERENCE,

@@ -9,7 +9,18 @@ import io.halcyon.sql.error.SqlState;
 final class Limits {
   private static final int RESULT_COLUMNS_MAX = 1664;
 
+  private static final int JOIN_COLUMNS_MAX = 32_767;
+
   private Limits() {}
+
+  /// @throws SqlError 54000 if a join cannot have so many columns
+  static void requireJoin(int columns, Position at) {
+    if (columns > JOIN_COLUMNS_MAX && !at.stored()) {
+      throw new SqlError(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "joins can have at most %d columns".formatted(JOIN_COLUMNS_MAX));
+    }
+  }
 
   /// @throws SqlError 54011 if a select list, `VALUES` or `RETURNING` cannot have so many columns
   static void requireSelectList(int columns, Position at) {

@@ -234,7 +234,14 @@ public final class Scope {
     List<Named> merged = shown.subList(0, count);
     sources.add(
         new Source(
-            name, null, columnsOf(merged), 0, Shape.ROW, 0, Lists.map(merged, Named::expression), null));
+            name,
+            null,
+            columnsOf(merged),
+            0,
+            Shape.ROW,
+            0,
+            Lists.map(merged, Named::expression),
+            null));
   }
 
   private static List<OutputColumn> columnsOf(List<Named> columns) {

@@ -81,6 +81,7 @@ final class SelectBinder {
     order.forEach(key -> place(key, list, keys));
     List<Integer> distinctOn = distinctOn(on, select.distinct().on(), list, keys);
     Limits.requireSelectList(list.size(), select.at());
+    Limits.requireSelectList(groups == null ? 0 : groups.keys().size(), select.at());
     Step step = windowed(grouped(from, new Step(input, list.expressions()), groups, having));
     List<SortKey> sort = List.copyOf(keys.values());
     Query.Limit limit = query.limit();
@@ -92,7 +93,8 @@ final class SelectBinder {
     } else {
       SortedSelect sorted =
           new SortedSelect(step.rows(), list.columns(), step.columns(), visible, sort, distinctOn);
-      rows = limit != null && limit.withTies() ? sorted.early() : sorted.rows();
+      boolean early = order.isEmpty() || (limit != null && limit.withTies());
+      rows = early ? sorted.early() : sorted.rows();
     }
     return limit == null ? rows : queries.limit(rows, limit, scope);
   }
@@ -286,7 +288,13 @@ final class SelectBinder {
   }
 
   /// Computes the window functions of the list behind the columns of the rows.
-  private static Step windowed(Step input) {
+  private static Step windowed(Step grouped) {
+    // Functions that return sets are called before rows are partitioned or ordered by them.
+    SetCalls ofKeys = new SetCalls(grouped.rows());
+    List<BoundExpression> keys = new ArrayList<>();
+    grouped.columns().forEach(column -> setsInWindows(column, keys));
+    var _ = ofKeys.call(keys);
+    Step input = new Step(ofKeys.rows(), ofKeys.over(grouped.columns()));
     List<BoundExpression.WindowCall> calls = new ArrayList<>();
     int width = input.rows().columns().size();
     List<BoundExpression> rewritten =
@@ -298,6 +306,15 @@ final class SelectBinder {
     calls.forEach(call -> columns.add(new OutputColumn("", call.type(), call.modifier())));
     return new Step(
         new BoundQuery.Windows(input.rows(), List.copyOf(columns), List.copyOf(calls)), rewritten);
+  }
+
+  private static void setsInWindows(BoundExpression expression, List<BoundExpression> found) {
+    List<BoundExpression> parts = BoundTrees.children(expression);
+    if (expression instanceof BoundExpression.WindowCall) {
+      found.addAll(Lists.filter(parts, SetCalls::occurIn));
+    } else {
+      parts.forEach(part -> setsInWindows(part, found));
+    }
   }
 
   private static BoundExpression withoutWindows(

@@ -10,9 +10,9 @@ import java.util.List;
 
 /// Computes a select list in an order, and keeps the first row of each `DISTINCT ON` group.
 ///
-/// As in PostgreSQL, columns that `ORDER BY` and `DISTINCT ON` do not mention are evaluated after
-/// both if they are volatile or return sets (its manual, `SELECT`, "SELECT List"). Sets are
-/// expanded together, so all come first if a key is one.
+/// As in PostgreSQL, if there is an `ORDER BY`, columns that `ORDER BY` and `DISTINCT ON` do not
+/// mention are evaluated after both if they are volatile or return sets (its manual, `SELECT`,
+/// "SELECT List"). Sets are expanded together, so all come first if a key is one.
 ///
 /// @param input the rows after grouping and windows
 /// @param expressions of all columns, over `input`; the first `visible` are the result

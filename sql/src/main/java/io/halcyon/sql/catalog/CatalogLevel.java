@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.Polymorphism;
+import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -16,7 +17,13 @@ import java.util.stream.Stream;
 /// (docs/adr/0028). Judged by the result, whatever has made it. Stateless.
 public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
-  static final int NEWEST = 10;
+  static final int NEWEST = 11;
+
+  /// From this level on users' functions overload built-in ones in the bodies of others, too.
+  public static final int OVERLOADS = 11;
+
+  private static final int LONG_CHAINS = 11;
+  private static final int FORGONE = 10;
 
   private static final int RANGES = 9;
   private static final int VIEW_TRIGGERS = 8;
@@ -89,10 +96,13 @@ public final class CatalogLevel {
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
-      case RoleDescriptor role when !role.forgone().isEmpty() -> NEWEST;
+      case FunctionDescriptor function when function.overloads() -> OVERLOADS;
+      case Descriptor _ when Lists.any(Dependencies.texts(object), Parser::hasLongChain) ->
+          LONG_CHAINS;
+      case RoleDescriptor role when !role.forgone().isEmpty() -> FORGONE;
       case TableDescriptor table
           when Lists.any(table.indexes(), index -> !index.declared().isEmpty()) ->
-          NEWEST;
+          FORGONE;
       case TableDescriptor table
           when Lists.any(table.indexes(), IndexDescriptor::excludes)
               || types(table).anyMatch(CatalogLevel::hasRanges) ->

@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.Policies.Command;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Operator;
 import io.halcyon.sql.type.SqlType;
@@ -266,13 +267,42 @@ public final class CatalogView implements Catalog {
   }
 
   @Override
+  public List<Function> overloads(List<String> name) {
+    return overloads(name, null);
+  }
+
+  /// Returns those for a name in the body of a function: see {@link Routines#mayOverload}.
+  ///
+  /// @param caller null outside of any
+  public List<Function> overloads(List<String> name, @Nullable FunctionDescriptor caller) {
+    List<Function> builtIn = Catalog.BUILT_IN.functions(name);
+    Routines routines = snapshot.routines();
+    if (builtIn.isEmpty() || routines.isEmpty()) {
+      return functions(name);
+    }
+    // An extension's functions stand for what its users would have had to install: theirs go first.
+    int systemAt =
+        Extension.hasFunction(name.getLast()) ? searchPath.size() : searchPath.indexOf(SYSTEM);
+    List<Function> before = new ArrayList<>();
+    List<Function> after = new ArrayList<>(builtIn);
+    for (FunctionDescriptor own : alongPath(name)) {
+      if (name.size() > 1 || caller == null || routines.mayOverload(own, caller)) {
+        boolean first = searchPath.indexOf(snapshot.schemaName(own.schema())) < systemAt;
+        (first ? before : after).add(routines.of(own.id()).signature());
+      }
+    }
+    before.addAll(after);
+    return before;
+  }
+
+  @Override
   public int schemaOf(Function function) {
     return function.isOfUsers() ? snapshot.routines().of(function.id()).descriptor().schema() : 0;
   }
 
-  /// Returns the users' functions that a call may mean, in the order of the path; none if the name
-  /// is a built-in one's. Else whoever may make functions could change what stored texts mean, and
-  /// be handed what a view hides.
+  /// Returns the users' functions that a call in a stored text may mean, in the order of the path;
+  /// none if the name is a built-in one's. Else whoever may make functions could change what stored
+  /// texts mean, and be handed what a view hides.
   public List<FunctionDescriptor> ownFunctions(List<String> name) {
     boolean none =
         snapshot.routines().isEmpty()

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param procedure whether it is run by `CALL`, and by nothing else
 /// @param definer whether it runs with the rights of its owner, and not of its caller
 /// @param restricted whether only its owner may call it, and who has been granted that
+/// @param overloads whether it counts beside the built-in functions of its name in the bodies of
+///   others; not so for one from before that was possible, as indexes may hold their results
 public record FunctionDescriptor(
     int id,
     int schema,
@@ -37,7 +39,8 @@ public record FunctionDescriptor(
     @Nullable String comment,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean procedure,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean definer,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restricted)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restricted,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overloads)
     implements Descriptor {
   /// What a body is written in.
   public enum Language {
@@ -140,7 +143,8 @@ public record FunctionDescriptor(
         comment,
         procedure,
         definer,
-        restricted);
+        restricted,
+        overloads);
   }
 
   public FunctionDescriptor with(
@@ -166,7 +170,8 @@ public record FunctionDescriptor(
         newComment,
         procedure,
         definer,
-        restricted);
+        restricted,
+        overloads);
   }
 
   public FunctionDescriptor secured(boolean asDefiner, boolean isRestricted) {
@@ -188,6 +193,7 @@ public record FunctionDescriptor(
         comment,
         procedure,
         asDefiner,
-        isRestricted);
+        isRestricted,
+        overloads);
   }
 }

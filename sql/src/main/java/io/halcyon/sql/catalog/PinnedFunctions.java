@@ -76,12 +76,23 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
                   Lists.map(each.parameters(), given -> given.name() + "=" + given.defaultText()),
                   fields(each),
                   each.strict(),
+                  overloadsFor(each, functions),
                   each.volatility(),
                   new TreeMap<>(each.settings()),
                   each.body())
               .toString());
     }
     return meaning;
+  }
+
+  /// Returns the ids of those of some functions whose bodies may mean one by a built-in name.
+  private List<Integer> overloadsFor(
+      FunctionDescriptor function, List<FunctionDescriptor> callers) {
+    return callers.stream()
+        .filter(caller -> catalog.routines().mayOverload(function, caller))
+        .map(FunctionDescriptor::id)
+        .sorted()
+        .toList();
   }
 
   /// Returns the fields of the composite types that a function has, or seems to name.
@@ -99,11 +110,14 @@ public record PinnedFunctions(CatalogSnapshot catalog) {
   }
 
   private List<Descriptor> ingredients() {
+    // Their owners decide where overloads count.
+    boolean owners = Lists.any(catalog.routines().all(), FunctionDescriptor::overloads);
     return catalog.all().stream()
         .filter(each ->
             each instanceof FunctionDescriptor
                 || each instanceof CompositeDescriptor
-                || each instanceof SchemaDescriptor)
+                || each instanceof SchemaDescriptor
+                || (owners && each instanceof RoleDescriptor))
         .toList();
   }
 

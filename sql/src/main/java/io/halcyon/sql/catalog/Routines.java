@@ -2,6 +2,7 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
+import io.halcyon.sql.bind.VolatileCalls;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The users' functions in one version of the catalog. Thread-safe.
@@ -79,6 +81,32 @@ public final class Routines {
   /// Returns whether a call of one of some may change tables.
   public boolean mayWrite(Collection<Integer> ids) {
     return ids.stream().anyMatch(id -> of(id).reach() == Reach.WRITES);
+  }
+
+  /// Returns whether a user's function counts where the body of another has the bare name of a
+  /// built-in one. It must be of the same owner or of a superuser: the body may run for a policy or
+  /// with its owner's rights, along a search path that its caller has chosen.
+  boolean mayOverload(FunctionDescriptor overload, FunctionDescriptor caller) {
+    RoleDescriptor owner = catalog.owner(overload.id());
+    return overload.overloads()
+        && (owner.is(RoleDescriptor.Attribute.SUPERUSER)
+            || owner.id() == catalog.owner(caller.id()).id());
+  }
+
+  /// Returns whether one may call `currval` or the like, directly or not.
+  public boolean readsSequences(int id) {
+    return callsAny(id, VolatileCalls.SEQUENCE_READERS);
+  }
+
+  /// Returns whether one may do so, or call `nextval`.
+  public boolean usesSequences(int id) {
+    return readsSequences(id) || callsAny(id, Set.of("nextval"));
+  }
+
+  private boolean callsAny(int id, Set<String> names) {
+    FunctionDescriptor function = of(id).descriptor();
+    return Stream.concat(Stream.of(function), calledBy(function).stream())
+        .anyMatch(each -> each.calls().stream().anyMatch(names::contains));
   }
 
   /// Returns the ids of those that a table's triggers may call between the changes of its rows:

@@ -1,8 +1,10 @@
 package io.halcyon.sql.engine;
 
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.OwnRows;
 import io.halcyon.sql.bind.RowChecks;
 import io.halcyon.sql.bind.UserCalls;
@@ -18,6 +20,7 @@ import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.Triggers;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
@@ -104,20 +107,40 @@ final class ChangeRunner {
     if (upsert != null) {
       upsert.begin();
     }
-    UnaryOperator<Batch> whole =
-        source -> Generated.fill(layout, rows(layout, values, source), context);
-    forEach(
-        insert,
-        () -> gatherOrLoad(insert, whole),
-        source -> {
-          Batch rows = rows(layout, values, source);
+    Consumer<Batch> write =
+        rows -> {
           if (upsert == null) {
             PolicyChecks admission = new PolicyChecks(checks.inserted(), context);
             done(insert, withRaw(triggers().insert(table, rows, admission)));
           } else {
             upsert.insert(rows, changed -> done(insert, withRaw(changed)));
           }
-        });
+        };
+    RowByRow single = new RowByRow(transaction.snapshot(), executor, context);
+    if (single.isNeededBy(insert)) {
+      single.forEach(insert, source -> write.accept(rows(layout, values, source)));
+      return;
+    }
+    boolean inTurn = single.sharesState(insert);
+    BatchSource source =
+        inTurn
+            ? executor.openInRowOrder(withDefaults(insert), context)
+            : executor.open(insert.source(), context);
+    UnaryOperator<Batch> complete = rows -> inTurn ? rows : rows(layout, values, rows);
+    gatherOrLoad(insert, source, rows -> Generated.fill(layout, complete.apply(rows), context))
+        .forEach(rows -> write.accept(complete.apply(rows)));
+  }
+
+  /// Returns the query of an insert's new rows, without their generated columns.
+  private static BoundQuery withDefaults(BoundChange.Insert insert) {
+    List<BoundQuery.OutputColumn> columns = insert.target().relation().outputs();
+    List<BoundExpression> values = new ArrayList<>();
+    for (BoundExpression value : insert.values()) {
+      SqlType type = columns.get(values.size()).type();
+      values.add(
+          value == null ? new BoundExpression.Constant(new Position(0), type, -1, null) : value);
+    }
+    return new BoundQuery.Project(insert.source(), columns, values);
   }
 
   /// Hands out the rows of a change's source: in the batches that are given, unless they must come
@@ -153,11 +176,12 @@ final class ChangeRunner {
 
   /// Returns all rows of an insert's source; none if they are so many that they were loaded as they
   /// came (docs/adr/0066).
-  private List<Batch> gatherOrLoad(BoundChange.Insert insert, UnaryOperator<Batch> making) {
+  private List<Batch> gatherOrLoad(
+      BoundChange.Insert insert, BatchSource source, UnaryOperator<Batch> making) {
     List<Batch> gathered = new ArrayList<>();
     long rows = 0;
     long bytes = 0;
-    try (BatchSource source = executor.open(insert.source(), context)) {
+    try (source) {
       for (Batch batch = source.next(); batch != null; batch = source.next()) {
         boolean wereFew = !RowLoad.areMany(rows, bytes);
         executor.keep(batch);

@@ -81,7 +81,7 @@ final class ChangingStatement implements Executor.ChangedRows {
         || !beside.isEmpty()
         || OwnRows.areReadBy(change)
         || (Onlookers.withTriggers(transaction.snapshot(), change).wantWritesHeld()
-            && !new RowByRow(transaction.snapshot(), executor, context).isNeededBy(change));
+            && !new RowByRow(transaction.snapshot(), executor, context).isObserved(change));
   }
 
   /// Returns whether functions are to see the one change of a query, and nothing else can.

@@ -6,11 +6,11 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.UserCalls;
+import io.halcyon.sql.bind.VolatileCalls;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.IndexDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
-import io.halcyon.sql.execute.Effects;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -140,7 +140,7 @@ record InsertSeries(
     List<BoundExpression> all = new ArrayList<>(shared);
     all.addAll(rows.getFirst());
     boolean apart =
-        Effects.areBlind(all)
+        VolatileCalls.in(all).areIndependent()
             && table.triggers().isEmpty()
             && UserCalls.in(all).isEmpty()
             && !Lists.any(all, each -> BoundTrees.has(each, BoundExpression.Subquery.class))

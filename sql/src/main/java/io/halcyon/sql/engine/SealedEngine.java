@@ -11,6 +11,7 @@ import io.halcyon.sql.bind.QueryBinder;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.error.SqlError;
@@ -79,6 +80,11 @@ final class SealedEngine implements EngineSession {
     @Override
     public @Nullable String setting(String name) {
       return above.services().setting(name);
+    }
+
+    @Override
+    public @Nullable FunctionDescriptor runningFunction() {
+      return above.services().runningFunction();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.DatabaseDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Reach;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
@@ -432,6 +433,11 @@ final class StoredServices extends CatalogServices {
   @Override
   public BoundQuery.@Nullable Given transitionTable(String name) {
     return above.transitionTable(name);
+  }
+
+  @Override
+  public @Nullable FunctionDescriptor runningFunction() {
+    return above.runningFunction();
   }
 
   @Override

@@ -4,9 +4,11 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.UserCalls;
+import io.halcyon.sql.bind.VolatileCalls;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.catalog.Routines;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
 import io.halcyon.sql.error.SqlError;
@@ -42,6 +44,7 @@ final class TableSink implements RowSink {
   // Of a table that had no rows before the transaction.
   private final @Nullable RowLoad load;
   private final boolean rowByRow;
+  private final boolean defaultsInTurn;
   private final FailingRow failing = new FailingRow(this::check);
   private long count;
 
@@ -57,8 +60,14 @@ final class TableSink implements RowSink {
     List<@Nullable BoundExpression> used =
         new ArrayList<>(transaction.layout(table.id()).defaults());
     given.forEach(ordinal -> used.set(ordinal, null));
+    Routines routines = transaction.snapshot().routines();
+    VolatileCalls calls = VolatileCalls.in(used);
+    this.defaultsInTurn = calls.shareState(routines::usesSequences);
     this.rowByRow =
-        Onlookers.among(transaction.snapshot(), () -> UserCalls.in(used)).ofEarlierRows();
+        Onlookers.among(transaction.snapshot(), () -> UserCalls.in(used)).ofEarlierRows()
+            || (calls.mayAdvanceSequence()
+                && Lists.any(routines.betweenRows(table), routines::readsSequences));
+
     this.load = rowByRow ? null : RowLoad.ifEmpty(transaction, table, context);
     this.layout = transaction.layout(table.id());
   }
@@ -201,6 +210,15 @@ final class TableSink implements RowSink {
   }
 
   private Batch withDefaults(Batch rows) {
+    if (!defaultsInTurn || rows.size() == 1) {
+      return widened(rows);
+    }
+    List<Batch> each = new ArrayList<>();
+    rows.forEachRow(row -> each.add(widened(row)));
+    return Batches.concat(each, layout.table().relation("").outputs());
+  }
+
+  private Batch widened(Batch rows) {
     List<Vector> columns = new ArrayList<>();
     for (int i = 0; i < layout.table().columns().size(); i++) {
       int at = given.indexOf(i);

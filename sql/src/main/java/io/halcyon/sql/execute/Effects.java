@@ -5,57 +5,27 @@ import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.SortKey;
-import io.halcyon.sql.function.Function;
+import io.halcyon.sql.bind.VolatileCalls;
 import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps functions that change something (a sequence, a lock, another session) from being called
 /// for rows that nobody takes, as whole batches would. Stateless.
-public final class Effects {
-  /// Volatile, but nobody can tell how often they were called, or when.
-  private static final Set<String> RANDOM =
-      Set.of("drandom", "gen_random_uuid", "uuid_generate_v1mc", "pg_random_bytes");
-
-  /// These do not see each other; and they fill large tables, with a commit for each batch of
-  /// values.
-  private static final Set<String> BLIND = Set.of("nextval", "clock_timestamp");
-
+final class Effects {
   private Effects() {}
-
-  /// Adds the names of the calls that change something, or see what others have changed.
-  private static void collect(BoundExpression expression, List<String> found) {
-    if (expression instanceof BoundExpression.Call call
-        && call.function().volatility() == Function.Volatility.VOLATILE
-        && !RANDOM.contains(call.function().implementation())) {
-      found.add(call.function().name());
-    }
-    BoundTrees.children(expression).forEach(child -> collect(child, found));
-  }
-
-  private static List<String> calls(List<BoundExpression> expressions) {
-    List<String> found = new ArrayList<>();
-    expressions.forEach(expression -> collect(expression, found));
-    return found;
-  }
-
-  /// Returns whether expressions may be evaluated for many rows at once, rather than row by row.
-  public static boolean areBlind(List<BoundExpression> expressions) {
-    return BLIND.containsAll(calls(expressions));
-  }
 
   /// Returns whether nobody can tell for how many rows an expression was evaluated.
   static boolean leaveNoTrace(BoundExpression expression) {
-    return calls(List.of(expression)).stream().allMatch("clock_timestamp"::equals);
+    return VolatileCalls.in(List.of(expression)).leaveNoTrace();
   }
 
   private static boolean in(BoundExpression expression) {
-    return !calls(List.of(expression)).isEmpty();
+    return !VolatileCalls.in(List.of(expression)).isEmpty();
   }
 
   /// Returns what a step makes of rows, each of which becomes one row at most. If it has effects
@@ -65,16 +35,16 @@ public final class Effects {
   /// @param evaluated by the step
   /// @param sorted whether the rows come in the order that the request welcomes
   static BatchSource sparing(
+      Executor executor,
       BatchSource input,
       UnaryOperator<BatchSource> step,
       List<BoundExpression> evaluated,
       Request request,
       boolean sorted) {
     boolean first = request.rowsMax() < Long.MAX_VALUE && (sorted || request.order().isEmpty());
-    List<String> calls = calls(evaluated);
-    // Even stable functions see a setting.
-    boolean inTurn =
-        calls.contains("set_config") || (calls.size() > 1 && !BLIND.containsAll(calls));
+    VolatileCalls calls = VolatileCalls.in(evaluated);
+    boolean inTurn = executor.isRowByRow() || calls.mayInteract();
+
     if (calls.isEmpty() || !(first || inTurn)) {
       return step.apply(input);
     }

@@ -9,6 +9,7 @@ import io.halcyon.sql.bind.BoundExpression.Subquery.SubqueryKind;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.SortKey;
+import io.halcyon.sql.bind.VolatileCalls;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
@@ -41,6 +42,8 @@ public final class Executor implements EvaluationContext.Subqueries {
   private @Nullable PlanRecorder recorder;
   // How many stand above what is being opened.
   private int limits;
+  private boolean begun;
+  private boolean rowByRow;
   private ChangedRows changes =
       changed -> {
         throw new IllegalStateException("a query that changes rows: " + changed.name());
@@ -96,7 +99,33 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Opens a query.
   public BatchSource open(BoundQuery query, EvaluationContext context) {
+    // The first is the statement's own, and contains those that follow.
+    rowByRow |= !begun && VolatileCalls.in(query).shareState(_ -> false);
+    begun = true;
     return open(query, Request.all(query.columns().size()), context).rows();
+  }
+
+  /// Opens a query whose volatile calls for a row are made only when that row is asked for.
+  public BatchSource openRowByRow(BoundQuery query, EvaluationContext context) {
+    rowByRow = true;
+    return open(query, context);
+  }
+
+  /// Opens a query whose volatile calls are made a row at a time, and gathers its rows to batches.
+  public BatchSource openInRowOrder(BoundQuery query, EvaluationContext context) {
+    return Sources.gathered(openRowByRow(query, context), query.columns());
+  }
+
+  /// Returns whether each step with volatile calls passes on a row before it takes the next.
+  boolean isRowByRow() {
+    return rowByRow;
+  }
+
+  /// Returns the input of a step that reads all of it: row by row if its calls may interact.
+  private BatchSource inputOf(BatchSource rows, List<? extends BoundExpression> evaluated) {
+    return VolatileCalls.in(evaluated).shareState(_ -> false)
+        ? Sources.sliced(rows, () -> 1)
+        : rows;
   }
 
   @Override
@@ -196,7 +225,7 @@ public final class Executor implements EvaluationContext.Subqueries {
       case BoundQuery.SingleRow _ ->
           filtered(BatchSource.of(Batch.SINGLE_ROW), query, request, context);
       case BoundQuery.Rows rows ->
-          filtered(BatchSource.lazily(() -> Leaves.values(rows, context)), query, request, context);
+          filtered(Leaves.values(rows, rowByRow, context), query, request, context);
       case BoundQuery.FunctionScan scan ->
           filtered(Sources.lazily(() -> Leaves.functions(scan, context)), query, request, context);
       case BoundQuery.Scan scan -> new TableScans(this).open(scan, request, null, context);
@@ -264,7 +293,9 @@ public final class Executor implements EvaluationContext.Subqueries {
         scan == null
             ? GroupSource.of(
                 group,
-                open(group.input(), Request.of(needed).withConditions(moved), context).rows(),
+                inputOf(
+                    open(group.input(), Request.of(needed).withConditions(moved), context).rows(),
+                    group.aggregates()),
                 context,
                 memory())
             : new TableScans(this).grouped(group, scan, context);

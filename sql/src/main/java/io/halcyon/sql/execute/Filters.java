@@ -76,7 +76,7 @@ record Filters(Executor executor, EvaluationContext context) {
     executor.subPlans(others, width, context);
     UnaryOperator<BatchSource> step = input -> Executor.filtered(input, kept, width, context);
     return new Opened(
-        Effects.sparing(rows.rows(), step, kept, request, rows.sorted()), rows.sorted());
+        Effects.sparing(executor, rows.rows(), step, kept, request, rows.sorted()), rows.sorted());
   }
 
   /// Returns what an index can make of `(a, b) IN (SELECT …)`, if that has far fewer rows than are

@@ -4,6 +4,7 @@ import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
+import io.halcyon.sql.bind.VolatileCalls;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
@@ -23,7 +24,23 @@ import org.jspecify.annotations.Nullable;
 final class Leaves {
   private Leaves() {}
 
-  static Batch values(BoundQuery.Rows rows, EvaluationContext context) {
+  /// @param rowByRow whether a row with volatile calls is to be evaluated only when it is asked for
+  static BatchSource values(BoundQuery.Rows rows, boolean rowByRow, EvaluationContext context) {
+    VolatileCalls calls = VolatileCalls.in(rows);
+    if (calls.isEmpty() || !(rowByRow || calls.mayInteract())) {
+      return BatchSource.lazily(() -> values(rows, context));
+    }
+    BatchSource each =
+        Sources.chain(
+            Lists.map(
+                rows.rows(),
+                row ->
+                    BatchSource.lazily(
+                        () -> values(new BoundQuery.Rows(rows.columns(), List.of(row)), context))));
+    return rowByRow ? each : Sources.gathered(each, rows.columns());
+  }
+
+  private static Batch values(BoundQuery.Rows rows, EvaluationContext context) {
     List<Vector> columns = new ArrayList<>();
     for (int column = 0; column < rows.columns().size(); column++) {
       columns.add(column(rows, column, context));

@@ -55,7 +55,8 @@ record Projections(Executor executor, EvaluationContext context) {
             Executor.filtered(Sources.mapped(rows, computed), kept, expressions.size(), context);
     boolean sorted = input.sorted() && order.size() == request.order().size();
     return new Opened(
-        Effects.sparing(Sources.sliced(input.rows()), step, expressions, request, sorted), sorted);
+        Effects.sparing(executor, Sources.sliced(input.rows()), step, expressions, request, sorted),
+        sorted);
   }
 
   /// Returns a list's expressions, with NULL for those that are not needed and have no effects.

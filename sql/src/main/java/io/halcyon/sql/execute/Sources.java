@@ -25,6 +25,8 @@ final class Sources {
   /// Of rows that are held for a moment, and expected to be few.
   private static final long UNRESERVED_BYTES_MAX = 2 * ValueLimit.BYTES_MAX;
 
+  private static final long GATHERED_BYTES_MAX = 4 << 20;
+
   private Sources() {}
 
   /// Returns the source of several batches, none of them empty.
@@ -189,6 +191,35 @@ final class Sources {
       @Override
       public void close() {
         large = null;
+        input.close();
+      }
+    };
+  }
+
+  /// Returns the same rows with small batches put together, up to the usual size.
+  static BatchSource gathered(BatchSource input, List<OutputColumn> columns) {
+    return new BatchSource() {
+      private boolean ended;
+
+      @Override
+      public @Nullable Batch next() {
+        List<Batch> some = new ArrayList<>();
+        int count = 0;
+        long bytes = 0;
+        while (!ended && count < Batch.ROWS && bytes < GATHERED_BYTES_MAX) {
+          Batch rows = input.next();
+          ended = rows == null;
+          if (rows != null) {
+            some.add(rows);
+            count += rows.size();
+            bytes += Footprint.of(rows);
+          }
+        }
+        return some.isEmpty() ? null : Batches.concat(some, columns);
+      }
+
+      @Override
+      public void close() {
         input.close();
       }
     };

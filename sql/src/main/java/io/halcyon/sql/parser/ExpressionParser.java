@@ -129,7 +129,7 @@ final class ExpressionParser {
         cursor.link();
         chained++;
       } else {
-        chained += cursor.flatLink(operators);
+        chained += cursor.flatLink(operators, 1);
       }
       left = infix(left, level, restricted);
       operators = left instanceof Binary ? operators + 1 : 0;

@@ -322,11 +322,21 @@ public final class ReadingGuard implements Catalog {
 
   @Override
   public List<io.halcyon.sql.function.Function> functions(List<String> name) {
-    List<FunctionDescriptor> own = catalog.ownFunctions(name);
+    requireSchemaOf(name);
+    return catalog.functions(name);
+  }
+
+  private void requireSchemaOf(List<String> function) {
+    List<FunctionDescriptor> own = catalog.ownFunctions(function);
     if (!own.isEmpty()) {
       authority.require(Privilege.USAGE, own.getFirst().schema());
     }
-    return catalog.functions(name);
+  }
+
+  @Override
+  public List<io.halcyon.sql.function.Function> overloads(List<String> name) {
+    requireSchemaOf(name);
+    return catalog.overloads(name, session.services().runningFunction());
   }
 
   @Override

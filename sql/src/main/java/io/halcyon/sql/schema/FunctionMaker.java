@@ -13,6 +13,7 @@ import io.halcyon.sql.bind.Catalog;
 import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.bind.UserCalls;
+import io.halcyon.sql.catalog.CatalogLevel;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Language;
@@ -60,13 +61,17 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     new FunctionChecks(schema).check(made);
     if (old != null) {
       FunctionChecks.requireAlike(old, made);
-    } else if (!Catalog.BUILT_IN.functions(List.of(name)).isEmpty()) {
+    } else if (isBuiltIn(name) && !made.overloads()) {
       schema.remark(
-          "\"%s\" by itself means the built-in function: call this one as %s"
+          "until the upgrade is finalized, \"%s\" in a function's body means the built-in one: call this one as %s"
               .formatted(name, QuotedName.joined(List.of(place.name(), name))));
     }
     new FunctionEditor(schema).put(made);
     return create.procedure() ? "CREATE PROCEDURE" : "CREATE FUNCTION";
+  }
+
+  private static boolean isBuiltIn(String name) {
+    return !Catalog.BUILT_IN.functions(List.of(name)).isEmpty();
   }
 
   private FunctionDescriptor described(
@@ -95,7 +100,8 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         old == null ? null : old.comment(),
         create.procedure(),
         attributes.definer,
-        old != null && old.restricted());
+        old != null && old.restricted(),
+        isBuiltIn(create.name().last()) && schema.storage().level() >= CatalogLevel.OVERLOADS);
   }
 
   private Language language(FunctionAttributes attributes) {

@@ -22,7 +22,6 @@ import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.type.SqlType;
@@ -184,9 +183,10 @@ final class TableMaker {
     for (Constraint constraint : column.constraints()) {
       switch (constraint.body()) {
         case Constraint.Nullability(boolean nullable) -> notNull = !nullable;
-        case Constraint.DefaultValue(Expression value) -> defaultText = Printer.print(value);
+        case Constraint.DefaultValue(Expression value) ->
+            defaultText = Texts.unresolved(value, schema.view());
         case Constraint.Generated(Expression value) -> {
-          defaultText = Printer.print(value);
+          defaultText = Texts.unresolved(value, schema.view());
           generated = Generated.STORED;
         }
         case Constraint.Identity(boolean always, var options) -> {
@@ -331,7 +331,7 @@ final class TableMaker {
   /// @param column whose default it is, or domain
   static String settledDefault(
       Schema schema, String text, String column, SqlType type, int modifier) {
-    Expression written = Texts.parse(text);
+    Expression written = Texts.parseUnresolved(text);
     try {
       RowExpressions overNothing = RowExpressions.over(schema.view(), schema.session(), null);
       return Texts.of(
@@ -367,7 +367,10 @@ final class TableMaker {
       String kept =
           column.generated() == Generated.STORED
               ? settledGeneration(
-                  table, column, Texts.parse(text), written.test(column) ? schema.view() : stored)
+                  table,
+                  column,
+                  written.test(column) ? Texts.parseUnresolved(text) : Texts.parse(text),
+                  written.test(column) ? schema.view() : stored)
               : settledDefault(schema, text, column.name(), column.sqlType(), column.modifier());
       if (written.test(column)) {
         settled =

@@ -182,12 +182,42 @@ final class Texts {
   /// @param calls as of {@link ReadingGuard#calls}
   static QualifiedName functionWithSchema(
       QualifiedName name, Map<Integer, Integer> calls, CatalogView view) {
-    List<FunctionDescriptor> own = view.ownFunctions(name.parts());
+    List<FunctionDescriptor> own = view.madeFunctions(name.parts());
     if (own.isEmpty()) {
       return castWithSchema(name, view);
     }
-    int schema = calls.getOrDefault(name.at().offset(), own.getFirst().schema());
+    Integer chosen = calls.get(name.at().offset());
+    if (chosen == null && !Catalog.BUILT_IN.functions(name.parts()).isEmpty()) {
+      return name.parts().size() == 1 ? name : inSystem(name);
+    }
+    int schema = chosen == null ? own.getFirst().schema() : chosen;
     return new QualifiedName(name.at(), List.of(view.snapshot().schemaName(schema), name.last()));
+  }
+
+  private static QualifiedName inSystem(QualifiedName name) {
+    return new QualifiedName(name.at(), List.of("pg_catalog", name.last()));
+  }
+
+  /// Returns the text of a default that is yet to be resolved. One that is copied from another
+  /// table goes on meaning the built-in functions that it did.
+  static String unresolved(Expression value, CatalogView view) {
+    return Printer.print(
+        value,
+        new Spelling() {
+          @Override
+          public QualifiedName function(QualifiedName name) {
+            boolean overloaded =
+                name.at().stored()
+                    && name.parts().size() == 1
+                    && view.ownFunctions(name.parts()).isEmpty()
+                    && !view.madeFunctions(name.parts()).isEmpty();
+            return overloaded ? inSystem(name) : name;
+          }
+        });
+  }
+
+  static Expression parseUnresolved(String text) {
+    return new Parser(ParserConfig.DEFAULT).newExpression(text);
   }
 
   /// A call like `inet(x)` is a cast only as long as no function of that name is on the path.
@@ -195,9 +225,7 @@ final class Texts {
     if (name.parts().size() > 1 || !view.functions(name.parts()).isEmpty()) {
       return name;
     }
-    return Catalog.BUILT_IN.type(name.parts()) == null
-        ? withSchema(name, view)
-        : new QualifiedName(name.at(), List.of("pg_catalog", name.last()));
+    return Catalog.BUILT_IN.type(name.parts()) == null ? withSchema(name, view) : inSystem(name);
   }
 
   static boolean isTime(SqlType type) {

@@ -88,6 +88,8 @@ final class FunctionRunner {
 
   private static @Nullable Object runBody(
       BlockHost host, Routine routine, @Nullable Object[] arguments, @Nullable Firing firing) {
+    FunctionDescriptor caller = host.session().runningFunction;
+    host.session().runningFunction = routine.descriptor();
     try (MemoryBudget memory = host.session().engine().memory()) {
       FunctionRunner runner = new FunctionRunner(host, routine, memory);
       return runner.variables.<@Nullable Object>within(
@@ -96,6 +98,8 @@ final class FunctionRunner {
     } catch (SqlError e) {
       // Its position would be one in a text that the client has not sent.
       throw e.nowhere();
+    } finally {
+      host.session().runningFunction = caller;
     }
   }
 

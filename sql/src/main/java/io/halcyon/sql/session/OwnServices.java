@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.error.SqlError;
@@ -46,6 +47,11 @@ final class OwnServices implements SessionServices {
   @Override
   public BoundQuery.@Nullable Given transitionTable(String name) {
     return variables == null ? null : variables.table(name);
+  }
+
+  @Override
+  public @Nullable FunctionDescriptor runningFunction() {
+    return session.runningFunction;
   }
 
   @Override

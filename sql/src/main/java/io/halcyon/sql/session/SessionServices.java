@@ -4,6 +4,7 @@ import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.JobReport;
 import io.halcyon.sql.catalog.Routine;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -431,5 +432,10 @@ public interface SessionServices {
   /// Returns the number that a client needs to cancel what the session does.
   default int processId() {
     return 0;
+  }
+
+  /// Returns the function or procedure whose body the statement is in; null if there is none.
+  default @Nullable FunctionDescriptor runningFunction() {
+    return null;
   }
 }

@@ -6,6 +6,7 @@ import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.ast.SessionStatement;
 import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TransactionStatement;
+import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.engine.EngineSession;
 import io.halcyon.sql.engine.Prepared;
 import io.halcyon.sql.engine.Rows;
@@ -57,6 +58,10 @@ public final class SqlSession implements AutoCloseable {
   private final Cancels cancels;
   private final Notices notices = new Notices();
   private State state = State.IDLE;
+
+  /// The innermost function or procedure whose body is being run.
+  @Nullable FunctionDescriptor runningFunction;
+
   private long transactionMicros;
   private long statementMicros;
 

@@ -77,6 +77,8 @@ public final class AnswerCorpus {
           "impostors",
           "namesakes",
           "scopes",
+          "volatile",
+          "overloads",
           "edges",
           "dependants",
           "prepared",
