@@ -108,6 +108,15 @@ public final class FeedCommand implements Callable<Integer> {
   private @Nullable Path kafkaConfig;
 
   @Option(
+      names = "--kafka-patience",
+      paramLabel = "TIME",
+      defaultValue = "12h",
+      description =
+          "How long to wait while Kafka is unavailable, at most 24h; the feed's history is"
+              + " protected meanwhile (${DEFAULT-VALUE}).")
+  private Duration kafkaPatience = Duration.ZERO;
+
+  @Option(
       names = "--file-time",
       paramLabel = "TIME",
       defaultValue = "10s",
@@ -128,14 +137,20 @@ public final class FeedCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--kafka-config needs --to kafka://HOST:PORT/TOPIC");
     }
+    if (kafkaPatience.compareTo(ProtectedHistory.AGE_MAX) > 0) {
+      throw new ParameterException(
+          spec.commandLine(), "--kafka-patience: history can be protected for 24h at most");
+    }
     try (HalcyonClient client = HalcyonClient.builder().routers(connection.routers()).build()) {
       FeedSpec feed = feed();
       Function<Feed, HlcTimestamp> end = end();
       String to = sink;
       if (to == null) {
         print(client, feed, end);
+      } else if (to.contains("://")) {
+        produce(client, feed, end, to);
       } else {
-        keep(client, feed, end, to);
+        keep(client, feed, end, Path.of(to));
       }
       return 0;
     }
@@ -214,13 +229,11 @@ public final class FeedCommand implements Callable<Integer> {
     return batch.ended() || batch.resolved().filter(at -> at.compareTo(end) >= 0).isPresent();
   }
 
-  private void keep(
-      HalcyonClient client, FeedSpec spec, Function<Feed, HlcTimestamp> end, String to)
+  private void keep(HalcyonClient client, FeedSpec spec, Function<Feed, HlcTimestamp> end, Path to)
       throws IOException {
-    try (FeedSink kept = open(to, follows(spec));
+    try (FeedSink kept = FeedDirectory.open(to, follows(spec));
         Feed feed = client.feed(kept.position().isEmpty() ? spec : spec.from(kept.position()))) {
-      new FeedPortions(kept, toKafka() ? progress : fileTime)
-          .run(feed, batch -> isOver(batch, end.apply(feed)));
+      new FeedPortions(kept, fileTime, _ -> {}).run(feed, batch -> isOver(batch, end.apply(feed)));
     }
   }
 
@@ -228,15 +241,20 @@ public final class FeedCommand implements Callable<Integer> {
     return sink != null && sink.startsWith(KafkaAddress.SCHEME);
   }
 
-  private FeedSink open(String to, String follows) throws IOException {
-    if (!to.contains("://")) {
-      return FeedDirectory.open(Path.of(to), follows);
-    }
-    return KafkaAddress.parse(to)
-        .orElseThrow(() ->
-            new ParameterException(
-                spec.commandLine(), "--to takes a directory, or kafka://HOST:PORT/TOPIC"))
-        .open(follows, kafkaConfig);
+  private void produce(
+      HalcyonClient client, FeedSpec feed, Function<Feed, HlcTimestamp> end, String to)
+      throws IOException {
+    KafkaAddress kafka =
+        KafkaAddress.parse(to)
+            .orElseThrow(() ->
+                new ParameterException(
+                    spec.commandLine(), "--to takes a directory, or kafka://HOST:PORT/TOPIC"));
+    new RetryingDelivery(
+            client,
+            kafka.opener(follows(feed), kafkaConfig, kafkaPatience),
+            new RetryingDelivery.Limits(kafkaPatience, until == null),
+            terminal.err()::println)
+        .run(feed, (opened, batch) -> isOver(batch, end.apply(opened)));
   }
 
   private static String follows(FeedSpec spec) {

@@ -7,6 +7,7 @@ import io.halcyon.core.hlc.SystemClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Divides a feed into files, or transactions of Kafka: each ends with a resolved timestamp, so
@@ -17,10 +18,13 @@ final class FeedPortions {
 
   private final FeedSink sink;
   private final long portionNanos;
+  private final Consumer<String> committed;
   private long begun = SystemClock.INSTANCE.monotonicNanos();
 
   /// @param time how long to write to one portion
-  FeedPortions(FeedSink sink, Duration time) {
+  /// @param committed takes the position after each portion
+  FeedPortions(FeedSink sink, Duration time, Consumer<String> committed) {
+    this.committed = committed;
     this.sink = sink;
     this.portionNanos = time.toNanos();
   }
@@ -60,6 +64,7 @@ final class FeedPortions {
       sink.write(FeedLines.json(batch.resolved().get(), batch));
     }
     sink.advance(batch.position());
+    committed.accept(batch.position());
     begun = SystemClock.INSTANCE.monotonicNanos();
   }
 }

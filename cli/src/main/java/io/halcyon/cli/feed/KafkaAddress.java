@@ -3,6 +3,7 @@ package io.halcyon.cli.feed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// `kafka://HOST:PORT[,HOST:PORT]/TOPIC`. Needs nothing of Kafka's client, which may be missing.
 record KafkaAddress(String brokers, String topic) {
   static final String SCHEME = "kafka://";
+  private static final long CALL_MILLIS_MIN = 10_000;
+  private static final long CALL_MILLIS_MAX = 60_000;
   private static final Pattern FORM =
       Pattern.compile(SCHEME + "([^/@]+:[0-9]+)/([A-Za-z0-9._-]{1,240})");
 
@@ -22,24 +25,28 @@ record KafkaAddress(String brokers, String topic) {
         : Optional.empty();
   }
 
-  /// Opens the topic for a feed.
+  /// Returns what opens the topic for a feed, as {@link KafkaSink#open}.
   ///
   /// @param follows what the feed is of, as JSON
   /// @param config file of properties for Kafka's clients; null for none
-  /// @throws IOException if there is no client, or as {@link KafkaSink#open}
-  FeedSink open(String follows, @Nullable Path config) throws IOException {
+  /// @param patience of the feed, which no single call should exceed by much
+  /// @throws IOException if there is no client, or the file cannot be read
+  RetryingDelivery.Opener opener(String follows, @Nullable Path config, Duration patience)
+      throws IOException {
     if (KafkaAddress.class.getResource("/org/apache/kafka/clients/producer/KafkaProducer.class")
         == null) {
       throw new IOException(
           "Kafka's client is not a part of Halcyon: set HALCYON_CLASSPATH to a kafka-clients jar; each Kafka has one in libs/");
     }
     Properties settings = new Properties();
+    long callMillis = Math.clamp(patience.toMillis(), CALL_MILLIS_MIN, CALL_MILLIS_MAX);
+    settings.setProperty("max.block.ms", Long.toString(callMillis));
     if (config != null) {
       try (var text = Files.newBufferedReader(config)) {
         settings.load(text);
       }
     }
     settings.setProperty("bootstrap.servers", brokers);
-    return KafkaSink.open(topic, follows, settings);
+    return again -> KafkaSink.open(topic, follows, settings, again);
   }
 }

@@ -1,5 +1,7 @@
 package io.halcyon.cli.feed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.halcyon.cli.output.Printer;
@@ -22,6 +24,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -112,7 +115,7 @@ final class KafkaPositions {
       boolean expired = reader.position(own) > 0;
       while (reader.position(own) < end) {
         if (SystemClock.INSTANCE.monotonicNanos() - deadline > 0) {
-          throw new IOException(own.topic() + " cannot be read to its end: is Kafka well?");
+          throw new TimeoutException(own.topic() + " cannot be read to its end");
         }
         for (var record : reader.poll(POLL)) {
           last = record.value();
@@ -128,8 +131,9 @@ final class KafkaPositions {
   }
 
   /// Returns the record that moves the position.
-  ProducerRecord<String, String> at(String position) {
+  ProducerRecord<byte[], byte[]> at(String position) {
     Row state = Row.of("follows", new RawJson(follows)).with("position", position);
-    return new ProducerRecord<>(own.topic(), own.partition(), topic, Printer.json(state));
+    return new ProducerRecord<>(
+        own.topic(), own.partition(), topic.getBytes(UTF_8), Printer.json(state).getBytes(UTF_8));
   }
 }

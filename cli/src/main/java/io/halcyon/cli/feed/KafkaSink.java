@@ -1,18 +1,19 @@
 package io.halcyon.cli.feed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
 import io.halcyon.client.FeedEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.zip.CRC32C;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// A topic of Kafka with a feed's lines.
 ///
@@ -25,41 +26,57 @@ import org.apache.kafka.common.serialization.StringSerializer;
 ///
 /// Owned by one thread.
 final class KafkaSink implements FeedSink {
-  /// A transaction stays open while the cluster fails over; the size is left to the topic to limit.
+  /// Just below what a broker takes as one request by default; the topic sets the real limit.
+  private static final int RECORD_BYTES_MAX = 99 << 20;
+
+  /// A transaction stays open while the cluster fails over.
   private static final Map<String, String> DEFAULTS =
-      Map.of("transaction.timeout.ms", "600000", "max.request.size", "33554432");
+      Map.of(
+          "transaction.timeout.ms", "600000",
+          "max.request.size", Integer.toString(RECORD_BYTES_MAX),
+          "buffer.memory", Integer.toString(RECORD_BYTES_MAX));
+
+  private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
 
   private final String topic;
-  private final KafkaProducer<String, String> producer;
+  private final KafkaProducer<byte[], byte[]> producer;
+  private final KafkaFailures failures;
   private final KafkaPositions positions;
   private final int partitions;
+  private final Thread atExit = Thread.ofPlatform().name("halcyon-feed-end").unstarted(this::abort);
   private String position;
   private long bytes;
+  private boolean inTransaction;
 
   private KafkaSink(
-      String topic, String follows, Properties settings, KafkaProducer<String, String> producer)
+      String topic, String follows, Properties settings, KafkaProducer<byte[], byte[]> producer)
       throws IOException {
     this.topic = topic;
     this.producer = producer;
+    this.failures = new KafkaFailures(topic);
     producer.initTransactions();
     this.positions = new KafkaPositions(topic, follows);
     this.position = positions.recover(settings);
     this.partitions = producer.partitionsFor(topic).size();
-    producer.beginTransaction();
+    // A signal is how a feed usually ends.
+    Runtime.getRuntime().addShutdownHook(atExit);
   }
 
   /// Takes a topic over, new or not.
   ///
   /// @param follows what the feed is of, as JSON
   /// @param settings of Kafka's clients
-  /// @throws IOException if Kafka refuses or does not answer, or the topic keeps another feed
-  static FeedSink open(String topic, String follows, Properties settings) throws IOException {
+  /// @param again whether these settings have been used before
+  /// @throws SinkBlockedException if Kafka does not answer
+  /// @throws IOException if Kafka refuses, or the topic keeps another feed
+  static FeedSink open(String topic, String follows, Properties settings, boolean again)
+      throws IOException {
     Properties own = new Properties();
     own.putAll(DEFAULTS);
     own.putAll(settings);
     own.setProperty("transactional.id", "halcyon-feed-" + topic);
     try {
-      var producer = new KafkaProducer<>(own, new StringSerializer(), new StringSerializer());
+      var producer = new KafkaProducer<>(own, new ByteArraySerializer(), new ByteArraySerializer());
       try {
         return new KafkaSink(topic, follows, settings, producer);
       } catch (IOException | RuntimeException e) {
@@ -67,16 +84,8 @@ final class KafkaSink implements FeedSink {
         throw e;
       }
     } catch (KafkaException e) {
-      throw failed(topic, e);
+      throw new KafkaFailures(topic).ofOpening(e, again);
     }
-  }
-
-  private static IOException failed(String topic, RuntimeException e) {
-    Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-    return new IOException(
-        "cannot write to Kafka's topic %s (the same command goes on where this one ended): %s"
-            .formatted(topic, cause.getMessage()),
-        e);
   }
 
   @Override
@@ -112,32 +121,64 @@ final class KafkaSink implements FeedSink {
   }
 
   private void send(int partition, Row key, Row line) throws IOException {
-    String value = Printer.json(line);
-    bytes += value.length();
+    String subject = Printer.json(key);
+    var record =
+        new ProducerRecord<>(
+            topic, partition, subject.getBytes(UTF_8), Printer.json(line).getBytes(UTF_8));
+    long recordBytes = (long) record.key().length + record.value().length;
+    bytes += recordBytes;
     try {
+      begin();
       // The commit fails if this does.
-      var _ = producer.send(new ProducerRecord<>(topic, partition, Printer.json(key), value));
+      var _ = producer.send(record, failures.watch(subject, recordBytes));
     } catch (KafkaException e) {
-      throw failed(topic, e);
+      throw failures.of(e);
+    }
+  }
+
+  /// Only with the first record: closing a producer with an empty transaction waits out its
+  /// timeout.
+  private void begin() {
+    if (!inTransaction) {
+      producer.beginTransaction();
+      inTransaction = true;
     }
   }
 
   @Override
   public void advance(String behind) throws IOException {
     try {
+      begin();
       var _ = producer.send(positions.at(behind));
       producer.commitTransaction();
-      producer.beginTransaction();
+      inTransaction = false;
     } catch (KafkaException e) {
-      throw failed(topic, e);
+      throw failures.of(e);
     }
     position = behind;
     bytes = 0;
   }
 
-  /// Leaves an open transaction to the next process, as a crash would.
+  /// Aborts an open transaction, which would hold up all `read_committed` consumers until it times
+  /// out. A producer does that when it is closed gracefully. Any thread.
+  private void abort() {
+    boolean interrupted = Thread.interrupted();
+    try {
+      producer.close(ABORT_TIMEOUT);
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
   @Override
   public void close() {
-    producer.close(Duration.ZERO);
+    abort();
+    try {
+      var _ = Runtime.getRuntime().removeShutdownHook(atExit);
+    } catch (IllegalStateException _) {
+      // The process is ending, and the hook has run or is running.
+    }
   }
 }

@@ -18,11 +18,15 @@ import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import kafka.tools.StorageTool;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Time;
 
@@ -31,7 +35,8 @@ final class KafkaBroker implements AutoCloseable {
   static final int PARTITIONS = 3;
 
   private final String address;
-  private final KafkaRaftServer server;
+  private final Properties settings = new Properties();
+  private KafkaRaftServer server;
 
   KafkaBroker(Path directory) throws IOException {
     String text;
@@ -62,10 +67,38 @@ final class KafkaBroker implements AutoCloseable {
     Path file = Files.writeString(directory.resolve("server.properties"), text);
     String[] format = {"format", "--config=" + file, "--cluster-id=" + Uuid.randomUuid()};
     assertThat(StorageTool.execute(format, System.out)).isZero();
-    Properties settings = new Properties();
     settings.load(new StringReader(text));
-    server = new KafkaRaftServer(KafkaConfig.fromProps(settings), Time.SYSTEM);
-    server.startup();
+    server = started();
+  }
+
+  private KafkaRaftServer started() {
+    var started = new KafkaRaftServer(KafkaConfig.fromProps(settings), Time.SYSTEM);
+    started.startup();
+    return started;
+  }
+
+  /// Starts it again after {@link #close}, with its address and data.
+  void restart() {
+    server = started();
+  }
+
+  void limitMessages(String topic, int bytes) throws ExecutionException, InterruptedException {
+    var limit = new ConfigEntry("max.message.bytes", Integer.toString(bytes));
+    try (Admin admin = admin()) {
+      admin
+          .incrementalAlterConfigs(
+              Map.of(
+                  new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                  List.of(new AlterConfigOp(limit, AlterConfigOp.OpType.SET))))
+          .all()
+          .get();
+    }
+  }
+
+  TransactionState transaction(String id) throws ExecutionException, InterruptedException {
+    try (Admin admin = admin()) {
+      return admin.describeTransactions(List.of(id)).description(id).get().state();
+    }
   }
 
   String address() {

@@ -1,14 +1,26 @@
 package io.halcyon.cli.feed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.output.Row;
+import io.halcyon.cli.output.Terminal;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -16,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// From a real cluster into a real Kafka.
 @HalcyonTest(shards = 2)
@@ -35,7 +49,44 @@ class KafkaSinkIT {
   }
 
   private static FeedSink open(String topic, String follows) throws IOException {
-    return new KafkaAddress(kafka.address(), topic).open(follows, null);
+    return new KafkaAddress(kafka.address(), topic)
+        .opener(follows, null, Duration.ofMinutes(1))
+        .open(false);
+  }
+
+  /// The command, running in the background.
+  private record Running(CompletableFuture<Integer> exit, ByteArrayOutputStream err) {
+    static Running feed(EmbeddedCluster cluster, String table, String... more) {
+      List<String> words = new ArrayList<>(List.of("feed", table, "--resolved=100ms"));
+      words.add("--router=" + cluster.routerAddress());
+      words.add("--to=kafka://" + kafka.address() + "/" + table);
+      words.addAll(List.of(more));
+      var err = new ByteArrayOutputStream();
+      Terminal terminal =
+          Terminal.of(InputStream.nullInputStream(), OutputStream.nullOutputStream(), err, false);
+      return new Running(
+          CompletableFuture.supplyAsync(
+              () -> HalcyonCommand.line(terminal, "feed").execute(words.toArray(String[]::new)),
+              Thread.ofPlatform().daemon()::start),
+          err);
+    }
+
+    String said() {
+      return err.toString(UTF_8);
+    }
+
+    void awaitMessage(String part) throws InterruptedException {
+      Awaiting.until(part, () -> said().contains(part) || exit.isDone());
+      assertThat(said()).contains(part);
+    }
+  }
+
+  /// Returns the ids of the rows whose changes are committed.
+  private static List<String> ids(String topic) throws Exception {
+    return kafka.committed(topic).stream()
+        .filter(record -> !record.key().equals("{}"))
+        .map(record -> record.key().replaceAll("\\D", ""))
+        .toList();
   }
 
   @Test
@@ -120,5 +171,95 @@ class KafkaSinkIT {
       sink.advance("one");
     }
     assertThatThrownBy(() -> open("taken", "{}")).hasMessageContaining("another topic");
+  }
+
+  @Test
+  void closingAbortsTheOpenTransaction() throws Exception {
+    try (FeedSink sink = open("closed", FOLLOWS)) {
+      sink.write(Row.of("n", 1));
+      while (kafka.end(new TopicPartition("closed", 0)) < 1) {
+        Thread.onSpinWait();
+      }
+    }
+    assertThat(kafka.transaction("halcyon-feed-closed"))
+        .isIn(TransactionState.PREPARE_ABORT, TransactionState.COMPLETE_ABORT);
+    assertThat(kafka.committed("closed")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gzip", "lz4", "snappy", "zstd"})
+  void everyCompressionWorks(String type, @TempDir Path directory) throws Exception {
+    Path config = Files.writeString(directory.resolve("config"), "compression.type=" + type);
+    var opener =
+        new KafkaAddress(kafka.address(), type).opener(FOLLOWS, config, Duration.ofMinutes(1));
+    try (FeedSink sink = opener.open(false)) {
+      sink.write(Row.of("n", 1));
+      sink.advance("one");
+    }
+    assertThat(kafka.committed(type)).hasSize(KafkaBroker.PARTITIONS);
+  }
+
+  @Test
+  void aRowOverTheLimitIsNamedAndDeliveredWhenTheLimitIsRaised(EmbeddedCluster cluster)
+      throws Exception {
+    var sql = cluster.client().sql();
+    sql.update("CREATE TABLE scans (id int PRIMARY KEY, page text)");
+    sql.update("INSERT INTO scans VALUES (1, 'a'), (2, repeat('x', 1200000)), (3, 'c')");
+    String row = "{\"table\":\"scans\",\"key\":{\"id\":2}}";
+
+    Running job = Running.feed(cluster, "scans", "--initial-scan", "--until=now");
+    assertThat(job.exit().get()).isEqualTo(1);
+    assertThat(job.said()).contains(row, "max.message.bytes=2097152", "Nothing was skipped");
+    assertThat(kafka.transaction("halcyon-feed-scans")).isNotEqualTo(TransactionState.ONGOING);
+
+    Running service = Running.feed(cluster, "scans", "--initial-scan");
+    service.awaitMessage(row);
+    kafka.limitMessages("scans", 2097152);
+    sql.update("DROP TABLE scans");
+    assertThat(service.exit().get()).as(service.said()).isZero();
+    assertThat(ids("scans")).containsExactlyInAnyOrder("1", "2", "3");
+  }
+
+  @Test
+  void feedsWaitForAnAbsentBrokerAsLongAsTheyAreTold(
+      EmbeddedCluster cluster, @TempDir Path directory) throws Exception {
+    String config =
+        "--kafka-config=" + Files.writeString(directory.resolve("config"), "max.block.ms=2000");
+    var sql = cluster.client().sql();
+    sql.update("CREATE TABLE early (id int PRIMARY KEY); CREATE TABLE late (id int PRIMARY KEY)");
+    sql.update("INSERT INTO early VALUES (1)");
+    FeedCommandIT.feed(
+        cluster,
+        "early",
+        "--initial-scan",
+        "--until=now",
+        "--to=kafka://" + kafka.address() + "/early");
+    var positions = new TopicPartition("early.position", 0);
+    long before = kafka.end(positions);
+    Running early = Running.feed(cluster, "early", config);
+    while (kafka.end(positions) == before) {
+      Thread.onSpinWait();
+    }
+
+    kafka.close();
+    Running late;
+    try {
+      late = Running.feed(cluster, "late", config);
+      Running impatient = Running.feed(cluster, "late", config, "--kafka-patience=1ms");
+      early.awaitMessage("Kafka is unavailable");
+      late.awaitMessage("Kafka is unavailable");
+      sql.update("INSERT INTO early VALUES (2); INSERT INTO late VALUES (3)");
+      assertThat(impatient.exit().get()).isEqualTo(1);
+      assertThat(impatient.said()).contains("Nothing was skipped");
+    } finally {
+      kafka.restart();
+    }
+
+    sql.update("DROP TABLE early, late");
+    assertThat(early.exit().get()).as(early.said()).isZero();
+    assertThat(late.exit().get()).as(late.said()).isZero();
+    assertThat(early.said()).contains("the feed continues");
+    assertThat(ids("early")).containsExactlyInAnyOrder("1", "2");
+    assertThat(ids("late")).containsExactly("3");
   }
 }

@@ -1,0 +1,141 @@
+package io.halcyon.cli.feed;
+
+import io.halcyon.client.Feed;
+import io.halcyon.client.FeedBatch;
+import io.halcyon.client.FeedSpec;
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Delivers a feed to a remote sink, and waits while the sink is blocked. Every attempt opens the
+/// sink again and continues at the position that it has committed, like a new process would, so
+/// delivery stays exactly once. Meanwhile the history after that position is protected.
+///
+/// Owned by one thread.
+final class RetryingDelivery {
+  private static final Logger log = LoggerFactory.getLogger(RetryingDelivery.class);
+  private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
+
+  /// Opens the sink.
+  interface Opener {
+    /// @param again whether this is not the first attempt
+    FeedSink open(boolean again) throws IOException;
+  }
+
+  /// When to give up.
+  ///
+  /// @param patience how long to retry, from the first failure after the last progress
+  /// @param awaitsOperator whether to wait for a limit to be raised, too; a job should fail instead
+  record Limits(Duration patience, boolean awaitsOperator) {}
+
+  private final HalcyonClient client;
+  private final Opener sinks;
+  private final Limits limits;
+  private final Consumer<String> messages;
+
+  /// The failure that was last reported; null while the feed advances.
+  private SinkBlockedException.@Nullable Reason blocked;
+
+  private long deadlineNanos;
+  private Duration pause = PAUSE_MIN;
+
+  /// @param messages takes lines for the operator
+  RetryingDelivery(HalcyonClient client, Opener sinks, Limits limits, Consumer<String> messages) {
+    this.client = client;
+    this.sinks = sinks;
+    this.limits = limits;
+    this.messages = messages;
+  }
+
+  /// Delivers until the feed ends or has gone far enough.
+  void run(FeedSpec asked, BiPredicate<Feed, FeedBatch> isOver) throws IOException {
+    FeedSpec spec = pinned(asked);
+    try (ProtectedHistory history = ProtectedHistory.start(client, spec)) {
+      for (boolean again = false; ; again = true) {
+        try (FeedSink sink = sinks.open(again)) {
+          deliver(
+              sink.position().isEmpty() ? spec : spec.from(sink.position()), sink, history, isOver);
+          return;
+        } catch (SinkBlockedException e) {
+          await(e);
+        }
+      }
+    }
+  }
+
+  /// Fixes what "now" means before any waiting, so that a new feed misses nothing.
+  private FeedSpec pinned(FeedSpec spec) {
+    try (Feed feed = client.feed(spec)) {
+      return feed.next().map(first -> spec.from(first.position())).orElse(spec);
+    } catch (HalcyonException e) {
+      // No error if the sink has a position, and raised again by the delivery if it has none.
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("a new feed could not start here");
+      return spec;
+    }
+  }
+
+  private void deliver(
+      FeedSpec from, FeedSink sink, ProtectedHistory history, BiPredicate<Feed, FeedBatch> isOver)
+      throws IOException {
+    if (!from.position().isEmpty()) {
+      history.after(from.position());
+    }
+    Consumer<String> committed =
+        position -> {
+          history.after(position);
+          if (blocked != null && !position.equals(from.position())) {
+            messages.accept("the feed continues");
+            blocked = null;
+          }
+        };
+    try (Feed feed = client.feed(from)) {
+      new FeedPortions(sink, from.progress(), committed)
+          .run(feed, batch -> isOver.test(feed, batch));
+    }
+  }
+
+  /// Pauses before the next attempt.
+  ///
+  /// @throws IOException if there is to be none
+  private void await(SinkBlockedException failure) throws IOException {
+    long now = SystemClock.INSTANCE.monotonicNanos();
+    if (blocked == null) {
+      deadlineNanos = now + limits.patience().toNanos();
+      pause = PAUSE_MIN;
+    }
+    boolean tooLarge = failure.reason() == SinkBlockedException.Reason.TOO_LARGE;
+    if (deadlineNanos - now <= 0 || (tooLarge && !limits.awaitsOperator())) {
+      throw new IOException(
+          failure.getMessage()
+              + ". Nothing was skipped: the same command continues where this one ended, if it is"
+              + " started within the gc window (node.replica.gc-window)",
+          failure);
+    }
+    if (blocked != failure.reason()) {
+      blocked = failure.reason();
+      messages.accept(
+          "%s: %s. The feed retries, and protects its history, for up to --kafka-patience"
+              .formatted(tooLarge ? "error" : "warning", failure.getMessage()));
+    }
+    try {
+      var _ =
+          new CountDownLatch(1)
+              .await(Math.min(pause.toNanos(), deadlineNanos - now), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while the feed was waiting");
+    }
+    pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
+  }
+}
