@@ -70,6 +70,8 @@
     <awssdk.version>2.59.7</awssdk.version>
     <tink.version>1.24.0</tink.version>
     <kafka.version>4.4.0</kafka.version>
+    <lz4.version>1.11.2</lz4.version>
+    <snappy.version>1.1.10.7</snappy.version>
     <zstd.version>1.6.0-1</zstd.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -171,6 +173,22 @@
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>sso</artifactId><version>${awssdk.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>ssooidc</artifactId><version>${awssdk.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${awssdk.version}</version></dependency>
       <dependency>
         <groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version>
@@ -182,6 +200,8 @@
       </dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
+      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <!-- An S3 server for tests. What it needs for other stores than a directory must not choose versions for us. -->
       <dependency>
@@ -214,6 +234,7 @@
       <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>${helm-java.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>${fabric8.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-batch</artifactId><version>${fabric8.version}</version></dependency>
+      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><version>${fabric8.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>${fabric8.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-autoscaling</artifactId><version>${fabric8.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><version>${fabric8.version}</version></dependency>

@@ -234,4 +234,15 @@ class BucketFaultsTest {
         .doesNotContain(listing + "/monday/")
         .contains(listing + "/monday2/");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "sso.auth.SsoProfileCredentialsProviderFactory",
+        "ssooidc.SsoOidcProfileTokenProviderFactory",
+        "sts.internal.StsWebIdentityCredentialsProviderFactory"
+      })
+  void theModulesThatTheSdkLoadsForAProfileAreThere(String factory) throws ClassNotFoundException {
+    assertThat(Class.forName("software.amazon.awssdk.services." + factory)).isNotInterface();
+  }
 }
