@@ -1,5 +1,7 @@
 package io.halcyon.testkit;
 
+import io.halcyon.client.WatchSpec;
+import io.halcyon.client.Watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -156,6 +158,31 @@ class FeedIT {
             IntStream.rangeClosed(1, rows).mapToObj(id -> "{\"id\":" + id + "}").toList());
     assertThat(told.subList(rows, told.size()).stream().map(FeedIT::line))
         .containsExactly("update big/x to 2", "delete big/x");
+  }
+
+  @Test
+  void theAdviceForHistoryThatIsGoneWorks() {
+    client.put("advice/old", "1");
+    FeedSpec feed = FeedSpec.keys("advice/").withInitialScan();
+    assertThatThrownBy(() -> first(feed.after(HlcTimestamp.ofMillis(1))))
+        .hasMessageContaining("with an initial scan and no position or timestamp");
+    try (Feed anew = client.feed(feed)) {
+      assertThat(upToNow(anew)).singleElement().asString().contains("advice/old");
+    }
+
+    WatchSpec watch = WatchSpec.prefix("advice/");
+    try (Watch refused = client.watch(watch.after(HlcTimestamp.ofMillis(1)))) {
+      assertThatThrownBy(() -> {
+            while (refused.poll(PATIENCE).isPresent()) {
+              // Progress may come before the refusal.
+            }
+          })
+          .hasMessageContaining("watch from now, without a timestamp")
+          .hasMessageNotContaining("resume after");
+    }
+    try (Watch anew = client.watch(watch)) {
+      assertThat(anew.poll(PATIENCE)).isPresent();
+    }
   }
 
   @Test

@@ -9,7 +9,8 @@ import java.time.format.DateTimeParseException;
 public final class Timestamps {
   private Timestamps() {}
 
-  /// Reads `1764000000000.3` or `2026-01-31T12:00:00Z`.
+  /// Reads `1764000000000.3`, `2026-01-31T12:00:00Z`, or the packed number that servers' messages
+  /// and the gRPC interface use.
   ///
   /// @throws IllegalArgumentException if it is neither; the message is for people
   public static HlcTimestamp read(String typed) {
@@ -20,6 +21,9 @@ public final class Timestamps {
       }
       int dot = typed.indexOf('.');
       long millis = Long.parseLong(dot < 0 ? typed : typed.substring(0, dot));
+      if (millis > HlcTimestamp.millisOf(HlcTimestamp.MAX_PACKED) && dot < 0) {
+        return new HlcTimestamp(millis);
+      }
       int counter = dot < 0 ? 0 : Integer.parseInt(typed.substring(dot + 1));
       if (counter < 0 || counter > 0xFFFF) {
         throw new NumberFormatException("counter out of range");
