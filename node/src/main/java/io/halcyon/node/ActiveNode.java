@@ -276,6 +276,10 @@ final class ActiveNode implements AutoCloseable {
     return lease;
   }
 
+  RatisHost raft() {
+    return raft;
+  }
+
   PeerTransport transport() {
     return peers;
   }

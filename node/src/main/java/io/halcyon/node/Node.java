@@ -1,6 +1,7 @@
 package io.halcyon.node;
 
 import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
@@ -40,6 +41,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,9 @@ import org.slf4j.LoggerFactory;
 /// takes part.
 public final class Node implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Node.class);
+
+  /// How long a node that has failed may take to close before the failure is told anyway.
+  private static final Duration FAILED_CLOSE_MAX = Duration.ofSeconds(10);
 
   private final NodeConfig config;
   private final NodeDirectory directory;
@@ -73,6 +78,7 @@ public final class Node implements AutoCloseable {
   private final NodeAddresses addresses;
   private final Bootstrap bootstrap;
   private final CompletableFuture<Void> closedSignal = new CompletableFuture<>();
+  private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
   private volatile @Nullable ActiveNode current;
   private volatile boolean closed;
   private volatile boolean hasBeenReady;
@@ -154,6 +160,7 @@ public final class Node implements AutoCloseable {
     this.http =
         HttpEndpoints.builder()
             .metrics(metrics::scrape)
+            .health(() -> Optional.ofNullable(failure.get()).map(Exception::toString))
             .readiness(this::unready)
             .start(resolved(config.httpListen()));
     this.addresses = advertised(server.port(), http.port());
@@ -202,13 +209,17 @@ public final class Node implements AutoCloseable {
     }
   }
 
+  /// Closes the node and tells {@link #whenClosed} why; whoever runs it decides whether to exit.
   private void cannotTakePart(Exception e) {
-    if (!closed && !closedSignal.isDone()) {
+    if (!closed && failure.compareAndSet(null, e)) {
       log.atError()
           .addKeyValue("failure", Objects.requireNonNullElse(e.getCause(), e).toString())
           .setCause(e)
           .log("the node cannot take part; correct this and start it again");
-      closedSignal.completeExceptionally(e);
+      // Not on the node's own threads, which closing ends; and what has failed may never close.
+      Thread.ofPlatform().daemon().name("halcyon-failed-node").start(this::close);
+      CompletableFuture.delayedExecutor(FAILED_CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+          .execute(() -> closedSignal.completeExceptionally(e));
     }
   }
 
@@ -220,12 +231,16 @@ public final class Node implements AutoCloseable {
       directory.state().ifPresent(view::offer);
       synchronized (this) {
         if (!closed) {
-          current = ActiveNode.start(identity, resources());
+          ActiveNode node = ActiveNode.start(identity, resources());
+          current = node;
+          var _ =
+              node.raft().whenDead().thenAccept(why -> cannotTakePart(new HalcyonException(why)));
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | RuntimeException e) {
+      // The outermost loop of this thread: without it the node would idle and look healthy.
       cannotTakePart(e);
     }
   }
@@ -313,7 +328,7 @@ public final class Node implements AutoCloseable {
   }
 
   Optional<String> unready() {
-    if (closedSignal.isDone()) {
+    if (closed || failure.get() != null) {
       return Optional.of("the node is ending");
     }
     ActiveNode node = current;
@@ -413,7 +428,8 @@ public final class Node implements AutoCloseable {
     return clock;
   }
 
-  /// Completes when the node has been closed; exceptionally if it cannot take part (any more).
+  /// Completes when the node has been closed; exceptionally if it has closed itself because it
+  /// cannot take part (any more).
   public CompletableFuture<Void> whenClosed() {
     return closedSignal;
   }
@@ -474,7 +490,12 @@ public final class Node implements AutoCloseable {
     } catch (IOException | UncheckedIOException e) {
       log.atWarn().setCause(e).log("the data directory was not closed cleanly");
     }
-    closedSignal.complete(null);
+    Exception failed = failure.get();
+    if (failed == null) {
+      closedSignal.complete(null);
+    } else {
+      closedSignal.completeExceptionally(failed);
+    }
   }
 
   /// Returns the replica of a shard, for the node's own services.

@@ -16,13 +16,16 @@ import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord.Liveness;
+import io.halcyon.raftstorage.ratis.RatisHost;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.FrameConfig;
 import io.halcyon.rpc.FrameConnection;
 import io.halcyon.rpc.FrameHop;
 import io.halcyon.rpc.FreePorts;
 import io.halcyon.rpc.HlcExchange;
+import java.io.Closeable;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -236,6 +239,34 @@ class NodeIT {
     // It is in everybody's floor set now.
     assertThat(put("key2", "with four")).isPositive();
     assertThat(get("key2")).isEqualTo("with four");
+  }
+
+  private Node startAlone() throws IOException {
+    MembershipConfig alone = new MembershipConfig(List.of(), 1, 1, 1);
+    Node node =
+        Node.start(NodeConfig.DEFAULT.at(directory, address(0), address(4), address(8), alone));
+    nodes.put(1, node);
+    return node;
+  }
+
+  @Test
+  void aNodeWhoseRaftServerHasClosedItselfEndsAndCanStartAgain() throws Exception {
+    Node node = startAlone();
+    awaitReady();
+    put("kept", "1");
+
+    // What Ratis does after a pause longer than pause-max.
+    Field server = RatisHost.class.getDeclaredField("server");
+    server.setAccessible(true);
+    ((Closeable) server.get(node.current().orElseThrow().raft())).close();
+
+    assertThat(node.whenClosed())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("node.raft.pause-max");
+    startAlone();
+    awaitReady();
+    assertThat(get("kept")).isEqualTo("1");
   }
 
   @Test

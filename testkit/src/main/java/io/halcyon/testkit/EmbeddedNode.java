@@ -42,7 +42,7 @@ public final class EmbeddedNode implements AutoCloseable {
 
   /// The same with other settings, for this time.
   public synchronized EmbeddedNode start(NodeConfig settings) throws IOException {
-    if (running == null) {
+    if (running == null || running.whenClosed().isDone()) {
       running = Node.start(settings);
     }
     return this;

@@ -1,7 +1,5 @@
 package io.halcyon.testkit;
 
-import io.halcyon.client.WatchSpec;
-import io.halcyon.client.Watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +9,8 @@ import io.halcyon.client.FeedEvent;
 import io.halcyon.client.FeedSpec;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.SqlClient;
+import io.halcyon.client.Watch;
+import io.halcyon.client.WatchSpec;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
@@ -172,11 +172,12 @@ class FeedIT {
 
     WatchSpec watch = WatchSpec.prefix("advice/");
     try (Watch refused = client.watch(watch.after(HlcTimestamp.ofMillis(1)))) {
-      assertThatThrownBy(() -> {
-            while (refused.poll(PATIENCE).isPresent()) {
-              // Progress may come before the refusal.
-            }
-          })
+      assertThatThrownBy(
+              () -> {
+                while (refused.poll(PATIENCE).isPresent()) {
+                  // Progress may come before the refusal.
+                }
+              })
           .hasMessageContaining("watch from now, without a timestamp")
           .hasMessageNotContaining("resume after");
     }

@@ -1,9 +1,9 @@
 package io.halcyon.cli.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import io.halcyon.core.hlc.HlcTimestamp;
 
+import io.halcyon.core.hlc.HlcTimestamp;
+import org.junit.jupiter.api.Test;
 
 class TimestampsTest {
   /// A watch that ends names the timestamp to resume after in this form.

@@ -1,5 +1,6 @@
 package io.halcyon.raftstorage.ratis;
 
+import io.halcyon.core.config.DurationText;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,6 +63,8 @@ public final class RatisHost implements AutoCloseable {
   private final Path groups;
   private final RaftServer server;
   private final HostThreads threads;
+  private final CompletableFuture<Failure> died = new CompletableFuture<>();
+  private volatile boolean closing;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final ConcurrentHashMap<RaftGroupId, StateMachine> opening = new ConcurrentHashMap<>();
@@ -96,6 +100,7 @@ public final class RatisHost implements AutoCloseable {
             .setStateMachineRegistry(this::machineOf)
             .setProperties(properties)
             .setParameters(parameters)
+            .setThreadGroup(new RatisThreads(setup.self(), this::threadDied))
             .build();
     this.threads = new HostThreads(setup.self().toString());
     RatisProperties.check(properties);
@@ -356,11 +361,37 @@ public final class RatisHost implements AutoCloseable {
   }
 
   private void watch() {
+    if (server.getLifeCycleState().isClosingOrClosed() && !closing) {
+      died.complete(
+          new Failure.Internal(
+              "the Raft server has closed itself; it does after a pause of the process of more than node.raft.pause-max, "
+                  + DurationText.format(config.pauseMax())));
+    }
     LogRetention retention = LogRetention.of(config);
     for (RatisLog log : logs.values()) {
       log.machine().watch();
       log.machine().trim(retention);
     }
+  }
+
+  /// Fails the replica whose thread has died, so that it is opened again: Ratis would go on without
+  /// the thread, as a leader that commits nothing or a follower that never stands for election.
+  private void threadDied(Thread thread, Throwable cause) {
+    for (RatisLog log : logs.values()) {
+      RaftServer.Division division = log.machine().division();
+      if (division != null && division.getThreadGroup().equals(thread.getThreadGroup())) {
+        log.machine()
+            .fail(
+                new Failure.Unavailable(
+                    "Raft's thread " + thread.getName() + " has died: " + cause));
+      }
+    }
+  }
+
+  /// Completes, with the reason, when the server has stopped without {@link #close}. No replica can
+  /// be opened any more: only a new server helps.
+  public CompletableFuture<Failure> whenDead() {
+    return died;
   }
 
   RatisTransport transport() {
@@ -392,6 +423,7 @@ public final class RatisHost implements AutoCloseable {
   /// Closes all replicas and the server. Calling it twice is harmless.
   @Override
   public void close() {
+    closing = true;
     logs.values().forEach(log -> log.machine().closing());
     try {
       server.close();

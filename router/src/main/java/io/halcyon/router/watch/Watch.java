@@ -300,7 +300,10 @@ public final class Watch {
         reopenLater(lane);
       }
       case Failure.OutOfRange f ->
-          finish(new Failure.OutOfRange(f.detail() + "; the changes in between are no longer known: watch from now, without a timestamp, then read the keys for their current values"));
+          finish(
+              new Failure.OutOfRange(
+                  f.detail()
+                      + "; the changes in between are no longer known: watch from now, without a timestamp, then read the keys for their current values"));
       case Failure.Invalid f -> finish(f);
       case Failure.Denied f -> finish(f);
       case Failure.Unsupported f -> finish(f);

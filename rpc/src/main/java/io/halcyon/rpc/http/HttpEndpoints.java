@@ -141,7 +141,7 @@ public final class HttpEndpoints implements AutoCloseable {
     private @Nullable Tls tls;
 
     private Builder() {
-      page("/healthz", () -> HttpPage.text(200, "ok\n"));
+      health(Optional::empty);
       readiness(Optional::empty);
     }
 
@@ -152,15 +152,24 @@ public final class HttpEndpoints implements AutoCloseable {
           () -> new HttpPage(200, METRICS_TYPE, text.get().getBytes(StandardCharsets.UTF_8)));
     }
 
+    /// Decides `/healthz`: alive unless a problem is named that only a restart mends.
+    public Builder health(Supplier<Optional<String>> problem) {
+      return check("/healthz", "ok", problem);
+    }
+
     /// Decides `/readyz`: ready unless a problem is named.
     public Builder readiness(Supplier<Optional<String>> problem) {
+      return check("/readyz", "ready", problem);
+    }
+
+    private Builder check(String path, String good, Supplier<Optional<String>> problem) {
       return page(
-          "/readyz",
+          path,
           () ->
               problem
                   .get()
                   .map(reason -> HttpPage.text(503, reason + "\n"))
-                  .orElseGet(() -> HttpPage.text(200, "ready\n")));
+                  .orElseGet(() -> HttpPage.text(200, good + "\n")));
     }
 
     /// Serves a further page at exactly this path, or replaces one.
