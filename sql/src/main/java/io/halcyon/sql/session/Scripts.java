@@ -7,7 +7,10 @@ import io.halcyon.sql.ast.Statement;
 import io.halcyon.sql.ast.TypeName;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.lexer.Lexer;
 import io.halcyon.sql.lexer.SyntaxError;
+import io.halcyon.sql.lexer.TokenKind;
+import io.halcyon.sql.lexer.TokenList;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.parser.Script;
@@ -31,6 +34,17 @@ public final class Scripts {
           new SqlError(e.sqlState(), String.valueOf(e.getMessage()), new Position(offset));
       throw e.hint() == null ? error : error.withHint(e.hint());
     }
+  }
+
+  /// Returns the error of a statement that was given no parameters at the first that it uses.
+  static SqlError atFirstParameter(SqlError error, String sql, Script.Part part) {
+    TokenList tokens = Lexer.scan(sql);
+    for (int i = 0; i < tokens.count() && tokens.start(i) < part.end(); i++) {
+      if (tokens.kind(i) == TokenKind.PARAMETER && tokens.start(i) >= part.start()) {
+        return error.at(new Position(tokens.start(i)));
+      }
+    }
+    return error;
   }
 
   /// Parses the name of a type, in any of its spellings.

@@ -45,6 +45,8 @@ public final class SqlSession implements AutoCloseable {
     FAILED
   }
 
+  private static final String NO_PARAMETER = "there is no parameter $1";
+
   private final EngineSession engine;
   private final Settings settings;
   private final Identity identity;
@@ -191,7 +193,12 @@ public final class SqlSession implements AutoCloseable {
       }
       int count = script.parts().size();
       for (int i = 0; i < count; i++) {
-        run(script.parts().get(i).statement(), client, count == 1, i == count - 1);
+        Script.Part part = script.parts().get(i);
+        try {
+          run(part.statement(), client, count == 1, i == count - 1);
+        } catch (SqlError e) {
+          throw e.message().equals(NO_PARAMETER) ? Scripts.atFirstParameter(e, sql, part) : e;
+        }
       }
       endImplicit();
     } catch (SqlError e) {
@@ -302,7 +309,7 @@ public final class SqlSession implements AutoCloseable {
   private Runs.Filled withoutParameters(Statement statement) {
     Prepared prepared = engine.prepare(statement, List.of(), context());
     if (!prepared.parameters().isEmpty()) {
-      throw new SqlError(SqlState.UNDEFINED_PARAMETER, "there is no parameter $1");
+      throw new SqlError(SqlState.UNDEFINED_PARAMETER, NO_PARAMETER);
     }
     return new Runs.Filled(prepared, new @Nullable Object[0], false);
   }

@@ -136,7 +136,7 @@ public final class AnswerCorpus {
         .collect(Collectors.toSet());
   }
 
-  static List<Entry> parse(List<String> lines) {
+  public static List<Entry> parse(List<String> lines) {
     List<Entry> entries = new ArrayList<>();
     String zone = "UTC";
     String sql = "";

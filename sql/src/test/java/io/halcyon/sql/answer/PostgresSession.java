@@ -26,12 +26,16 @@ public final class PostgresSession implements AutoCloseable {
   private final Map<String, String> typeNames = new HashMap<>();
 
   public PostgresSession(int port) throws IOException {
+    this(port, "postgres");
+  }
+
+  public PostgresSession(int port, String database) throws IOException {
     socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setTcpNoDelay(true);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     ByteArrayOutputStream startup = new ByteArrayOutputStream();
-    for (String word : new String[] {"user", "postgres", "database", "postgres", ""}) {
+    for (String word : new String[] {"user", "postgres", "database", database, ""}) {
       startup.writeBytes(word.getBytes(StandardCharsets.UTF_8));
       startup.write(0);
     }

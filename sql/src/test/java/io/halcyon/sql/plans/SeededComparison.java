@@ -1,20 +1,28 @@
 package io.halcyon.sql.plans;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.answer.AnswerCorpus;
+import io.halcyon.sql.answer.AnswerCorpus.Entry;
 import io.halcyon.sql.answer.Servers;
 import io.halcyon.sql.engine.SessionRunner;
 import io.halcyon.sql.plans.Queries.Query;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -24,14 +32,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Random statements are answered as by PostgreSQL; unlike in `DifferentialTest` no difference is
 /// excused.
 ///
-/// The build goes by digests of what PostgreSQL has answered for some seeds. When the statements
-/// change, `bench/differential.sh --NAME --record` writes these anew.
+/// The build goes by what PostgreSQL has answered for some seeds. When the statements change,
+/// `bench/differential.sh --NAME --record` writes these anew.
 abstract class SeededComparison {
   private static final String RECORD = "halcyon.differential.record";
   static final int PER_SEED = 100;
   private static final List<Integer> RECORDED_SEEDS = List.of(1, 3, 4);
 
-  /// Returns the word by which its file of digests, and its option of the script, are named.
+  /// Returns the word by which its file of answers, and its option of the script, are named.
   abstract String name();
 
   /// Returns the statements of a seed, from an empty database on; about {@link #PER_SEED} count.
@@ -40,8 +48,8 @@ abstract class SeededComparison {
   /// Returns whether statements may fail. Which of several errors they meet first is left open.
   abstract boolean mayFail();
 
-  private Path recorded() {
-    return Path.of("src", "test", "resources", "random", name() + ".txt");
+  private Path recorded(int seed) {
+    return Path.of("src", "test", "resources", "random", name() + "-" + seed + ".txt.gz");
   }
 
   static IntStream recordedSeeds() {
@@ -52,35 +60,48 @@ abstract class SeededComparison {
   @DisabledIfSystemProperty(named = RECORD, matches = "true")
   @MethodSource("recordedSeeds")
   void answersAreThoseRecordedFromPostgresql(int seed) throws IOException {
-    Iterator<String> digests =
-        List.of(Files.readAllLines(recorded()).get(RECORDED_SEEDS.indexOf(seed)).split(" "))
-            .iterator();
+    List<Entry> entries;
+    try (BufferedReader in =
+        new BufferedReader(
+            new InputStreamReader(
+                new GZIPInputStream(Files.newInputStream(recorded(seed))), UTF_8))) {
+      entries = AnswerCorpus.parse(in.lines().toList());
+    }
+    List<Query> statements = statements(seed);
+    assertThat(entries)
+        .as("recorded statements; record them again")
+        .map(Entry::sql)
+        .containsExactlyElementsOf(Lists.map(statements, Query::sql));
     SessionRunner halcyon = new SessionRunner();
-    for (Query query : statements(seed)) {
-      List<String> lines = lines(halcyon.ask(query.sql()), query);
-      assertThat(digest(lines))
-          .as(() -> query.sql() + "\n" + shown(lines))
-          .isEqualTo(digests.next());
+    for (int i = 0; i < statements.size(); i++) {
+      Query query = statements.get(i);
+      assertThat(lines(halcyon.ask(query.sql()), query))
+          .as("%s", query.sql())
+          .containsExactlyElementsOf(entries.get(i).answer());
     }
   }
 
   @Test
+  @Tag("manual")
   @EnabledIfSystemProperty(named = RECORD, matches = "true")
   void record() throws IOException {
     try (Servers servers = new Servers()) {
       Function<String, Answer> postgres = servers.postgres();
-      Files.write(
-          recorded(),
-          recordedSeeds()
-              .mapToObj(seed ->
-                  statements(seed).stream()
-                      .map(query -> digest(lines(postgres.apply(query.sql()), query)))
-                      .collect(Collectors.joining(" ")))
-              .toList());
+      for (int seed : RECORDED_SEEDS) {
+        try (Writer out =
+            new OutputStreamWriter(
+                new GZIPOutputStream(Files.newOutputStream(recorded(seed))), UTF_8)) {
+          for (Query query : statements(seed)) {
+            out.write("> " + Answer.escaped(query.sql()) + "\n");
+            out.write(String.join("\n", lines(postgres.apply(query.sql()), query)) + "\n");
+          }
+        }
+      }
     }
   }
 
   @Test
+  @Tag("manual")
   @EnabledIfSystemProperty(
       named = Servers.POSTGRES,
       matches = "\\d+",
@@ -119,14 +140,11 @@ abstract class SeededComparison {
           ? List.of("an error")
           : answer.lines();
     }
-    Stream<String> rows = answer.rows().stream().map(String::valueOf);
-    return Stream.concat(
-            Stream.of(answer.columns().toString()), query.ordered() ? rows : rows.sorted())
-        .toList();
-  }
-
-  private static String digest(List<String> lines) {
-    return Integer.toHexString(lines.hashCode());
+    List<String> lines = answer.lines();
+    if (!query.ordered()) {
+      lines.subList(1, lines.size()).sort(null);
+    }
+    return lines;
   }
 
   private static String shown(List<String> lines) {

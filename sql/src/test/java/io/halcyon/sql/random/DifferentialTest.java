@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.sql.answer.Servers;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Random statements have the answers of a real PostgreSQL 15. Run by `bench/differential.sh`.
 class DifferentialTest {
   @Test
+  @Tag("manual")
   @EnabledIfSystemProperty(
       named = Servers.POSTGRES,
       matches = "\\d+",
