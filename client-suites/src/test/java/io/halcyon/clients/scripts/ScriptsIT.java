@@ -1,7 +1,6 @@
 package io.halcyon.clients.scripts;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.halcyon.clients.ClusterOfSuites;
 import java.io.IOException;
@@ -11,13 +10,14 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each client of `src/test/node`, `python` and `ruby`; skipped, with the reason, where what it
-/// needs is not installed.
+/// Each client of `src/test/node`, `python` and `ruby`. One that is not installed fails.
+@Tag("environment")
 class ScriptsIT {
   @RegisterExtension static final ClusterOfSuites CLUSTER = new ClusterOfSuites();
 
@@ -28,7 +28,7 @@ class ScriptsIT {
   void psql() {
     Path directory = SCRIPTS.resolve("psql");
     Command.Result version = Command.run(directory, Map.of(), List.of("psql", "--version"));
-    assumeTrue(version.succeeded(), "no psql here: install postgresql-client");
+    assertThat(version.succeeded()).as("no psql here: install postgresql-client").isTrue();
     run(directory, "psql", "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1", "--file=suite.sql");
     System.out.println("covered: " + version.output().strip() + ": 40 of its backslash commands");
   }
@@ -43,7 +43,9 @@ class ScriptsIT {
     boolean there =
         Command.run(directory, Map.of(), List.of(python, "-c", "import psycopg2, " + client))
             .succeeded();
-    assumeTrue(there, "no " + client + " for " + python + ": install python3-" + client);
+    assertThat(there)
+        .as("no " + client + " for " + python + ": install python3-" + client)
+        .isTrue();
     run(directory, python, client + "_suite.py");
   }
 
@@ -51,23 +53,24 @@ class ScriptsIT {
   void activeRecord() {
     Path directory = SCRIPTS.resolve("ruby");
     List<String> load = List.of("ruby", "-e", "require 'active_record'; require 'pg'");
-    assumeTrue(
-        Command.run(directory, Map.of(), load).succeeded(),
-        "install ruby-activerecord and ruby-pg");
+    assertThat(Command.run(directory, Map.of(), load).succeeded())
+        .as("install ruby-activerecord and ruby-pg")
+        .isTrue();
     run(directory, "ruby", "active_record_suite.rb");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"pg", "knex", "drizzle", "sequelize", "typeorm", "graphile-worker"})
+  @ValueSource(
+      strings = {"pg", "postgres", "knex", "drizzle", "sequelize", "typeorm", "graphile-worker"})
   void node(String client) throws IOException {
     copyScripts();
     if (!Files.exists(MODULES.resolve("node_modules").resolve(".installed"))) {
       List<String> install =
           List.of("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error");
       Command.Result installed = Command.run(MODULES, Map.of(), install);
-      assumeTrue(
-          installed.code() != 127, "no npm here: install Node 20 or later for Node's clients");
-      assumeTrue(installed.succeeded(), "npm could not install: " + installed.output());
+      assertThat(installed.succeeded())
+          .as("npm of Node 20 or later: %s", installed.output())
+          .isTrue();
       Files.createFile(MODULES.resolve("node_modules").resolve(".installed"));
     }
     run(MODULES, "node", client + ".mjs");
