@@ -94,7 +94,8 @@
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <halcyon.seed/>
-    <halcyon.excludedGroups>long</halcyon.excludedGroups>
+    <!-- The tags are explained in CONTRIBUTING.md. -->
+    <halcyon.excludedGroups>environment,long,manual</halcyon.excludedGroups>
     <halcyon.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</halcyon.jvm.flags>
     <!-- Test classes that run side by side: most wait for elections and disks, or use one core. -->
     <halcyon.forks>2</halcyon.forks>
@@ -377,6 +378,11 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>all</id>
+      <activation><property><name>all</name></property></activation>
+      <properties><halcyon.excludedGroups>long,manual</halcyon.excludedGroups></properties>
+    </profile>
     <!-- Checks are on unless -Dquick is given: formatter, Error Prone, NullAway. -->
     <profile>
       <id>checks</id>

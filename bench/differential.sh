@@ -52,7 +52,7 @@ as_postgres "$bin/pg_ctl" -s -w -D "$work/data" -l "$work/log" \
 JAVA_HOME=$(./halcyon jdk)
 export JAVA_HOME
 failed=0
-mvn -q -B -Dquick -pl "$module" -am test -Dtest="$test" -Dsurefire.failIfNoSpecifiedTests=false \
+mvn -q -B -Dquick -pl "$module" -am test -Dtest="$test" -Dsurefire.failIfNoSpecifiedTests=false -Dhalcyon.excludedGroups= \
   -Dhalcyon.differential.postgres="$port" "${flags[@]}" || failed=1
 if [ "$module" = sql ]; then
   cat sql/target/surefire-reports/io.halcyon.sql.*."$test"-output.txt

@@ -2,7 +2,6 @@ package io.halcyon.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.hlc.SystemClock;
@@ -35,6 +34,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.openqa.selenium.By;
@@ -121,6 +121,7 @@ class ConsoleIT {
   }
 
   @Test
+  @Tag("environment")
   void anOperatorSeesWhoWaitsAndTurnsAMovementRound() throws Exception {
     ChromeDriver browser = browser();
     try (SqlSession holder = cluster.client().sql().open()) {
@@ -217,7 +218,7 @@ class ConsoleIT {
             .map(directory -> new File(directory, name))
             .filter(File::canExecute)
             .findFirst();
-    assumeTrue(found.isPresent(), "no " + name + " on the PATH; Debian has chromium-driver");
+    assertThat(found).as("%s on the PATH; Debian has chromium-driver", name).isPresent();
     return found.orElseThrow();
   }
 }

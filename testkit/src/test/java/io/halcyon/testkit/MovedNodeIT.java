@@ -6,13 +6,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 /// A node that comes back elsewhere, as a pod does, while its name leads to where it was.
-@EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second address of the loopback interface")
+@Tag("environment") // a second loopback address, as on Linux
 class MovedNodeIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String ELSEWHERE = "127.0.0.2";

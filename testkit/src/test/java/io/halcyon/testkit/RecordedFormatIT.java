@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -335,8 +336,9 @@ class RecordedFormatIT {
   }
 
   /// Writes the archive of a new level: once, by its first build, with
-  /// `-Dhalcyon.record.format=FILE`.
+  /// `-Dhalcyon.record.format=FILE -Dhalcyon.excludedGroups=`.
   @Test
+  @Tag("manual")
   @EnabledIfSystemProperty(named = "halcyon.record.format", matches = ".+")
   void record() throws IOException {
     try (EmbeddedCluster cluster = cluster()) {

@@ -10,17 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /// `deploy/k8s/plain` is the chart for those who do not use Helm.
-@EnabledOnOs(
-    value = OS.LINUX,
-    architectures = "amd64",
-    disabledReason = "Helm's library is to be had for this platform only")
+@Tag("environment") // Helm's library is built for Linux on amd64 only
 class PlainManifestsTest {
   private static final Path DIRECTORY = Chart.DIRECTORY.resolveSibling("plain");
   private static final String HEADER =

@@ -1,7 +1,6 @@
 package io.halcyon.chaos.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -28,18 +27,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The life of an installation, with the pods that the chart renders as containers.
 @Timeout(900)
-@EnabledOnOs(
-    value = OS.LINUX,
-    architectures = "amd64",
-    disabledReason = "Helm's library is to be had for this platform only")
+@Tag("environment") // Helm's library is built for Linux on amd64 only
 class PodContainersIT {
   private static final int NODES = 4;
   private static final String YAML =
@@ -71,7 +66,7 @@ class PodContainersIT {
   @Test
   void aClusterIsInstalledBackedUpRestartedAndScaledIn(@TempDir Path directory) throws Exception {
     Optional<String> obstacle = ThisBuild.imageObstacle();
-    assumeTrue(obstacle.isEmpty(), () -> "the pods are not run: " + obstacle.orElse(""));
+    assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     try (Kubelet kubelet = new Kubelet(directory)) {
       addSecrets(kubelet);
       Chart.all(YAML, ConfigMap.class).forEach(kubelet::configMap);

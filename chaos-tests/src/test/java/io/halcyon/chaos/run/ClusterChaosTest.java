@@ -1,7 +1,6 @@
 package io.halcyon.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.FileSystem;
@@ -67,27 +66,30 @@ class ClusterChaosTest {
   }
 
   @Test
+  @Tag("environment")
   void promisesAreKeptWhileTheNetworkIsCut() throws IOException, InterruptedException {
     Optional<String> obstacle = Backend.NETNS.obstacle();
-    assumeTrue(obstacle.isEmpty(), () -> "no partitions are tested: " + obstacle.orElse(""));
+    assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     run(
         Backend.NETNS,
         List.of(NemesisKind.ISOLATE_LEADER, NemesisKind.MAJORITY, NemesisKind.ONE_WAY));
   }
 
   @Test
+  @Tag("environment")
   void promisesAreKeptInContainers() throws IOException, InterruptedException {
     Optional<String> obstacle = ThisBuild.imageObstacle();
-    assumeTrue(obstacle.isEmpty(), () -> "no containers are tested: " + obstacle.orElse(""));
+    assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     run(Backend.CONTAINERS, List.of(NemesisKind.POWER_NODE, NemesisKind.ONE_WAY));
   }
 
   /// On btrfs even what is written over needs space.
   @Test
+  @Tag("environment")
   void promisesAreKeptWhileRealDisksFillAndLoseTheirPower()
       throws IOException, InterruptedException {
     Optional<String> obstacle = FileSystem.BTRFS.obstacle();
-    assumeTrue(obstacle.isEmpty(), () -> "no real disks are tested: " + obstacle.orElse(""));
+    assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     run(
         Backend.LOCAL,
         List.of(NemesisKind.POWER_ALL, NemesisKind.FULL_DISK),

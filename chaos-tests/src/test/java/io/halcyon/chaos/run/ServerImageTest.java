@@ -1,7 +1,6 @@
 package io.halcyon.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
@@ -15,6 +14,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /// The image as deploy/docker/README.md has people try it.
 @Tag("chaos")
+@Tag("environment")
 class ServerImageTest {
   private static final int ROUTER = 7400;
   private static final int ROUTER_HTTP = 7480;
@@ -22,7 +22,7 @@ class ServerImageTest {
   @Test
   void oneContainerServesClientsOfThisMachine() throws IOException, InterruptedException {
     Optional<String> obstacle = ThisBuild.imageObstacle();
-    assumeTrue(obstacle.isEmpty(), () -> "the image is not tested: " + obstacle.orElse(""));
+    assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     try (GenericContainer<?> server =
         new GenericContainer<>(DockerImageName.parse(ThisBuild.image()))
             .withCommand(

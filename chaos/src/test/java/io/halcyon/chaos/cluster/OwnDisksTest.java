@@ -2,7 +2,6 @@ package io.halcyon.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.halcyon.core.file.DurableFiles;
 import java.io.IOException;
@@ -10,10 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("environment")
 class OwnDisksTest {
   private static final ServerId NODE = ServerId.node(1);
 
@@ -21,7 +22,7 @@ class OwnDisksTest {
 
   private static OwnDisks disks(FileSystem type) {
     Optional<String> obstacle = type.obstacle();
-    assumeTrue(obstacle.isEmpty(), () -> "no such disks are tested: " + obstacle.orElse(""));
+    assertThat(obstacle).as("what this test needs of the machine").isEmpty();
     return new OwnDisks(type);
   }
 

@@ -5,7 +5,6 @@ import static io.halcyon.testkit.sql.Jdbc.rows;
 import static io.halcyon.testkit.sql.Jdbc.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -54,6 +53,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.core.BaseConnection;
@@ -443,9 +443,12 @@ class SessionsOfAllRoutersIT {
   }
 
   @Test
+  @Tag("environment")
   void tcpAsksWhetherASilentClientIsStillThere() throws Exception {
     List<Path> tables = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
-    assumeTrue(tables.stream().allMatch(Files::exists), "only Linux tells its timers so");
+    assertThat(tables.stream().allMatch(Files::exists))
+        .as("only Linux tells its timers so")
+        .isTrue();
     var _ = farAway();
     // Local port, established, and the timer 02: keepalive.
     String probed =
