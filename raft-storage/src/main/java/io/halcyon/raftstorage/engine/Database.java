@@ -31,6 +31,7 @@ final class Database implements AutoCloseable {
   private final ShardId shard;
   private final Path directory;
   private final StoreOptions options;
+  private final MemtableBudget memtables;
   private final RocksDB rocks;
   private final List<ColumnFamilyHandle> handles;
   private final Map<ColumnFamily, ColumnFamilyHandle> byFamily = new EnumMap<>(ColumnFamily.class);
@@ -47,11 +48,13 @@ final class Database implements AutoCloseable {
       ShardId shard,
       Path directory,
       StoreOptions options,
+      MemtableBudget memtables,
       RocksDB rocks,
       List<ColumnFamilyHandle> handles) {
     this.shard = shard;
     this.directory = directory;
     this.options = options;
+    this.memtables = memtables;
     this.rocks = rocks;
     this.handles = handles;
     Iterator<ColumnFamilyHandle> inOrder = handles.iterator();
@@ -67,7 +70,9 @@ final class Database implements AutoCloseable {
       throw new HalcyonException(
           new Failure.Unavailable("cannot create " + directory + ": " + e.getMessage()), e);
     }
-    return open(shard, directory, environment, false);
+    Database database = open(shard, directory, environment, false);
+    environment.memtables().add(database);
+    return database;
   }
 
   static Database openReadOnly(ShardId shard, Path directory, StorageEnvironment environment) {
@@ -85,7 +90,8 @@ final class Database implements AutoCloseable {
                   options.database(), directory.toString(), options.descriptors(), handles)
               : RocksDB.open(
                   options.database(), directory.toString(), options.descriptors(), handles);
-      return new Database(shard, directory, options, rocks, List.copyOf(handles));
+      return new Database(
+          shard, directory, options, environment.memtables(), rocks, List.copyOf(handles));
     } catch (RocksDBException e) {
       options.close();
       throw new HalcyonException(classify(shard, directory, e), e);
@@ -133,6 +139,20 @@ final class Database implements AutoCloseable {
   void write(byte[] serialized) {
     try (WriteBatch batch = new WriteBatch(serialized)) {
       rocks.write(writes, batch);
+    } catch (RocksDBException e) {
+      throw fatal(e);
+    }
+    memtables.written(serialized.length);
+  }
+
+  /// Begins a flush of all families, unless writes are stalled: the caller would wait with them.
+  void beginFlush() {
+    if (property(ColumnFamily.META, StoreProperties.WRITES_STOPPED) > 0
+        || property(ColumnFamily.META, StoreProperties.DELAYED_WRITE_RATE) > 0) {
+      return;
+    }
+    try (FlushOptions background = new FlushOptions()) {
+      rocks.flush(background.setWaitForFlush(false).setAllowWriteStall(true), handles);
     } catch (RocksDBException e) {
       throw fatal(e);
     }
@@ -231,6 +251,7 @@ final class Database implements AutoCloseable {
     if (!gate.close()) {
       return;
     }
+    memtables.remove(this);
     for (ColumnFamilyHandle handle : handles) {
       handle.close();
     }

@@ -5,7 +5,8 @@ package io.halcyon.raftstorage.engine;
 ///
 /// @param cacheBytes block cache, index and filter blocks included; memtables are charged to it, so
 ///   it bounds most of what RocksDB holds
-/// @param writeBufferBytesMax memtables of all stores together; beyond it the largest is flushed
+/// @param writeBufferBytesMax memtables of all stores together; at three quarters of it the store
+///   with the largest is flushed
 /// @param shardWriteBufferBytes memtable of one column family before it is flushed, at most; each
 ///   replica takes up to a third less, so that those of a shard do not flush at the same time
 /// @param recentRowsBytes heap for the rows that were read or written last, of all stores together;

@@ -24,6 +24,7 @@ public final class StorageEnvironment implements AutoCloseable {
   private final RowCache rows;
   private final ScanCache scans;
   private final WriteBufferManager writeBuffers;
+  private final MemtableBudget memtables;
   private final @Nullable RateLimiter rateLimiter;
   private final @Nullable Statistics statistics;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -34,6 +35,7 @@ public final class StorageEnvironment implements AutoCloseable {
     this.rows = new RowCache(config.recentRowsBytes());
     this.scans = new ScanCache(config.scanCacheBytes());
     this.writeBuffers = new WriteBufferManager(config.writeBufferBytesMax(), cache);
+    this.memtables = new MemtableBudget(config.writeBufferBytesMax());
     this.rateLimiter =
         config.compactionBytesPerSecond() == 0
             ? null
@@ -65,6 +67,10 @@ public final class StorageEnvironment implements AutoCloseable {
 
   Cache cache() {
     return cache;
+  }
+
+  MemtableBudget memtables() {
+    return memtables;
   }
 
   RowCache rows() {

@@ -8,6 +8,9 @@ import org.rocksdb.Slice;
 /// Names of the RocksDB properties that are reported.
 final class StoreProperties {
   static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
+  static final String ACTIVE_MEMTABLE_BYTES = "rocksdb.cur-size-active-mem-table";
+  static final String WRITES_STOPPED = "rocksdb.is-write-stopped";
+  static final String DELAYED_WRITE_RATE = "rocksdb.actual-delayed-write-rate";
   static final String PENDING_COMPACTION_BYTES = "rocksdb.estimate-pending-compaction-bytes";
   static final String LIVE_BYTES = "rocksdb.estimate-live-data-size";
   static final String SST_BYTES = "rocksdb.total-sst-files-size";
