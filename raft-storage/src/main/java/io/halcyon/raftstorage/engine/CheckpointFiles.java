@@ -28,6 +28,12 @@ final class CheckpointFiles {
       return new Checkpoint(position.term(), position.index(), files);
     } catch (RocksDBException e) {
       throw database.failure(e);
+    } catch (HalcyonException e) {
+      // The copy's tables are hard links to those of the store.
+      if (ReadErrors.isReadError(e.failure())) {
+        database.gate().fail(e.failure());
+      }
+      throw e;
     } catch (IOException e) {
       throw new HalcyonException(
           new Failure.Internal("checkpoint " + target + ": " + e.getMessage()), e);

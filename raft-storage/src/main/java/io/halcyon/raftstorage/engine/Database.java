@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
@@ -36,6 +38,9 @@ final class Database implements AutoCloseable {
   private final List<ColumnFamilyHandle> handles;
   private final Map<ColumnFamily, ColumnFamilyHandle> byFamily = new EnumMap<>(ColumnFamily.class);
   private final ServiceGate gate = new ServiceGate();
+
+  /// Its lock keeps a release apart from the close.
+  private final Set<Snapshot> longSnapshots = new HashSet<>();
 
   /// Shared by all threads: RocksDB only reads it. Block checksums are verified by default; it is
   /// said again because everything rests on it.
@@ -176,6 +181,24 @@ final class Database implements AutoCloseable {
     snapshot.close();
   }
 
+  /// Takes a snapshot that may be held outside the gate; {@link #close} releases it at the latest.
+  Snapshot longSnapshot() {
+    synchronized (longSnapshots) {
+      Snapshot snapshot = snapshot();
+      longSnapshots.add(snapshot);
+      return snapshot;
+    }
+  }
+
+  /// May be called outside the gate, and more than once.
+  void releaseLongSnapshot(Snapshot snapshot) {
+    synchronized (longSnapshots) {
+      if (longSnapshots.remove(snapshot)) {
+        release(snapshot);
+      }
+    }
+  }
+
   long property(ColumnFamily family, String name) {
     try {
       return rocks.getLongProperty(handle(family), name);
@@ -206,7 +229,7 @@ final class Database implements AutoCloseable {
     return sum;
   }
 
-  /// Returns what to throw for an exception of a read; corruption closes the gate.
+  /// Returns what to throw for an exception of a read; corruption and read errors close the gate.
   HalcyonException failure(RocksDBException e) {
     Failure failure = classify(shard, directory, e);
     if (failure instanceof Failure.Corrupted) {
@@ -228,10 +251,13 @@ final class Database implements AutoCloseable {
     if (status != null && (isCorruption(status) || isMissingFile(status, detail))) {
       return new Failure.Corrupted(shard, detail);
     }
-    // A disk that is full, for instance: what is on it is whole.
-    return status != null && status.getCode() == Status.Code.IOError
-        ? new Failure.Unavailable(detail)
-        : new Failure.Internal(detail);
+    if (status == null || status.getCode() != Status.Code.IOError) {
+      return new Failure.Internal(detail);
+    }
+    // Other I/O errors, of a full disk for instance, leave the stored data intact.
+    return ReadErrors.describesReadError(String.valueOf(e.getMessage()))
+        ? ReadErrors.failure(shard, detail)
+        : new Failure.Unavailable(detail);
   }
 
   private static boolean isCorruption(Status status) {
@@ -252,6 +278,10 @@ final class Database implements AutoCloseable {
       return;
     }
     memtables.remove(this);
+    synchronized (longSnapshots) {
+      longSnapshots.forEach(this::release);
+      longSnapshots.clear();
+    }
     for (ColumnFamilyHandle handle : handles) {
       handle.close();
     }

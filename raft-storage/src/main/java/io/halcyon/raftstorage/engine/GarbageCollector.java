@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.engine;
 
 import java.util.List;
+import java.util.Map;
 import org.rocksdb.RocksDBException;
 
 /// Drops whole buckets of history, of outcomes and of what is remembered: files that lie in them
@@ -46,8 +47,31 @@ final class GarbageCollector {
   void dropOutcomes(long beforeMillis) {
     int end = Layout.bucketOfMillis(Math.max(0, beforeMillis));
     if (hasBelow(ColumnFamily.OUTCOMES, end)) {
+      if (end > outcomesDroppedBefore()) {
+        BatchBuffer batch = BatchBuffer.of(database);
+        batch.put(ColumnFamily.META, MetaKeys.OUTCOMES_DROPPED, Layout.bucketKey(end));
+        database.write(batch.serialize());
+      }
       drop(ColumnFamily.OUTCOMES, end);
     }
+  }
+
+  /// Returns, by family, the first bucket of which nothing has been dropped. Any thread.
+  ///
+  /// @param markMillis the replicated mark
+  /// @param outcomesFromMillis older outcomes may have been dropped without a record: by an earlier
+  ///   release, or just before a crash
+  Map<String, Integer> firstCompleteBuckets(long markMillis, long outcomesFromMillis) {
+    int outcomes = Layout.bucketOfMillis(Math.max(markMillis, outcomesFromMillis));
+    return Map.of(
+        ColumnFamily.HISTORY.familyName(), Layout.bucket(horizon.get()),
+        ColumnFamily.OUTCOMES.familyName(), Math.max(outcomes, outcomesDroppedBefore()),
+        ColumnFamily.REMEMBERED.familyName(), Layout.bucketOfMillis(markMillis));
+  }
+
+  private int outcomesDroppedBefore() {
+    byte[] bucket = database.get(ColumnFamily.META, MetaKeys.OUTCOMES_DROPPED);
+    return bucket == null ? 0 : (int) Layout.INT.get(bucket, 0);
   }
 
   /// Drops what is remembered in buckets wholly before the replicated mark: nobody is shown it any

@@ -1,5 +1,7 @@
 package io.halcyon.raftstorage.engine;
 
+import java.util.Arrays;
+
 /// Keys of the meta family: `00 | name` for the store's own records, `01 | name` for free-form
 /// ones.
 final class MetaKeys {
@@ -12,9 +14,17 @@ final class MetaKeys {
   /// The mark before which what is remembered may have been dropped, `millis (8)`.
   static final byte[] FORGOTTEN = {0, 'f'};
 
+  /// The bucket before which this replica has dropped outcomes, `bucket (4)`.
+  static final byte[] OUTCOMES_DROPPED = {0, 'o'};
+
   private static final byte NAMED = 1;
 
   private MetaKeys() {}
+
+  /// Returns whether a record is content that the log has put there, the same on every replica.
+  static boolean isReplicated(byte[] key) {
+    return key[0] == NAMED || Arrays.equals(key, FORGOTTEN);
+  }
 
   static byte[] named(byte[] name) {
     byte[] key = new byte[name.length + 1];

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// block in native code. {@link #close} waits for calls inside.
 ///
 /// **Failures**: every method throws {@link HalcyonException}: `Unavailable` when closed,
-/// `Corrupted` when stored bytes are damaged, `Internal` for other input/output errors. After
-/// `Corrupted`, and after a failed write, the store serves nothing any more and repeats the
+/// `Corrupted` when stored bytes are damaged or unreadable, `Unavailable` for other I/O errors.
+/// After `Corrupted`, and after a failed write, the store serves nothing any more and repeats the
 /// failure.
 public final class ShardStore implements AutoCloseable {
   private final ShardId shard;
@@ -431,6 +432,19 @@ public final class ShardStore implements AutoCloseable {
     return TableScrub.run(database, pace);
   }
 
+  /// Begins to hash what has been applied so far. Only takes a snapshot, so the thread that applies
+  /// may call it between two entries.
+  ///
+  /// @param outcomesFromMillis tells, at the end, from when on outcomes are certainly still kept
+  public StoreHasher hasher(LongSupplier outcomesFromMillis) {
+    return guarded(() ->
+        new StoreHasher(
+            database,
+            () ->
+                garbage.firstCompleteBuckets(
+                    writer.forgottenBeforeMillis(), outcomesFromMillis.getAsLong())));
+  }
+
   /// Makes a consistent copy in `target`, which must not exist, by hard links after a flush. It
   /// contains at least what was applied when the call began.
   public Checkpoint checkpoint(Path target) {
@@ -447,6 +461,11 @@ public final class ShardStore implements AutoCloseable {
   /// Returns about how many bytes the newest versions of a range take, in files and in memory.
   public long bytesOf(byte[] start, byte[] end) {
     return guarded(() -> StoreProperties.bytesOf(database, start, end));
+  }
+
+  /// Stops the store because a file of one of its checkpoints, which are hard links, is unreadable.
+  public void fail(ReadErrors.UnreadableFileException unreadable) {
+    gate.fail(unreadable.failure(shard));
   }
 
   /// Returns the failure after which the store refuses service, or null.
