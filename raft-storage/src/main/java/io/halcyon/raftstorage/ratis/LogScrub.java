@@ -1,5 +1,9 @@
 package io.halcyon.raftstorage.ratis;
 
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.engine.ScrubPace;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -18,16 +22,26 @@ final class LogScrub {
 
   private LogScrub() {}
 
-  /// Returns what is damaged, if anything; an end by the pace finds nothing.
-  static Optional<String> run(Path current, ScrubPace pace)
+  /// Returns false if the pace ended it early.
+  ///
+  /// @throws HalcyonException with `Corrupted` on damage or a read error
+  static boolean run(ShardId shard, Path current, ScrubPace pace)
       throws IOException, InterruptedException {
     for (Path file : LogSegments.files(current)) {
-      Optional<String> damage = damage(file);
-      if (damage.isPresent() || !pace.read(file.toFile().length())) {
-        return damage;
+      Optional<String> damage;
+      try {
+        damage = damage(file);
+      } catch (ReadErrors.UnreadableFileException e) {
+        throw new HalcyonException(e.failure(shard), e);
+      }
+      if (damage.isPresent()) {
+        throw new HalcyonException(new Failure.Corrupted(shard, damage.get()));
+      }
+      if (!pace.read(file.toFile().length())) {
+        return false;
       }
     }
-    return Optional.empty();
+    return true;
   }
 
   private static Optional<String> damage(Path file) throws IOException, InterruptedException {

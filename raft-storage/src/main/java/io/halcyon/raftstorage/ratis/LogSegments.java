@@ -2,8 +2,6 @@ package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.raftstorage.engine.AppliedPosition;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,42 +9,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedOutputStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads Ratis's log files without Ratis, to tell a torn write from damage.
+/// Reads and repairs Ratis's log files without Ratis; {@link SegmentScan} has their format.
 ///
-/// A file is `"RaftLog1" | entries | zeros`, an entry `length (varint) | bytes | crc32c (4 B,
-/// big-endian)`, the checksum over length and bytes; the zeros are space allocated ahead. A process
-/// that is killed in the middle of a write leaves the first part of the last entries and then
-/// zeros. Such entries were never acknowledged, for that needs a flush after the write. Ratis takes
-/// them for corruption, so {@link #settle} removes them before Ratis opens the log.
+/// A crash in the middle of a write leaves a torn tail: entries that were never synced, and so
+/// never acknowledged. Ratis takes those for corruption, so {@link #settle} removes them before
+/// Ratis opens the log. A tail is torn if it lies above the {@link SyncMark} and looks partly
+/// written. Without a mark, only a last entry that is cut short counts as torn.
 final class LogSegments {
   private static final Logger log = LoggerFactory.getLogger(LogSegments.class);
-  private static final byte[] HEADER = {'R', 'a', 'f', 't', 'L', 'o', 'g', '1'};
-  private static final int VARINT_BYTES_MAX = 5;
-  private static final int PAGE = 4096;
-  private static final int ZEROS_BEFORE_CUT = 64;
-  private static final int ENTRY_BYTES_MIN = 8;
+
   private static final String OPEN = "log_inprogress_";
   private static final Pattern ANY = Pattern.compile("log_(inprogress_)?[0-9]+(-[0-9]+)?");
   private static final Pattern CLOSED = Pattern.compile("log_([0-9]+)-([0-9]+)");
-
-  /// How a file reads.
-  ///
-  /// @param goodBytes header and entries that are right, from the start
-  /// @param clean whether nothing but zeros follows them
-  /// @param torn whether what follows looks like a write that was cut off
-  private record Scan(int goodBytes, boolean clean, boolean torn) {}
 
   private LogSegments() {}
 
@@ -54,14 +37,52 @@ final class LogSegments {
   /// not.
   static Optional<String> damage(Path current) throws IOException {
     for (Path file : files(current)) {
-      Scan scan = scan(Files.readAllBytes(file));
-      boolean open = file.getFileName().toString().startsWith(OPEN);
-      if (!scan.clean() && !(open && scan.torn())) {
-        return Optional.of(
-            "log file " + file.getFileName() + " is damaged at byte " + scan.goodBytes());
+      Optional<String> damage = damage(current, file, SegmentScan.of(file));
+      if (damage.isPresent()) {
+        return damage;
       }
     }
     return Optional.empty();
+  }
+
+  private static Optional<String> damage(Path current, Path file, SegmentScan scan)
+      throws IOException {
+    return scan.clean() || isTorn(current, file, scan)
+        ? Optional.empty()
+        : Optional.of("log file " + file.getFileName() + " is damaged at byte " + scan.goodBytes());
+  }
+
+  private static boolean isTorn(Path current, Path file, SegmentScan scan) throws IOException {
+    if (!file.getFileName().toString().startsWith(OPEN)) {
+      return false;
+    }
+    Optional<SyncMark.Position> synced = SyncMark.read(current);
+    return synced.isEmpty()
+        ? scan.looksCutShort()
+        : firstIndex(file) + scan.count() > synced.get().index() && scan.looksPartlyWritten();
+  }
+
+  /// Returns what is wrong with the end of a log that nobody has open: damage in its last file, or
+  /// synced entries that neither it nor the store has. Ratis would accept some of both.
+  ///
+  /// @param storedIndex the last entry that the store has
+  static Optional<String> damageAtEnd(Path current, long storedIndex) throws IOException {
+    List<Path> files = inOrder(current);
+    long last = storedIndex;
+    if (!files.isEmpty()) {
+      SegmentScan scan = SegmentScan.of(files.getLast());
+      Optional<String> damage = damage(current, files.getLast(), scan);
+      if (damage.isPresent()) {
+        return damage;
+      }
+      last = Math.max(last, firstIndex(files.getLast()) + scan.count() - 1);
+    }
+    SyncMark.Position synced = SyncMark.read(current).orElse(null);
+    return synced != null && last < synced.index() && TermFile.term(current) <= synced.term()
+        ? Optional.of(
+            "the log ends at entry %d, but was synced up to entry %d"
+                .formatted(last, synced.index()))
+        : Optional.empty();
   }
 
   /// Returns the {@link #damage} of a log that nobody has open, or else its {@link #gap}.
@@ -114,10 +135,9 @@ final class LogSegments {
     List<Path> files = files(current);
     for (Path file : files) {
       if (file.getFileName().toString().startsWith(OPEN)) {
-        byte[] bytes = Files.readAllBytes(file);
-        Scan scan = scan(bytes);
-        if (scan.clean() || scan.torn()) {
-          settle(file, scan, ByteBuffer.wrap(bytes, 0, scan.goodBytes()));
+        SegmentScan scan = SegmentScan.of(file);
+        if (scan.clean() || isTorn(current, file, scan)) {
+          settle(file, scan);
         }
         if (scan.clean() && isFollowed(file, files)) {
           close(file);
@@ -135,12 +155,14 @@ final class LogSegments {
     return next > first && files.stream().anyMatch(file -> firstIndex(file) == next);
   }
 
-  private static void settle(Path file, Scan scan, ByteBuffer good) throws IOException {
+  private static void settle(Path file, SegmentScan scan) throws IOException {
+    ByteBuffer good = scan.goodPart();
     try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       if (!scan.clean()) {
         log.atWarn()
             .addKeyValue("file", file)
             .addKeyValue("byte", scan.goodBytes())
+            .addKeyValue("firstIndex", firstIndex(file) + scan.count())
             .log("cut a torn end off the log");
         channel.truncate(scan.goodBytes());
       }
@@ -153,7 +175,7 @@ final class LogSegments {
 
   /// Returns where the first entry begins that is not right, -1 if all are.
   static long firstWrong(Path file) throws IOException {
-    Scan scan = scan(Files.readAllBytes(file));
+    SegmentScan scan = SegmentScan.of(file);
     return scan.clean() ? -1 : scan.goodBytes();
   }
 
@@ -195,13 +217,7 @@ final class LogSegments {
 
   /// Returns the entries of a file, as far as they are right.
   static List<LogEntryProto> entries(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    int end = scan(bytes).goodBytes();
-    List<LogEntryProto> entries = new ArrayList<>();
-    for (int at = HEADER.length; at < end; at = entryEnd(bytes, at)) {
-      entries.add(LogEntryProto.parseDelimitedFrom(new ByteArrayInputStream(bytes, at, end - at)));
-    }
-    return entries;
+    return SegmentScan.of(file).entries();
   }
 
   /// Continues a log that nobody has open with a new file, which is there whole or not at all.
@@ -211,7 +227,14 @@ final class LogSegments {
         close(file);
       }
     }
-    DurableFiles.write(current.resolve(OPEN + entries.getFirst().getIndex()), encoded(entries));
+    writeOpen(current, entries);
+  }
+
+  /// Writes an open file of at least one entry, whole or not at all; returns its path.
+  static Path writeOpen(Path current, List<LogEntryProto> entries) throws IOException {
+    Path file = current.resolve(OPEN + entries.getFirst().getIndex());
+    DurableFiles.write(file, SegmentScan.encode(entries));
+    return file;
   }
 
   private static void close(Path open) throws IOException {
@@ -220,92 +243,11 @@ final class LogSegments {
       Files.delete(open);
       return;
     }
-    DurableFiles.write(open, encoded(entries));
+    DurableFiles.write(open, SegmentScan.encode(entries));
     DurableFiles.move(
         open,
         open.resolveSibling(
             "log_" + entries.getFirst().getIndex() + "-" + entries.getLast().getIndex()));
-  }
-
-  private static byte[] encoded(List<LogEntryProto> entries) throws IOException {
-    var file = new ByteArrayOutputStream();
-    file.write(HEADER);
-    for (LogEntryProto entry : entries) {
-      var checksum = new CRC32C();
-      entry.writeDelimitedTo(new CheckedOutputStream(file, checksum));
-      file.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array());
-    }
-    return file.toByteArray();
-  }
-
-  private static Scan scan(byte[] bytes) {
-    int end = bytes.length;
-    while (end > 0 && bytes[end - 1] == 0) {
-      end--;
-    }
-    if (bytes.length < HEADER.length || !Arrays.equals(bytes, 0, 8, HEADER, 0, 8)) {
-      boolean prefix = end <= HEADER.length && Arrays.equals(bytes, 0, end, HEADER, 0, end);
-      return new Scan(0, end == 0, prefix);
-    }
-    int position = HEADER.length;
-    while (position < bytes.length && bytes[position] != 0) {
-      int next = entryEnd(bytes, position);
-      if (next < 0 || !checksumHolds(bytes, position, next)) {
-        return new Scan(position, false, torn(bytes, position, next, end));
-      }
-      position = next;
-    }
-    return new Scan(position, end <= position, false);
-  }
-
-  /// Returns where the entry at `position` ends by its length, -1 if the length makes no sense.
-  private static int entryEnd(byte[] bytes, int position) {
-    long length = 0;
-    for (int i = 0; i < VARINT_BYTES_MAX; i++) {
-      if (position + i >= bytes.length) {
-        return -1;
-      }
-      byte b = bytes[position + i];
-      length |= (long) (b & 0x7f) << (7 * i);
-      if (b >= 0) {
-        long next = position + i + 1 + length + 4;
-        return next > Integer.MAX_VALUE ? -1 : (int) next;
-      }
-    }
-    return -1;
-  }
-
-  private static boolean checksumHolds(byte[] bytes, int position, int next) {
-    if (next > bytes.length) {
-      return false;
-    }
-    var checksum = new CRC32C();
-    checksum.update(bytes, position, next - 4 - position);
-    return (int) checksum.getValue() == ByteBuffer.wrap(bytes).getInt(next - 4);
-  }
-
-  /// The entry's end was not written: zeros from a page boundary inside it on, as a killed `write`
-  /// leaves them, and no other entry after it, as a flipped length would leave them.
-  private static boolean torn(byte[] bytes, int position, int next, int end) {
-    if (next < 0) {
-      return bytes.length - position < VARINT_BYTES_MAX;
-    }
-    int cut = (end + PAGE - 1) / PAGE * PAGE;
-    boolean cutAtPage = cut < next && cut - end <= ZEROS_BEFORE_CUT;
-    boolean cutAtEnd = next > bytes.length && end > bytes.length - ZEROS_BEFORE_CUT;
-    return (cutAtPage || cutAtEnd) && !entryFollows(bytes, position + 1, end);
-  }
-
-  private static boolean entryFollows(byte[] bytes, int from, int end) {
-    for (int position = from; position < end; position++) {
-      int next = entryEnd(bytes, position);
-      if (next > position + ENTRY_BYTES_MIN
-          && next <= end
-          && checksumHolds(bytes, position, next)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /// Deletes the files of a log that nobody has open; the directory is not forced.
@@ -346,7 +288,8 @@ final class LogSegments {
     return firstIndex(files.getFirst()) == stored.index() + 1;
   }
 
-  private static List<Path> inOrder(Path current) throws IOException {
+  /// Lists the files of the log in `current`, the oldest first.
+  static List<Path> inOrder(Path current) throws IOException {
     return files(current).stream()
         .sorted(Comparator.comparingLong(LogSegments::firstIndex))
         .toList();

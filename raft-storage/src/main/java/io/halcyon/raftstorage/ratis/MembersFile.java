@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ final class MembersFile {
       return Optional.empty();
     }
     try {
-      return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)))
+      return Optional.of(LogEntryProto.parseFrom(ReadErrors.readAllBytes(file)))
           .filter(LogEntryProto::hasConfigurationEntry);
     } catch (InvalidProtocolBufferException cutOff) {
       return Optional.empty();

@@ -6,6 +6,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.engine.ScrubPace;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
@@ -189,12 +190,18 @@ public final class RatisHost implements AutoCloseable {
       MembersFile.settle(current);
       StoreHome home = StoreHome.open(shard, storeDirectory, environment);
       try {
+        Optional<String> damage = LogSegments.damageAtEnd(current, home.durable().index());
+        if (damage.isPresent()) {
+          throw new HalcyonException(new Failure.Corrupted(shard, damage.get()));
+        }
         CheckpointFit.dropOvertaken(current, home.durable());
-      } catch (IOException e) {
+      } catch (IOException | HalcyonException e) {
         home.close();
         throw e;
       }
       return home;
+    } catch (ReadErrors.UnreadableFileException e) {
+      throw new HalcyonException(e.failure(shard), e);
     } catch (IOException e) {
       throw new HalcyonException(
           new Failure.Unavailable("files of " + shard + " cannot be used: " + e), e);
@@ -220,6 +227,7 @@ public final class RatisHost implements AutoCloseable {
       }
       RaftServer.Division division = server.getDivision(group);
       CommitSignal.takeOver(division);
+      machine.markSyncs(division);
       var log = new RatisLog(shard, this, machine, division);
       refuseGap(shard, log.machine());
       logs.put(shard, log);
@@ -249,6 +257,7 @@ public final class RatisHost implements AutoCloseable {
     var storage = machine.storage();
     try {
       removeGroup(group, false);
+      machine.close();
       if (storage != null) {
         storage.close(); // Ratis keeps the directory's lock after a failed start
       }
@@ -271,6 +280,8 @@ public final class RatisHost implements AutoCloseable {
         if (damage.isPresent()) {
           return new HalcyonException(new Failure.Corrupted(shard, damage.get()), e);
         }
+      } catch (ReadErrors.UnreadableFileException unreadable) {
+        return new HalcyonException(unreadable.failure(shard), e);
       } catch (IOException damageUnknown) {
         e.addSuppressed(damageUnknown);
       }
@@ -350,14 +361,13 @@ public final class RatisHost implements AutoCloseable {
   /// Reads everything that the open replicas have on disk, at the given pace, and stops those that
   /// are damaged, as a damaged read would. Blocks for long; may run beside everything else.
   ///
-  /// @return false if the pace ended it early
+  /// @return whether every file of every replica was read and found intact
   public boolean scrub(ScrubPace pace) throws InterruptedException {
+    boolean passed = true;
     for (RatisLog log : logs.values()) {
-      if (!log.machine().scrub(pace)) {
-        return false;
-      }
+      passed &= pace.read(0) && log.machine().scrub(pace);
     }
-    return true;
+    return passed;
   }
 
   private void watch() {

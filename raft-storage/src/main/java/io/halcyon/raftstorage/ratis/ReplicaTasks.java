@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.log.CheckpointSource;
 import io.halcyon.raftstorage.log.StoreHome;
@@ -35,6 +36,7 @@ final class ReplicaTasks {
   private final CheckpointSource checkpoints;
   private final Runnable fetched;
   private final AtomicBoolean flushing = new AtomicBoolean();
+  private final AtomicBoolean syncing = new AtomicBoolean();
 
   /// Until more than this is applied there is nothing to trim; -1 if there may be.
   private volatile long trimmedAt = -1;
@@ -48,6 +50,22 @@ final class ReplicaTasks {
 
   Executor disk() {
     return threads.disk();
+  }
+
+  /// Returns an executor for long tasks, which must not delay flushes.
+  Executor background() {
+    return threads.fetch();
+  }
+
+  /// Syncs the log's mark in the background.
+  void sync(SyncMark mark) {
+    if (mark.isDirty() && syncing.compareAndSet(false, true)) {
+      background()
+          .execute(() -> {
+            mark.sync();
+            syncing.set(false);
+          });
+    }
   }
 
   /// Has the store flushed and the log purged in the background, if either is due.
@@ -135,6 +153,8 @@ final class ReplicaTasks {
         if (damage.isPresent()) {
           return new Failure.Corrupted(shard, damage.get());
         }
+      } catch (ReadErrors.UnreadableFileException e) {
+        return e.failure(shard);
       } catch (UncheckedIOException | IOException e) {
         return new Failure.Unavailable("the log of " + shard + " cannot be read: " + e);
       }

@@ -10,7 +10,9 @@ import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.MalformedEntryException;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
 import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.ratis.rpc.LogReadListener;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +51,7 @@ import org.slf4j.LoggerFactory;
 /// example after a long pause of the process.
 ///
 /// Threads: apply and reinitialize come on the division's apply thread, the rest on any.
-final class ShardStateMachine extends BaseStateMachine {
+final class ShardStateMachine extends BaseStateMachine implements LogReadListener {
   private static final Logger log = LoggerFactory.getLogger(ShardStateMachine.class);
 
   private final ShardId shard;
@@ -57,6 +59,7 @@ final class ShardStateMachine extends BaseStateMachine {
   private final LogEvents events;
   private final ReplicaTasks tasks;
   private final AtomicBoolean failed = new AtomicBoolean();
+  private final AtomicBoolean checkingLog = new AtomicBoolean();
   private volatile boolean closing;
 
   /// Why the store has missed something. It gets nothing further.
@@ -67,6 +70,7 @@ final class ShardStateMachine extends BaseStateMachine {
   private volatile @Nullable RaftStorage storage;
   private volatile @Nullable SegmentNames names;
   private volatile @Nullable MembersFile membersFile;
+  private volatile @Nullable SyncMark syncMark;
 
   /// Term of the last configuration entry applied; used on the apply thread only.
   private long configurationTerm;
@@ -96,6 +100,7 @@ final class ShardStateMachine extends BaseStateMachine {
     Path current = storage.getStorageDir().getCurrentDir().toPath();
     names = new SegmentNames(current, this::division);
     membersFile = new MembersFile(current);
+    syncMark = new SyncMark(current);
     TermFile.takeOver(
         storage,
         this::lastEntryTerm,
@@ -180,6 +185,18 @@ final class ShardStateMachine extends BaseStateMachine {
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /// Begins to record how far the log is synced; called once the division runs.
+  void markSyncs(RaftServer.Division running) {
+    Objects.requireNonNull(syncMark).follow(running);
+  }
+
+  /// Called before Raft removes the entries from `index` on.
+  @Override
+  public CompletableFuture<Void> truncate(long index) {
+    Objects.requireNonNull(syncMark).truncating(index);
+    return CompletableFuture.completedFuture(null);
   }
 
   // ---- applying
@@ -292,29 +309,63 @@ final class ShardStateMachine extends BaseStateMachine {
     }
   }
 
-  /// Reads tables and log files whole and stops this replica if a checksum does not hold.
+  /// Reads tables and log files whole, and stops this replica on damage or a read error.
   ///
-  /// @return false if the pace ended it early
+  /// @return whether everything was read and is intact
   boolean scrub(ScrubPace pace) throws InterruptedException {
-    RaftStorage files = storage;
-    if (files == null || closing || failed.get()) {
-      return true;
+    if (closing || failed.get()) {
+      return false;
     }
     try {
-      if (!home.store().scrub(pace)) {
-        return false;
-      }
-      var damage = LogScrub.run(files.getStorageDir().getCurrentDir().toPath(), pace);
-      damage.ifPresent(what -> failAndClose(new Failure.Corrupted(shard, what)));
+      return home.store().scrub(pace) && scrubLog(pace);
     } catch (HalcyonException e) {
-      // Anything else than damage: closed or swapped meanwhile, and read in the next round.
       if (e.failure() instanceof Failure.Corrupted) {
         failAndClose(e.failure());
+      } else {
+        scrubIncomplete(e);
       }
-    } catch (IOException e) {
-      failAndClose(new Failure.Internal("the log of " + shard + " cannot be read: " + e));
+      return false;
     }
-    return true;
+  }
+
+  private boolean scrubLog(ScrubPace pace) throws InterruptedException {
+    Path current = Objects.requireNonNull(storage).getStorageDir().getCurrentDir().toPath();
+    try {
+      return LogScrub.run(shard, current, pace);
+    } catch (HalcyonException e) {
+      failAndClose(e.failure());
+    } catch (IOException | UncheckedIOException e) {
+      scrubIncomplete(e);
+    }
+    return false;
+  }
+
+  /// The store was closed or swapped meanwhile, or a file could not be opened.
+  private void scrubIncomplete(Exception e) {
+    if (!closing) {
+      log.atWarn()
+          .addKeyValue("shard", shard)
+          .addKeyValue("failure", e.toString())
+          .log("the scrub could not read the replica");
+    }
+  }
+
+  /// Checks the log's files at once, since the follower would otherwise wait for the next scrub.
+  @Override
+  public void logReadFailed() {
+    if (checkingLog.compareAndSet(false, true)) {
+      tasks.background().execute(this::checkLog);
+    }
+  }
+
+  private void checkLog() {
+    try {
+      var _ = scrubLog(_ -> !closing);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      checkingLog.set(false);
+    }
   }
 
   // ---- leadership
@@ -367,11 +418,12 @@ final class ShardStateMachine extends BaseStateMachine {
     return durable.term() == 0 ? null : DurablePoint.of(durable);
   }
 
-  /// Keeps the log within its bounds; returns at once.
+  /// Keeps the log within its bounds and its sync mark on disk; returns at once.
   void trim(LogRetention retention) {
     RaftServer.Division own = division();
     if (own != null && !closing && !failed.get()) {
       tasks.trim(own, home, Objects.requireNonNull(membersFile), retention);
+      tasks.sync(Objects.requireNonNull(syncMark));
     }
   }
 
@@ -428,6 +480,10 @@ final class ShardStateMachine extends BaseStateMachine {
   public void close() {
     if (!closing && !failed.get()) {
       fail(whyClosed());
+    }
+    SyncMark mark = syncMark;
+    if (mark != null) {
+      mark.close();
     }
     home.close();
   }

@@ -6,6 +6,7 @@ import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.entry.EntryReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,25 +60,42 @@ public final class StoppedLog {
       AppliedPosition stored,
       Consumer<EntryReader> entries)
       throws IOException {
-    String name = GroupNames.of(clusterId).group(shard).getUuid().toString();
-    StoppedLog log = new StoppedLog(directory.resolve(RatisHost.GROUPS).resolve(name), stored);
-    Optional<String> damage =
-        Files.isDirectory(log.current)
-            ? LogSegments.damage(log.current)
-            : Optional.of("its log is missing");
+    StoppedLog log = new StoppedLog(group(directory, clusterId, shard), stored);
+    Optional<String> damage;
+    try {
+      damage = log.load(stored, entries);
+    } catch (ReadErrors.UnreadableFileException e) {
+      throw new HalcyonException(e.failure(shard), e);
+    }
     if (damage.isPresent()) {
       throw new HalcyonException(new Failure.Corrupted(shard, damage.get()));
     }
-    MembersFile.read(log.current).ifPresent(saved -> log.configuration = saved);
-    for (Path file : LogSegments.files(log.current)) {
-      LogSegments.entries(file).forEach(entry -> log.note(entry, entries));
-    }
-    Optional<String> gap =
-        log.overtaken ? Optional.empty() : LogSegments.gap(log.current, stored.index());
-    if (gap.isPresent()) {
-      throw new HalcyonException(new Failure.Corrupted(shard, gap.get()));
-    }
     return log;
+  }
+
+  static Path group(Path directory, String clusterId, ShardId shard) {
+    String name = GroupNames.of(clusterId).group(shard).getUuid().toString();
+    return directory.resolve(RatisHost.GROUPS).resolve(name);
+  }
+
+  /// Reads all entries, unless there is damage, which it returns.
+  private Optional<String> load(AppliedPosition stored, Consumer<EntryReader> entries)
+      throws IOException {
+    if (!Files.isDirectory(current)) {
+      return Optional.of("its log is missing");
+    }
+    Optional<String> damage = LogSegments.damage(current);
+    if (damage.isEmpty()) {
+      damage = LogSegments.damageAtEnd(current, stored.index());
+    }
+    if (damage.isPresent()) {
+      return damage;
+    }
+    MembersFile.read(current).ifPresent(saved -> configuration = saved);
+    for (Path file : LogSegments.files(current)) {
+      LogSegments.entries(file).forEach(entry -> note(entry, entries));
+    }
+    return overtaken ? Optional.empty() : LogSegments.gap(current, stored.index());
   }
 
   private void note(LogEntryProto entry, Consumer<EntryReader> entries) {

@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.file.DurableFiles;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,9 +58,25 @@ final class TermFile implements RaftStorageMetadataFile {
     if (!Files.exists(file)) {
       return false;
     }
-    List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+    List<String> lines = lines(file);
     return lines.stream().noneMatch(line -> line.matches(TERM + "=[0-9]+"))
         || lines.stream().noneMatch(line -> line.startsWith(VOTE + "="));
+  }
+
+  /// Returns the term in a log's directory; 0 if none can be found.
+  static long term(Path current) throws IOException {
+    Path file = current.resolve(NAME);
+    return !Files.exists(file)
+        ? 0
+        : lines(file).stream()
+            .filter(line -> line.matches(TERM + "=[0-9]{1,18}"))
+            .mapToLong(line -> Long.parseLong(line.substring(TERM.length() + 1)))
+            .findFirst()
+            .orElse(0);
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    return new String(ReadErrors.readAllBytes(file), StandardCharsets.ISO_8859_1).lines().toList();
   }
 
   /// A vote that could not be written was not sent either.

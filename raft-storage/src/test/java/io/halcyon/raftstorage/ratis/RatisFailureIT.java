@@ -8,7 +8,9 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.BadSectors;
 import io.halcyon.raftstorage.engine.AppliedPosition;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.log.LogStatus.Role;
 import io.halcyon.raftstorage.log.RecordingListener;
 import io.halcyon.raftstorage.log.ReplicatedLog;
@@ -28,12 +30,15 @@ import java.util.stream.Collectors;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// One replica's failures stay its own, and are told.
 class RatisFailureIT {
@@ -482,5 +487,90 @@ class RatisFailureIT {
 
     behind = nodes.open(NODE, bad, List.of(), badListener);
     assertThat(behind.status().membership().members()).containsExactlyInAnyOrderElementsOf(all);
+  }
+
+  private void assertRefusedAsDamaged() {
+    assertThatThrownBy(() -> nodes.open(NODE, bad, ALONE, new RecordingListener()))
+        .isInstanceOfSatisfying(
+            HalcyonException.class,
+            e -> assertThat(e.failure()).isInstanceOf(Failure.Corrupted.class));
+  }
+
+  @Test
+  void anAcknowledgedEntryThatLooksTornIsDamageUntilItIsCut() throws IOException {
+    ReplicatedLog log = open(bad, badListener);
+    write(log, badListener, "kept");
+    write(log, badListener, "k".repeat(6_000));
+    Path segment = openSegment(bad);
+    long acknowledged = log.status().appliedIndex();
+    Path current = Objects.requireNonNull(segment.getParent());
+    log.close();
+    assertThat(SyncMark.read(current).orElseThrow().index()).isEqualTo(acknowledged);
+    // As if nothing had been flushed.
+    StoreHome.deleteTree(nodes.nodeDirectory(NODE).resolve("store" + bad));
+    Files.write(segment, Arrays.copyOf(Arrays.copyOf(Files.readAllBytes(segment), 4096), 8192));
+
+    assertRefusedAsDamaged();
+
+    LogCut.plan(nodes.nodeDirectory(NODE), "test", bad, new AppliedPosition(0, 0))
+        .orElseThrow()
+        .apply(Files.createDirectory(directory.resolve("originals" + bad)));
+    assertThat(TestEntries.read(open(bad, goodListener).store(), "kept")).isEqualTo("v");
+  }
+
+  private static void makeUnreadable(Path file) throws IOException {
+    Files.delete(file);
+    Files.createSymbolicLink(file, BadSectors.UNREADABLE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aLogFileThatCannotBeReadAtTheStartIsDamage(int file) throws IOException {
+    makeUnreadable(closedAfterThreeFiles(bad).get(file));
+
+    assertRefusedAsDamaged();
+  }
+
+  @Test
+  void aScrubThatCannotReadTheLogFailsAndStopsTheReplica() throws Exception {
+    Path closed = closedAfterThreeFiles(bad).getFirst();
+    ShardStateMachine machine = ((RatisLog) open(bad, badListener)).machine();
+    assertThat(machine.scrub(_ -> true)).isTrue();
+    makeUnreadable(closed);
+
+    assertThat(machine.scrub(_ -> true)).isFalse();
+
+    RatisNodes.until("the failure", () -> !badListener.failures.isEmpty());
+    assertThat(badListener.failures).singleElement().matches(ReadErrors::isReadError);
+    assertThat(machine.scrub(_ -> true)).as("a stopped replica").isFalse();
+  }
+
+  @Test
+  void aLeaderThatCannotReadItsLogForAFollowerStops() throws IOException {
+    ReplicatedLog log = open(bad, badListener);
+    NodeId learner = new NodeId(2);
+    try (var _ = nodes.open(learner, bad, List.of(), goodListener)) {
+      log.changeMembers(ALONE, List.of(learner)).join();
+      RatisNodes.until(
+          "a learner that follows the log",
+          () ->
+              write(log, badListener, "k") instanceof Outcome.Applied
+                  && !goodListener.applied.isEmpty());
+    }
+    for (int i = 0; i < 3; i++) {
+      write(log, badListener, i + "k".repeat(9_000));
+    }
+    List<Path> files = LogSegments.inOrder(openSegment(bad).resolveSibling("."));
+    makeUnreadable(files.get(files.size() - 2));
+    RaftLog entries = Objects.requireNonNull(nodes.host(NODE).division(bad)).getRaftLog();
+    Object segments = Internals.get(Internals.get(entries, "cache"), "closedSegments");
+    for (Object segment : (List<?>) Internals.get(segments, "segments")) {
+      Internals.call(segment, "evictCache");
+    }
+
+    nodes.open(learner, bad, List.of(), new RecordingListener());
+
+    RatisNodes.until("the failure", () -> !badListener.failures.isEmpty());
+    assertThat(badListener.failures).singleElement().matches(ReadErrors::isReadError);
   }
 }

@@ -260,6 +260,10 @@ final class PipelinedLogAppender extends LogAppenderBase {
     pause.longest();
     if (isRunning()) {
       log.atWarn().addKeyValue("replica", this).setCause(e).log("log appender failed; it retries");
+      if ((e instanceof RaftLogIOException || e.getCause() instanceof RaftLogIOException)
+          && getServer().getStateMachine() instanceof LogReadListener listener) {
+        listener.logReadFailed();
+      }
     }
   }
 
