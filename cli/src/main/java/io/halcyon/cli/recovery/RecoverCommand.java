@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "  halcyon recover inspect --data /data > n1.report",
       "  halcyon recover plan n1.report n4.report",
-      "  halcyon recover apply --data /data --lost n2,n3 n1.report n4.report"
+      "  halcyon recover apply --data /data --lost n2,n3 n1.report n4.report",
+      "  halcyon recover cut --data /data"
     })
 public final class RecoverCommand implements Runnable {
   @Spec
@@ -52,15 +53,16 @@ public final class RecoverCommand implements Runnable {
     return new CommandLine(new RecoverCommand())
         .addSubcommand(new Inspect(terminal))
         .addSubcommand(new Plan(terminal))
-        .addSubcommand(new Apply(terminal));
+        .addSubcommand(new Apply(terminal))
+        .addSubcommand(new CutCommand(terminal));
   }
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "name what to do: inspect, plan, apply");
+    throw new ParameterException(spec.commandLine(), "name what to do: inspect, plan, apply, cut");
   }
 
-  private static String names(List<?> ids) {
+  static String names(List<?> ids) {
     return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
   }
 
@@ -70,7 +72,7 @@ public final class RecoverCommand implements Runnable {
         required = true,
         paramLabel = "DIR",
         description = "The data directory of a stopped node.")
-    private Path directory = Path.of("");
+    Path directory = Path.of("");
   }
 
   static final class Reports {

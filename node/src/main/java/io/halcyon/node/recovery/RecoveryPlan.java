@@ -107,7 +107,8 @@ public record RecoveryPlan(
       throw refused(
           "none of these nodes has a whole replica of "
               + shard
-              + ": add the report of one that has, or restore a backup into a new cluster");
+              + ": add the report of one that has, cut a damaged log with `halcyon recover cut` and inspect again,"
+              + " or restore a backup into a new cluster");
     }
     Survivor.Held best = Collections.max(replicas, RECENCY);
     List<NodeId> left = replicas.stream().map(Survivor.Held::node).sorted().toList();

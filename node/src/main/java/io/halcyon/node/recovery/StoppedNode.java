@@ -2,6 +2,7 @@ package io.halcyon.node.recovery;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.file.DurableFiles;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.identity.NodeDirectory;
@@ -14,12 +15,15 @@ import io.halcyon.raftstorage.engine.Version;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.StoreHome;
+import io.halcyon.raftstorage.ratis.LogCut;
 import io.halcyon.raftstorage.ratis.StoppedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// The data directory of a node that does not run, locked until this is closed. Not thread-safe.
@@ -116,6 +120,54 @@ public final class StoppedNode implements AutoCloseable {
     return own;
   }
 
+  /// Plans a cut for each replica whose log is damaged; no data is changed.
+  ///
+  /// @param hopeless is told of each replica whose damage no cut mends
+  public SortedMap<ShardId, LogCut> damagedLogs(Consumer<Failure> hopeless) throws IOException {
+    SortedMap<ShardId, LogCut> cuts = new TreeMap<>();
+    for (ShardId shard : directory.held()) {
+      try (StorageEnvironment storage = StorageEnvironment.open(StorageConfig.DEFAULT);
+          StoreHome home = openStore(shard, storage)) {
+        LogCut.plan(directory.raft(), identity.clusterId(), shard, home.store().applied())
+            .ifPresent(cut -> cuts.put(shard, cut));
+      } catch (HalcyonException e) {
+        if (!(e.failure() instanceof Failure.Corrupted)) {
+          throw e;
+        }
+        hopeless.accept(e.failure());
+      }
+    }
+    return cuts;
+  }
+
+  /// Returns the other nodes that have a replica of a shard, by the state that this node saved.
+  public List<NodeId> otherHosts(ShardId shard) {
+    return newest.getShardsList().stream()
+        .filter(record -> record.getId() == shard.value())
+        .flatMap(record -> record.getReplicasList().stream())
+        .map(replica -> new NodeId(replica.getNode()))
+        .filter(node -> !node.equals(identity.node()))
+        .sorted()
+        .toList();
+  }
+
+  /// Carries out a cut of {@link #damagedLogs}; returns where the original files are kept.
+  public Path cut(ShardId shard, LogCut cut) throws IOException {
+    Path damaged = directory.root().resolve("damaged");
+    DurableFiles.createDirectories(damaged);
+    Path originals = Files.createTempDirectory(damaged, shard + "-log-");
+    DurableFiles.force(damaged);
+    cut.apply(originals);
+    return originals;
+  }
+
+  private StoreHome openStore(ShardId shard, StorageEnvironment storage) throws IOException {
+    if (directory.isRepairing(shard)) {
+      throw new HalcyonException(new Failure.Corrupted(shard, "its replacement was not finished"));
+    }
+    return StoreHome.open(shard, directory.stores().resolve(shard.toString()), storage);
+  }
+
   private byte[] entry(ShardId shard, long term, ClusterState state) {
     EntryWriter entry = new EntryWriter().begin(term);
     if (!shard.equals(ShardId.SYSTEM)) {
@@ -128,12 +180,8 @@ public final class StoppedNode implements AutoCloseable {
   }
 
   private StoppedLog read(ShardId shard) throws IOException {
-    if (directory.isRepairing(shard)) {
-      throw new HalcyonException(new Failure.Corrupted(shard, "its replacement was not finished"));
-    }
     try (StorageEnvironment storage = StorageEnvironment.open(StorageConfig.DEFAULT);
-        StoreHome home =
-            StoreHome.open(shard, directory.stores().resolve(shard.toString()), storage)) {
+        StoreHome home = openStore(shard, storage)) {
       Version stored = home.store().newest(SystemShard.recordKey());
       if (stored != null) {
         seen(SystemShard.parse(stored.value()), stored.timestamp());
