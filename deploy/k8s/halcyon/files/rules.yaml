@@ -36,6 +36,12 @@ groups:
         annotations:
           summary: Stored data of shard {{ $labels.shard }} on {{ $labels.pod }} was damaged; it is replaced from the others.
           runbook: docs/operations.md#halcyoncorruption
+      - alert: HalcyonReplicasDiverged
+        expr: max by (namespace, shard) (halcyon_replica_diverged) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The replicas of shard {{ $labels.shard }} hold different data at the same log index.
+          runbook: docs/operations.md#halcyonreplicasdiverged
       - alert: HalcyonSlowDisk
         expr: histogram_quantile(0.99, sum by (le, namespace, pod) (rate(halcyon_replica_log_sync_duration_seconds_bucket[5m]))) > 0.1
         for: 10m

@@ -18,6 +18,7 @@ import io.halcyon.node.membership.Joining;
 import io.halcyon.node.membership.Members;
 import io.halcyon.node.membership.SystemLeaderCalls;
 import io.halcyon.node.movement.TokenSteps;
+import io.halcyon.node.repair.ReplicaComparisons;
 import io.halcyon.node.repair.Scrubber;
 import io.halcyon.node.replica.HeldKeys;
 import io.halcyon.node.replica.Replica;
@@ -77,6 +78,7 @@ final class ActiveNode implements AutoCloseable {
   private final Holdings holdings;
   private final Repairs repairs;
   private final TokenSteps tokenSteps;
+  private final ReplicaComparisons comparisons;
   private final Scrubber scrubber;
   private volatile boolean closed;
   private volatile boolean active;
@@ -129,7 +131,12 @@ final class ActiveNode implements AutoCloseable {
     this.tokenSteps =
         new TokenSteps(
             resources.peers(), resources.addresses().rpc(), resources.clock().physical());
-    this.scrubber = new Scrubber(resources.config().scrub(), raft::scrub);
+    this.comparisons =
+        new ReplicaComparisons(
+            view, resources.peers(), clock.physical(), resources.metrics()::replica);
+    this.scrubber =
+        new Scrubber(
+            resources.config().scrub(), raft::scrub, () -> comparisons.compareLed(replicas.all()));
     this.duties = new Duties(this, resources);
     this.unsubscribe = view.listen(this::learn);
   }
@@ -292,6 +299,10 @@ final class ActiveNode implements AutoCloseable {
     return closed;
   }
 
+  ReplicaComparisons comparisons() {
+    return comparisons;
+  }
+
   Scrubber scrubber() {
     return scrubber;
   }
@@ -432,6 +443,8 @@ final class ActiveNode implements AutoCloseable {
 
     @Override
     public void dropped(ShardId shard) {
+      repairs.health().cleared(shard);
+      resources.metrics().replica(shard).dropped();
       if (shard.equals(ShardId.SYSTEM)) {
         systemShard = null;
         systemLeader = null;

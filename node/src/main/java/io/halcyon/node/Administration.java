@@ -3,9 +3,11 @@ package io.halcyon.node;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.node.movement.RingPlans;
 import io.halcyon.node.placement.Placement;
+import io.halcyon.node.repair.ReplicaHealth;
 import io.halcyon.node.replica.IntentStats;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.Rings;
@@ -14,6 +16,7 @@ import io.halcyon.node.system.HistoryHolds;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
 import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.HoldHistoryRequest;
 import io.halcyon.proto.v1.NodeRecord;
@@ -24,7 +27,9 @@ import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.rpc.Failures;
 import io.halcyon.rpc.release.Levels;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -57,18 +62,47 @@ final class Administration implements AdminService.Host {
     GetClusterResponse.Builder response = GetClusterResponse.newBuilder().setState(state);
     Optional<Ring> ring =
         state.hasRing() ? Optional.of(Rings.parse(state.getRing())) : Optional.empty();
-    node.current()
-        .ifPresent(active ->
-            active
-                .replicas()
-                .all()
-                .forEach(replica -> response.addReplicas(status(active, replica, ring))));
+    node.current().ifPresent(active -> response.addAllReplicas(statuses(active, ring)));
     return response.build();
   }
 
-  private ReplicaStatus status(ActiveNode active, Replica replica, Optional<Ring> ring) {
-    LogStatus status = replica.status();
+  /// Includes the replicas that are closed because they have failed.
+  private List<ReplicaStatus> statuses(ActiveNode active, Optional<Ring> ring) {
+    ReplicaHealth health = active.repairs().health();
+    Map<ShardId, ReplicaStatus.Builder> statuses = new TreeMap<>();
+    active
+        .replicas()
+        .all()
+        .forEach(replica -> statuses.put(replica.shard(), status(replica, ring)));
+    active
+        .repairs()
+        .outOfService()
+        .forEach((shard, failure) ->
+            statuses.computeIfAbsent(shard, _ -> stopped()).setProblem(failure.message()));
+    statuses.forEach((shard, status) -> {
+      status.setShard(shard.value()).setNode(active.identity().node().value());
+      health.recentDamage(shard).ifPresent(damage -> status.setRecentDamage(damage.message()));
+    });
+    return statuses.values().stream().map(ReplicaStatus.Builder::build).toList();
+  }
+
+  private static ReplicaStatus.Builder stopped() {
+    return ReplicaStatus.newBuilder().setRole(LogStatus.Role.STOPPED.name());
+  }
+
+  private ReplicaStatus.Builder status(Replica replica, Optional<Ring> ring) {
     Failure problem = replica.problem();
+    if (problem != null) {
+      return stopped().setProblem(problem.message());
+    }
+    long storeBytes;
+    try {
+      storeBytes = replica.store().stats().sstBytes();
+    } catch (HalcyonException e) {
+      // The store has just failed or is being swapped, which must not hide the other replicas.
+      return stopped().setProblem(e.failure().message());
+    }
+    LogStatus status = replica.status();
     NodeId leader = status.leader();
     ReplicaStatus.Builder answer = ReplicaStatus.newBuilder();
     ring.ifPresent(known -> answer.setLoad(replica.load(known)));
@@ -78,17 +112,14 @@ final class Administration implements AdminService.Host {
         .setIntents(intents.count())
         .setOldestIntentMillis(intents.oldest().toMillis())
         .setBehind(replica.behind())
-        .setShard(replica.shard().value())
-        .setNode(active.identity().node().value())
         .setRole(status.role().name())
         .setTerm(status.term())
         .setAppliedIndex(status.appliedIndex())
         .setCommitIndex(status.commitIndex())
         .setLeaderNode(leader == null ? 0 : leader.value())
         .setLogBytes(status.logBytes())
-        .setStoreBytes(replica.store().stats().sstBytes())
-        .setProblem(problem == null ? "" : problem.message())
-        .build();
+        .setStoreBytes(storeBytes)
+        .setDivergence(replica.hashes().divergence());
   }
 
   @Override
@@ -202,5 +233,10 @@ final class Administration implements AdminService.Host {
     } catch (TimeoutException e) {
       throw new HalcyonException(new Failure.Unavailable("leadership was not transferred in time"));
     }
+  }
+
+  @Override
+  public CompareReplicasResponse compareReplicas(int shard) {
+    return current().comparisons().compare(replicas.apply(shard));
   }
 }

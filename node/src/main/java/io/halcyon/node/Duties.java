@@ -226,6 +226,7 @@ final class Duties implements AutoCloseable {
         node.lease().valid()
             ? HistoryHolds.collectible(resources.view().current(), wanted)
             : HistoryHolds.collectibleAnyway(wanted);
+    node.replicas().all().forEach(replica -> replica.hashes().releaseIdle());
     for (Replica replica : node.replicas().all()) {
       replica
           .store()

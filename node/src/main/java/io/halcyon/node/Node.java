@@ -345,6 +345,10 @@ public final class Node implements AutoCloseable {
     if (!node.lease().valid()) {
       return Optional.of("the node holds no liveness lease");
     }
+    Optional<Failure> failure = node.repairs().outOfService().values().stream().findFirst();
+    if (failure.isPresent()) {
+      return failure.map(why -> "a replica is out of service: " + why.message());
+    }
     Optional<ShardId> repairing = node.repairs().running().stream().findFirst();
     if (repairing.isPresent()) {
       return repairing.map(shard -> "the replica of shard " + shard + " is being brought back");

@@ -147,7 +147,12 @@ final class NodeMetrics implements AutoCloseable {
         .description("1 while the node holds its liveness lease (C3)")
         .register(registry);
     scrub(node, "bytes", "Bytes read by the background check of stored data", Scrubber::bytes);
-    scrub(node, "rounds", "Finished checks of everything stored", Scrubber::rounds);
+    scrub(node, "rounds", "Checks that read everything and found it intact", Scrubber::rounds);
+    scrub(
+        node,
+        "failures",
+        "Checks that found damage or could not read everything",
+        Scrubber::failures);
   }
 
   private void scrub(

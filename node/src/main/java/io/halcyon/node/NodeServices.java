@@ -16,6 +16,8 @@ import io.halcyon.node.watch.WatchedKeys;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;
+import io.halcyon.proto.internal.v1.HashReplicaRequest;
+import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.IntroduceRequest;
 import io.halcyon.proto.internal.v1.IntroduceResponse;
@@ -138,6 +140,13 @@ final class NodeServices {
     @Override
     public MoveTokensResponse moveTokens(MoveTokensRequest request) {
       return current().tokenSteps().step(replica(request.getShard()), request);
+    }
+
+    @Override
+    public HashReplicaResponse hashReplica(HashReplicaRequest request) {
+      return replica(request.getShard())
+          .hashes()
+          .advance(request.getIndex(), current().scrubber().bytesPerSecond());
     }
 
     @Override

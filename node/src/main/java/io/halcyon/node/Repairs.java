@@ -2,9 +2,11 @@ package io.halcyon.node;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.node.repair.ReplicaHealth;
 import io.halcyon.node.repair.ReplicaRepair;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Replica;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.raftstorage.ratis.RatisHost;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +41,7 @@ final class Repairs {
   private final ActiveNode node;
   private final NodeResources resources;
   private final RatisHost raft;
+  private final ReplicaHealth health;
 
   /// The replicas that are being brought back, each with its latest failure until that is taken.
   private final Map<ShardId, Failure> failures = new ConcurrentHashMap<>();
@@ -46,6 +50,18 @@ final class Repairs {
     this.node = node;
     this.resources = resources;
     this.raft = raft;
+    this.health = new ReplicaHealth(resources.clock().physical());
+  }
+
+  /// Returns why each replica that this node should have and that is out of service is so.
+  Map<ShardId, Failure> outOfService() {
+    Map<ShardId, Failure> wanted = new TreeMap<>(health.outOfService());
+    wanted.keySet().removeIf(this::unwanted);
+    return wanted;
+  }
+
+  ReplicaHealth health() {
+    return health;
   }
 
   /// Returns whether what this node holds of a shard must not be opened by others than this class,
@@ -69,6 +85,8 @@ final class Repairs {
   /// Reports a replica that is out of service, and brings it back unless it has met a bug.
   void failed(ShardId shard, Failure failure) {
     resources.replicaFailed(shard, failure);
+    health.failed(shard, failure);
+    resources.metrics().replica(shard).stopped();
     if (failure instanceof Failure.Corrupted) {
       resources.metrics().replica(shard).corrupted();
     } else if (!(failure instanceof Failure.Unavailable)) {
@@ -139,6 +157,8 @@ final class Repairs {
     pause();
     if (!unwanted(shard)) {
       log.atInfo().addKeyValue("shard", shard).log("opening the replica again");
+      // Before, because opening may report the next failure.
+      health.cleared(shard);
       node.holdings().reopen(shard);
     }
   }
@@ -155,6 +175,8 @@ final class Repairs {
     @Override
     public void setAside(ShardId shard) {
       close(shard);
+      // A replica that was resumed may have failed again; that is not a failure of its replacement.
+      failures.put(shard, TAKEN);
       // What an earlier, interrupted repair has left is no evidence.
       boolean again = !resources.directory().markRepairing(shard);
       raft.remove(shard, again);
@@ -183,9 +205,21 @@ final class Repairs {
       node.holdings().open(shard, List.of());
     }
 
+    /// A replica that could not read has forgotten nothing and served nothing wrong.
+    @Override
+    public void resume(ShardId shard) throws InterruptedException {
+      Replica open = node.replicas().find(shard.value());
+      if ((open == null || open.problem() != null)
+          && !resources.directory().isRepairing(shard)
+          && health.recentDamage(shard).filter(ReadErrors::isReadError).isPresent()) {
+        reopen(shard);
+      }
+    }
+
     @Override
     public void whole(ShardId shard) {
       resources.directory().repaired(shard);
+      health.cleared(shard);
       resources.metrics().replica(shard).repaired();
     }
   }

@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
       "  halcyon admin rebalance status",
       "  halcyon admin upgrade status",
       "  halcyon admin hot",
+      "  halcyon admin compare-replicas",
       "  halcyon admin transfer-leader s1 n3",
       "  halcyon admin txn list --blocked"
     })
@@ -42,6 +43,7 @@ public final class AdminCommand implements Runnable {
             new Cluster(terminal),
             new TransferLeader(terminal),
             new HotCommand(terminal),
+            new CompareReplicasCommand(terminal),
             new UsersCommand(terminal))) {
       line.addSubcommand(command);
     }

@@ -28,8 +28,13 @@ final class AdminOptions {
   Duration timeout = Duration.ZERO;
 
   AdminConnection connect() {
+    return connect(timeout);
+  }
+
+  /// Connects for calls that take longer than `--timeout` is meant for.
+  AdminConnection connect(Duration limit) {
     try {
-      return new AdminConnection(shared.routers(), timeout);
+      return new AdminConnection(shared.routers(), limit);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }

@@ -3,6 +3,8 @@ package io.halcyon.node.membership;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;
+import io.halcyon.proto.internal.v1.HashReplicaRequest;
+import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.IntroduceRequest;
@@ -43,6 +45,9 @@ public interface Peers {
   /// Asks for a step of moving tokens between shards; may take as long as it takes to copy some
   /// megabytes.
   MoveTokensResponse moveTokens(String address, MoveTokensRequest request);
+
+  /// Has a replica go on hashing a snapshot, for about a second.
+  HashReplicaResponse hashReplica(String address, HashReplicaRequest request);
 
   /// Returns what a node says of the cluster and of its own replicas.
   GetClusterResponse cluster(String address);

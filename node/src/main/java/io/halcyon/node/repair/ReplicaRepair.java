@@ -20,6 +20,9 @@ public final class ReplicaRepair {
   private static final Logger log = LoggerFactory.getLogger(ReplicaRepair.class);
   private static final long PAUSE_MILLIS = 500;
 
+  /// Refusals of the removal after which the others are taken to have no quorum: a few elections.
+  private static final int REFUSALS_BEFORE_RESUME = 16;
+
   /// What the repair does to this node's own replica.
   public interface LocalReplica {
     /// Closes the replica and sets its files aside.
@@ -27,6 +30,10 @@ public final class ReplicaRepair {
 
     /// Opens an empty replica that waits to be taken in as a learner.
     void openEmpty(ShardId shard);
+
+    /// The replica cannot be replaced for now: opens it again with its files, if it has stopped and
+    /// that is safe.
+    void resume(ShardId shard) throws InterruptedException;
 
     /// The replica has caught up and votes again.
     void whole(ShardId shard);
@@ -52,11 +59,13 @@ public final class ReplicaRepair {
     if (!steps.others(shard, self)) {
       log.atError()
           .addKeyValue("shard", shard)
-          .log("the damaged replica is the only one: restore it from a backup");
+          .log(
+              "the damaged replica is the only one: see `halcyon recover cut`, or restore a backup");
+      local.resume(shard);
       return;
     }
     log.atWarn().addKeyValue("shard", shard).log("replacing the damaged replica from the others");
-    until(shard, Step.REMOVE);
+    leaveGroup(shard);
     if (closed.getAsBoolean()) {
       return;
     }
@@ -67,6 +76,19 @@ public final class ReplicaRepair {
     if (!closed.getAsBoolean()) {
       local.whole(shard);
       log.atInfo().addKeyValue("shard", shard).log("replica replaced");
+    }
+  }
+
+  /// Only a leader with a quorum grants the removal, so the files of a shard's last replica are
+  /// never set aside. The quorum may need this replica's vote.
+  private void leaveGroup(ShardId shard) throws InterruptedException {
+    for (int refusals = 1;
+        !closed.getAsBoolean() && !steps.done(shard, self, Step.REMOVE, true);
+        refusals++) {
+      if (refusals % REFUSALS_BEFORE_RESUME == 0) {
+        local.resume(shard);
+      }
+      new CountDownLatch(1).await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -38,9 +38,9 @@ public final class ReplicaSteps {
   }
 
   /// Asks for a step concerning the replica on `node`: every host in turn, since only the leader
-  /// can do it. A damaged node is not asked about itself.
+  /// can do it.
   ///
-  /// @param self whether `node` is asked, too: a new replica may lead before it is listed
+  /// @param self whether `node` is asked, too: it may lead
   /// @return whether the step is done
   public boolean done(ShardId shard, NodeId node, Step step, boolean self) {
     Failure last = new Failure.Unavailable("no other node is known to have a replica");

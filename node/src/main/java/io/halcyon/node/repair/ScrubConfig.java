@@ -5,9 +5,11 @@ import java.time.Duration;
 
 /// Settings of the background check of stored data, prefix `node.scrub`.
 public record ScrubConfig(
-    @Describe("Pause between two checks of all tables and log files; 0 turns them off.")
+    @Describe(
+            "Pause between two checks of all tables and log files, each followed by a comparison of the replicas of the shards that the node leads; 0 turns both off.")
         Duration every,
-    @Describe("Bytes read per second at most, on average.") long bytesPerSecond) {
+    @Describe("Bytes read per second at most, on average, by the check and by each comparison.")
+        long bytesPerSecond) {
   public static final ScrubConfig DEFAULT = new ScrubConfig(Duration.ofHours(1), 16L << 20);
 
   public ScrubConfig {

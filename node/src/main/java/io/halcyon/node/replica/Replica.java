@@ -60,6 +60,7 @@ public final class Replica {
   private final OwnWrites own;
   private final EntryOutcomes outcomes;
   private final Tenancy tenancy;
+  private final ReplicaHashes hashes;
   private final LogBound bound;
   private volatile @Nullable ReplicatedLog replicatedLog;
   private volatile @Nullable LeaderState leader;
@@ -85,6 +86,7 @@ public final class Replica {
     this.heat = new Heat(serving.clock().physical());
     this.ownership = Ownership.none(shard, heat);
     this.tenancy = new Tenancy(this, serving);
+    this.hashes = new ReplicaHashes(this, serving, config.retryWindow());
     this.admittance = new Admittance(this, serving, config.retryWindow());
     this.proposer = new Proposer(this, serving, config, evaluation);
     this.reads = new Reads(this, serving, evaluation.pool());
@@ -183,6 +185,11 @@ public final class Replica {
   /// Returns what the shard owns and takes in, for movements of tokens.
   public Tenancy tenancy() {
     return tenancy;
+  }
+
+  /// Returns this replica's part in the comparison of replicas.
+  public ReplicaHashes hashes() {
+    return hashes;
   }
 
   /// Returns what the node itself writes to the shard.

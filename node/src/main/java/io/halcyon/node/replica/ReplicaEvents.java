@@ -50,6 +50,7 @@ final class ReplicaEvents implements LogListener {
         owns(Ownership.parse(replica.shard(), value(entry), replica.heat()));
       } else if (entry.kind() == EffectKind.META) {
         replica.tenancy().applied(entry.key(), value(entry), Objects.requireNonNull(store));
+        replica.hashes().applied(index, entry.key(), value(entry), Objects.requireNonNull(store));
       } else if (entry.kind() == EffectKind.INTENT_PUT) {
         replica.intents().arrived();
       }
@@ -79,6 +80,7 @@ final class ReplicaEvents implements LogListener {
     store = opened;
     replica.bound().restored(opened.bound());
     replica.tenancy().restored(opened);
+    replica.hashes().restored(opened);
     byte[] record = opened.meta(Ownership.META);
     replica.owns(
         record == null

@@ -2,6 +2,8 @@ package io.halcyon.node.replica;
 
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.proto.v1.CompareReplicasResponse;
+import io.halcyon.raftstorage.log.LogStatus;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Gauge;
@@ -10,7 +12,13 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +36,13 @@ public final class ReplicaMetrics {
   private final Counter floorWaits;
   private final Counter corruptions;
   private final Counter repairs;
+  private final Map<CompareReplicasResponse.Result, Counter> comparisons =
+      new EnumMap<>(CompareReplicasResponse.Result.class);
   // The replica that is open, or was last; a repair replaces it.
   private final AtomicReference<@Nullable Replica> current = new AtomicReference<>();
+
+  // Also true of a replica that could not be opened.
+  private final AtomicBoolean stopped = new AtomicBoolean();
 
   public ReplicaMetrics(MeterRegistry registry, ShardId shard) {
     this.registry = registry;
@@ -55,7 +68,23 @@ public final class ReplicaMetrics {
             .register(registry);
     this.corruptions =
         counter("halcyon.replica.corruptions", "Times that stored data was found damaged");
+    Gauge.builder("halcyon.replica.failed", stopped, is -> is.get() ? 1 : 0)
+        .description("1 when the replica has stopped itself")
+        .tags(tags)
+        .register(registry);
     this.repairs = counter("halcyon.replica.repairs", "Replicas replaced from the others");
+    for (var result :
+        List.of(
+            CompareReplicasResponse.Result.EQUAL,
+            CompareReplicasResponse.Result.DIFFERENT,
+            CompareReplicasResponse.Result.INCOMPLETE)) {
+      comparisons.put(
+          result,
+          Counter.builder("halcyon.replica.comparisons")
+              .description("Comparisons of the shard's replicas that this node has led")
+              .tags(tags.and("result", result.name().toLowerCase(Locale.ROOT)))
+              .register(registry));
+    }
     this.shed = counter("halcyon.replica.writes.shed", "Writes refused because the queue was full");
     this.followerReads =
         counter("halcyon.replica.reads.follower", "Reads served at a closed timestamp");
@@ -110,6 +139,21 @@ public final class ReplicaMetrics {
     corruptions.increment();
   }
 
+  /// The replica has stopped itself, or could not be opened.
+  public void stopped() {
+    stopped.set(true);
+  }
+
+  /// The replica has moved to another node.
+  public void dropped() {
+    stopped.set(false);
+  }
+
+  /// This replica has led a comparison of the shard's replicas.
+  public void compared(CompareReplicasResponse.Result result) {
+    Objects.requireNonNull(comparisons.get(result)).increment();
+  }
+
   /// The replica was replaced from the others.
   public void repaired() {
     repairs.increment();
@@ -117,10 +161,21 @@ public final class ReplicaMetrics {
 
   /// Has the gauges read from `replica` when metrics are scraped, instead of from the one before.
   public void watch(Replica replica) {
+    stopped.set(false);
+    if (replica.problem() != null) {
+      stopped.set(true);
+    }
     if (current.getAndSet(replica) != null) {
       return;
     }
     gauge("halcyon.replica.leader", "1 when this replica leads", r -> r.leading() ? 1 : 0);
+    gauge(
+        "halcyon.replica.diverged",
+        "1 when the shard's replicas differed at their last comparison",
+        r ->
+            r.status().role() == LogStatus.Role.STOPPED || r.hashes().divergence().isEmpty()
+                ? 0
+                : 1);
     gauge("halcyon.replica.term", "Raft term", r -> r.status().term());
     gauge(
         "halcyon.replica.applied.index",
@@ -140,10 +195,6 @@ public final class ReplicaMetrics {
         "halcyon.replica.oldest.intent.seconds",
         "Age of the oldest unresolved intent, at the leader; 0 without one",
         r -> r.intentStats().oldest().toMillis() / 1000.0);
-    gauge(
-        "halcyon.replica.failed",
-        "1 when the replica has stopped itself",
-        r -> r.problem() == null ? 0 : 1);
   }
 
   private void gauge(String name, String description, ToDoubleFunction<Replica> value) {

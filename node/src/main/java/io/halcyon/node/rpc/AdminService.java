@@ -4,6 +4,8 @@ import io.grpc.stub.StreamObserver;
 import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.CompareReplicasRequest;
+import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
 import io.halcyon.proto.v1.DecommissionNodeResponse;
 import io.halcyon.proto.v1.DrainNodeRequest;
@@ -52,6 +54,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     void holdHistory(HoldHistoryRequest request);
 
     void transferLeader(int shard, long target);
+
+    /// Compares the replicas of a shard that this node leads.
+    CompareReplicasResponse compareReplicas(int shard);
   }
 
   private final Host host;
@@ -150,5 +155,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
           host.transferLeader(request.getShard(), request.getTargetNode());
           return TransferLeaderResponse.getDefaultInstance();
         });
+  }
+
+  @Override
+  public void compareReplicas(
+      CompareReplicasRequest request, StreamObserver<CompareReplicasResponse> responses) {
+    Unary.answer(responses, () -> host.compareReplicas(request.getShard()));
   }
 }

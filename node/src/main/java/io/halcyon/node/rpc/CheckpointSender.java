@@ -7,9 +7,9 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.HeldTable;
 import io.halcyon.raftstorage.engine.Checkpoint;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.raftstorage.log.StoreHome;
 import io.halcyon.rpc.Failures;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,6 +49,9 @@ final class CheckpointSender {
     Path directory() throws IOException;
 
     Checkpoint checkpoint(Path directory);
+
+    /// A file of the checkpoint, and so of the store, has a read error.
+    void unreadable(ReadErrors.UnreadableFileException error);
   }
 
   /// Begins to answer a call, and returns.
@@ -72,6 +75,9 @@ final class CheckpointSender {
     } catch (HalcyonException e) {
       stream.onError(Failures.exception(e.failure()));
     } catch (IOException | UncheckedIOException e) {
+      if (e instanceof ReadErrors.UnreadableFileException error) {
+        source.unreadable(error);
+      }
       stream.onError(
           Failures.exception(
               new Failure.Unavailable("the checkpoint could not be read: " + e.getMessage())));
@@ -90,11 +96,13 @@ final class CheckpointSender {
     List<Path> missing = new ArrayList<>();
     for (Path file : checkpoint.files()) {
       HeldTable table = held.get(file.toString());
-      if (table != null && table.equals(HeldTables.describe(directory.resolve(file)))) {
+      Path path = directory.resolve(file);
+      if (table != null
+          && table.equals(ReadErrors.reading(path, () -> HeldTables.describe(path)))) {
         next.addKept(table.getFile());
       } else {
         missing.add(file);
-        next.setBytes(next.getBytes() + Files.size(directory.resolve(file)));
+        next.setBytes(next.getBytes() + Files.size(path));
       }
     }
     for (Path file : missing) {
@@ -110,12 +118,16 @@ final class CheckpointSender {
 
   private boolean sendFile(Path directory, Path file) throws IOException {
     CRC32C crc = new CRC32C();
-    try (var in = new DataInputStream(Files.newInputStream(directory.resolve(file)))) {
-      long left = Files.size(directory.resolve(file));
+    Path path = directory.resolve(file);
+    try (var in = ReadErrors.reading(path, () -> Files.newInputStream(path))) {
+      long left = Files.size(path);
       do {
-        int length = (int) Math.min(left, CHUNK_BYTES);
-        in.readFully(buffer, 0, length);
+        int length = ReadErrors.reading(path, () -> in.readNBytes(buffer, 0, CHUNK_BYTES));
+        if (length != Math.min(left, CHUNK_BYTES)) {
+          throw new IOException(path + " has changed its length");
+        }
         left -= length;
+
         crc.update(buffer, 0, length);
         CheckpointChunk.Builder chunk = next;
         next = CheckpointChunk.newBuilder();

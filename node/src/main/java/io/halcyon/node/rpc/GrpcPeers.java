@@ -11,6 +11,8 @@ import io.halcyon.proto.internal.v1.ActivateResponse;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.CreateSystemReplicaRequest;
 import io.halcyon.proto.internal.v1.FetchCheckpointRequest;
+import io.halcyon.proto.internal.v1.HashReplicaRequest;
+import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.HelloRequest;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.internal.v1.IntroduceRequest;
@@ -120,6 +122,14 @@ public final class GrpcPeers implements Peers, AutoCloseable {
         ShardsGrpc.newBlockingStub(channel(address))
             .withDeadlineAfter(CHANGE_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
             .moveTokens(request));
+  }
+
+  @Override
+  public HashReplicaResponse hashReplica(String address, HashReplicaRequest request) {
+    return call(() ->
+        ShardsGrpc.newBlockingStub(channel(address))
+            .withDeadlineAfter(CHANGE_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+            .hashReplica(request));
   }
 
   @Override

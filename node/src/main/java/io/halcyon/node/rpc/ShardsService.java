@@ -14,6 +14,8 @@ import io.halcyon.node.watch.WatchSink;
 import io.halcyon.node.watch.WatchedKeys;
 import io.halcyon.proto.internal.v1.CheckpointChunk;
 import io.halcyon.proto.internal.v1.FetchCheckpointRequest;
+import io.halcyon.proto.internal.v1.HashReplicaRequest;
+import io.halcyon.proto.internal.v1.HashReplicaResponse;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
 import io.halcyon.proto.internal.v1.ReplaceReplicaRequest;
@@ -22,9 +24,13 @@ import io.halcyon.proto.internal.v1.ShardsGrpc;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.raftstorage.engine.Checkpoint;
+import io.halcyon.raftstorage.engine.ReadErrors;
+import io.halcyon.raftstorage.engine.ShardStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Serves `halcyon.internal.v1.Shards`, except its pipeline, which {@link ShardFrames} serves.
 /// Calls may block.
@@ -43,6 +49,9 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
 
     /// Does a step of moving tokens.
     MoveTokensResponse moveTokens(MoveTokensRequest request);
+
+    /// Goes on hashing a replica's snapshot.
+    HashReplicaResponse hashReplica(HashReplicaRequest request);
 
     /// Begins a watch; the returned task ends it.
     Runnable watch(Replica replica, WatchedKeys watched, long afterTimestamp, WatchSink sink);
@@ -142,6 +151,13 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
         (ServerCallStreamObserver<CheckpointChunk>) responses,
         request.getHeldList(),
         new CheckpointSender.Source() {
+          private @Nullable ShardStore store;
+
+          @Override
+          public void unreadable(ReadErrors.UnreadableFileException error) {
+            Objects.requireNonNull(store).fail(error);
+          }
+
           @Override
           public Path directory() throws IOException {
             return host.checkpointDirectory(host.replica(request.getShard()).shard());
@@ -149,7 +165,8 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
 
           @Override
           public Checkpoint checkpoint(Path directory) {
-            Checkpoint checkpoint = host.replica(request.getShard()).store().checkpoint(directory);
+            store = host.replica(request.getShard()).store();
+            Checkpoint checkpoint = store.checkpoint(directory);
             if (checkpoint.index() < request.getMinIndex()) {
               throw new HalcyonException(
                   new Failure.Unavailable(
@@ -182,5 +199,11 @@ public final class ShardsService extends ShardsGrpc.ShardsImplBase {
   @Override
   public void moveTokens(MoveTokensRequest request, StreamObserver<MoveTokensResponse> responses) {
     Unary.answer(responses, () -> host.moveTokens(request));
+  }
+
+  @Override
+  public void hashReplica(
+      HashReplicaRequest request, StreamObserver<HashReplicaResponse> responses) {
+    Unary.answer(responses, () -> host.hashReplica(request));
   }
 }

@@ -10,6 +10,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.core.testing.BadSectors;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.placement.Bandwidth;
 import io.halcyon.node.placement.PlacementConfig;
@@ -19,6 +20,7 @@ import io.halcyon.proto.internal.v1.ShardsGrpc;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.raftstorage.engine.Checkpoint;
+import io.halcyon.raftstorage.engine.ReadErrors;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.RpcServer;
 import io.halcyon.rpc.RpcServerConfig;
@@ -31,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -56,6 +59,8 @@ class CheckpointSenderTest {
   private GrpcPeers peers;
   private GrpcCheckpoints checkpoints;
   private boolean failing;
+  private boolean unreadable;
+  private final CompletableFuture<IOException> readError = new CompletableFuture<>();
 
   @BeforeEach
   void start() throws IOException {
@@ -104,6 +109,11 @@ class CheckpointSenderTest {
             public Checkpoint checkpoint(Path into) {
               return make(into);
             }
+
+            @Override
+            public void unreadable(ReadErrors.UnreadableFileException error) {
+              readError.complete(error);
+            }
           });
     }
   }
@@ -118,6 +128,10 @@ class CheckpointSenderTest {
       Files.write(into.resolve("empty"), new byte[0]);
       for (String table : List.of("1.sst", "2.sst", "3.sst")) {
         Files.writeString(into.resolve(table), "table " + table);
+      }
+      if (unreadable) {
+        Files.delete(into.resolve("2.sst"));
+        Files.createSymbolicLink(into.resolve("2.sst"), BadSectors.UNREADABLE);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -201,5 +215,16 @@ class CheckpointSenderTest {
     assertThatThrownBy(() -> checkpoints.fetch(SHARD, new NodeId(1), 7, into))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("no checkpoint today");
+  }
+
+  @Test
+  void aFileThatCannotBeReadIsReportedToItsStore() throws IOException {
+    unreadable = true;
+    Path into = Files.createDirectory(directory.resolve("incoming"));
+
+    assertThatThrownBy(() -> checkpoints.fetch(SHARD, new NodeId(1), 7, into))
+        .isInstanceOf(IOException.class);
+
+    assertThat(readError.getNow(null)).hasMessageContaining("2.sst");
   }
 }

@@ -77,6 +77,7 @@ public final class Checkup {
     state.getNodesList().forEach(this::node);
     state.getShardsList().forEach(this::shard);
     problems();
+    replicas.forEach(this::recentDamage);
     state.getHoldsList().forEach(this::hold);
     settings();
     releases();
@@ -159,6 +160,13 @@ public final class Checkup {
           "bring back the nodes that are down, or see why replicas have failed");
     }
     if (leader != null) {
+      if (!leader.getDivergence().isEmpty()) {
+        add(
+            Severity.CRITICAL,
+            name,
+            "its replicas hold different data: " + leader.getDivergence(),
+            "stop the node that differs and keep its data; see HalcyonReplicasDiverged in docs/operations.md");
+      }
       hotKey(name, leader.getLoad());
       intents(name, leader);
       healthy.stream()
@@ -230,8 +238,18 @@ public final class Checkup {
           Severity.WARNING,
           problem.substring(0, colon) + " " + String.join(", ", shards),
           problem.substring(colon + 2),
-          "a failed replica is replaced by itself; if it stays, the node's log says why");
+          "a failed replica is replaced from the others; if it stays, see the node's log and docs/recovery.md");
     });
+  }
+
+  private void recentDamage(ReplicaStatus replica) {
+    if (replica.getProblem().isEmpty() && !replica.getRecentDamage().isEmpty()) {
+      add(
+          Severity.NOTICE,
+          "n%d s%d".formatted(replica.getNode(), replica.getShard()),
+          "serves again, but was damaged within the last day: " + replica.getRecentDamage(),
+          "check the node's disk, and replace it if the kernel logs errors or this happens again");
+    }
   }
 
   private void hold(HistoryHold hold) {

@@ -7,6 +7,8 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.CompareReplicasRequest;
+import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
 import io.halcyon.proto.v1.DecommissionNodeResponse;
 import io.halcyon.proto.v1.DrainNodeRequest;
@@ -50,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterAdmin {
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
   private static final long PAUSE_NANOS = Duration.ofMillis(250).toNanos();
+
+  /// Ten seconds of pauses.
+  private static final int ELECTION_PAUSES_MAX = 40;
 
   private final ClusterView view;
   private final NodeAdmin.Directory nodes;
@@ -154,6 +159,15 @@ public final class ClusterAdmin {
     return atLeader(request.getShard(), timeout, (node, left) -> node.transfer(request, left));
   }
 
+  /// Compares a shard's replicas. Waits out an election, but not a shard that has no quorum.
+  public CompareReplicasResponse compareReplicas(CompareReplicasRequest request, Duration timeout) {
+    return retryingAtLeader(
+        request.getShard(),
+        timeout,
+        ELECTION_PAUSES_MAX,
+        (node, left) -> node.compareReplicas(request, left));
+  }
+
   private interface Order<R> {
     R give(NodeAdmin node, Duration timeout);
   }
@@ -161,19 +175,23 @@ public final class ClusterAdmin {
   /// Waits out an election: every order to the system shard may be given twice. Ends in time for
   /// the caller to learn why it failed.
   private <R> R atSystemLeader(Duration timeout, Order<R> order) {
+    return retryingAtLeader(ShardId.SYSTEM.value(), timeout, Integer.MAX_VALUE, order);
+  }
+
+  private <R> R retryingAtLeader(int shard, Duration timeout, int pausesMax, Order<R> order) {
     long deadline = clock.monotonicNanos() + timeout.toNanos();
     HalcyonException uncertain = null;
-    while (true) {
+    for (int pauses = 0; ; pauses++) {
       try {
-        return atLeader(
-            ShardId.SYSTEM.value(), Duration.ofNanos(deadline - clock.monotonicNanos()), order);
+        return atLeader(shard, Duration.ofNanos(deadline - clock.monotonicNanos()), order);
       } catch (HalcyonException e) {
         if (e.failure() instanceof Failure.Ambiguous) {
           uncertain = e;
         } else if (!e.failure().safeToRetry()) {
           throw e;
         }
-        if (deadline - clock.monotonicNanos() < 2 * PAUSE_NANOS
+        if (pauses == pausesMax
+            || deadline - clock.monotonicNanos() < 2 * PAUSE_NANOS
             || Thread.currentThread().isInterrupted()) {
           throw uncertain == null ? e : uncertain;
         }

@@ -2,6 +2,8 @@ package io.halcyon.router.admin;
 
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.CompareReplicasRequest;
+import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
 import io.halcyon.proto.v1.DecommissionNodeResponse;
 import io.halcyon.proto.v1.DrainNodeRequest;
@@ -43,6 +45,8 @@ public interface NodeAdmin {
   HoldHistoryResponse holdHistory(HoldHistoryRequest request, Duration timeout);
 
   TransferLeaderResponse transfer(TransferLeaderRequest request, Duration timeout);
+
+  CompareReplicasResponse compareReplicas(CompareReplicasRequest request, Duration timeout);
 
   /// Finds a node's service by its address.
   @FunctionalInterface

@@ -7,6 +7,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.CompareReplicasRequest;
+import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
 import io.halcyon.proto.v1.DecommissionNodeResponse;
 import io.halcyon.proto.v1.DrainNodeRequest;
@@ -88,6 +90,12 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   public void transferLeader(
       TransferLeaderRequest request, StreamObserver<TransferLeaderResponse> observer) {
     answer(observer, () -> admin.transfer(request, timeout()));
+  }
+
+  @Override
+  public void compareReplicas(
+      CompareReplicasRequest request, StreamObserver<CompareReplicasResponse> observer) {
+    answer(observer, () -> admin.compareReplicas(request, timeout()));
   }
 
   private static <R> void answer(StreamObserver<R> observer, Supplier<R> work) {

@@ -5,6 +5,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.CompareReplicasRequest;
+import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
 import io.halcyon.proto.v1.DecommissionNodeResponse;
 import io.halcyon.proto.v1.DrainNodeRequest;
@@ -79,6 +81,11 @@ record GrpcNodeAdmin(NodeChannels channels, String address) implements NodeAdmin
   @Override
   public TransferLeaderResponse transfer(TransferLeaderRequest request, Duration timeout) {
     return call(timeout, stub -> stub.transferLeader(request));
+  }
+
+  @Override
+  public CompareReplicasResponse compareReplicas(CompareReplicasRequest request, Duration timeout) {
+    return call(timeout, stub -> stub.compareReplicas(request));
   }
 
   private <R> R call(Duration timeout, Function<AdminGrpc.AdminBlockingStub, R> method) {

@@ -63,9 +63,6 @@ public record Levels(int oldest, int newest) {
   /// From this level on a remembered outcome names the role and the request that it belongs to.
   public static final int BOUND_REQUEST_IDS = 11;
 
-  /// From this level on a shard's log may ask its replicas for a checksum of their data.
-  public static final int REPLICA_CHECKSUMS = 11;
-
   /// From this level on the catalog may have columns of composite types and of their arrays.
   public static final int COMPOSITE_COLUMNS = 11;
 

@@ -4,6 +4,8 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.AdminGrpc;
 import io.halcyon.proto.v1.ChangeRingRequest;
 import io.halcyon.proto.v1.ChangeRingResponse;
+import io.halcyon.proto.v1.CompareReplicasRequest;
+import io.halcyon.proto.v1.CompareReplicasResponse;
 import io.halcyon.proto.v1.DecommissionNodeRequest;
 import io.halcyon.proto.v1.DrainNodeRequest;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
@@ -90,6 +92,11 @@ public final class AdminConnection implements AutoCloseable {
     TransferLeaderRequest request =
         TransferLeaderRequest.newBuilder().setShard(shard).setTargetNode(node).build();
     call(stub -> stub.transferLeader(request));
+  }
+
+  public CompareReplicasResponse compareReplicas(int shard) {
+    CompareReplicasRequest request = CompareReplicasRequest.newBuilder().setShard(shard).build();
+    return call(stub -> stub.compareReplicas(request));
   }
 
   private <T> T call(Function<AdminGrpc.AdminBlockingStub, T> call) {
