@@ -15,6 +15,8 @@ import io.halcyon.verify.workload.Decision;
 import io.halcyon.verify.workload.Judge;
 import io.halcyon.verify.workload.WorkloadKind;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +64,10 @@ class ClusterChaosTest {
             NemesisKind.KILL_NODE,
             NemesisKind.KILL_ROUTER,
             NemesisKind.KILL_ALL,
-            NemesisKind.PAUSE_NODE));
+            NemesisKind.PAUSE_NODE,
+            NemesisKind.TORN_TAIL,
+            NemesisKind.READ_ERROR,
+            NemesisKind.LOG_READ_ERROR));
   }
 
   @Test
@@ -153,10 +158,27 @@ class ClusterChaosTest {
     RunFiles.write(report.verification(), Map.of(), report::addTo, directory);
     System.out.println(describe(report));
     assertThat(report.problems()).as(describe(report) + directory).isEmpty();
+    assertThat(report.replicas().summary()).startsWith("equal");
+    if (brief.contains(NemesisKind.READ_ERROR) && seconds == 0) {
+      assertThat(serverLogs(directory))
+          .as("the faults have hit")
+          .contains("cut a torn end off the log", "replica replaced")
+          .containsPattern("read error: .*\\.sst")
+          .containsPattern("read error: .*/log_");
+    }
     assertThat(report.verification().workloads())
         .as(describe(report) + directory)
         .allSatisfy(
             each -> assertThat(each.decision()).as(each.headline()).isEqualTo(Decision.VALID));
+  }
+
+  private static String serverLogs(Path directory) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (int node = 1; node <= NODES; node++) {
+      text.append(
+          Files.readString(directory.resolve("n" + node + ".log"), StandardCharsets.ISO_8859_1));
+    }
+    return text.toString();
   }
 
   private static String describe(ChaosReport report) {

@@ -12,8 +12,10 @@ import java.util.random.RandomGenerator;
 ///
 /// Layout, numbers of 8 bytes each: `clock ahead, ms | clock too fast, ppm | since, ms | pause
 /// before each force, ns | delay of what arrives, ns | up to how much more, ns | heap left, bytes;
-/// 0: all | heap taken away, bytes | shard whose log entries are held up; 0: none | how many are`.
-/// The server writes how much heap is taken away and how many entries are held up.
+/// 0: all | heap taken away, bytes | shard whose log entries are held up; 0: none | how many are |
+/// shard whose tables are unreadable, plus 1; 0: none | the same as the server has carried it out`.
+/// The server writes how much heap is taken away, how many entries are held up, and the last
+/// number.
 final class Controls {
   private static final int AHEAD = 0;
   private static final int TOO_FAST = 8;
@@ -25,7 +27,9 @@ final class Controls {
   private static final int HEAP_HELD = 56;
   private static final int HELD_SHARD = 64;
   private static final int ENTRIES_HELD = 72;
-  private static final int BYTES = 80;
+  private static final int UNREADABLE_WANTED = 80;
+  private static final int UNREADABLE_DONE = 88;
+  private static final int BYTES = 96;
   private static final long MILLION = 1_000_000;
 
   private final ByteBuffer numbers;
@@ -99,6 +103,23 @@ final class Controls {
 
   long entriesHeld() {
     return numbers.getLong(ENTRIES_HELD);
+  }
+
+  /// @param shard whose tables shall be unreadable; -1: none
+  void wantUnreadable(long shard) {
+    numbers.putLong(UNREADABLE_WANTED, shard + 1);
+  }
+
+  long wantedUnreadable() {
+    return numbers.getLong(UNREADABLE_WANTED) - 1;
+  }
+
+  void madeUnreadable(long shard) {
+    numbers.putLong(UNREADABLE_DONE, shard + 1);
+  }
+
+  long unreadable() {
+    return numbers.getLong(UNREADABLE_DONE) - 1;
   }
 
   /// @param leastNanos of everything that arrives

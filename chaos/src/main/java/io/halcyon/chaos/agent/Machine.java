@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
 /// The machine that a server runs on, as far as a test can spoil it. Everything is as it should be
 /// at first, and stays as it is when the server is started again. Not thread-safe.
 public final class Machine {
+  /// Reads of this file at small offsets fail with `EIO` on Linux: no memory is mapped there.
+  public static final Path UNREADABLE = Path.of("/proc/self/mem");
+
   private final Path directory;
   private final Controls controls;
   private final Forced forced;
@@ -99,6 +102,20 @@ public final class Machine {
   /// Returns whether an entry is held up.
   public boolean holdsEntries() {
     return controls.entriesHeld() > 0;
+  }
+
+  /// Has reads of the tables that the server's store of a shard has open fail with `EIO`.
+  public void makeTablesUnreadable(int shard) {
+    controls.wantUnreadable(shard);
+  }
+
+  public void makeTablesReadable() {
+    controls.wantUnreadable(-1);
+  }
+
+  /// Returns whether the server has carried out the last of these two.
+  public boolean tablesAreAsWanted() {
+    return controls.unreadable() == controls.wantedUnreadable();
   }
 
   /// Undoes what the server has written to its logs and not forced to disk, as a loss of power

@@ -105,7 +105,12 @@ final class Patches implements ClassFileTransformer {
             "apply");
         add("io/halcyon/raftstorage/engine/StoreWriter", Patches::takeTermOfLog, "apply");
       }
-      case FSYNC -> {} // Hooks.force leaves it out.
+      // Hooks.force leaves it out. A disk that forgets the log forgets how far it was synced, too.
+      case FSYNC ->
+          add(
+              "io/halcyon/raftstorage/ratis/SyncMark",
+              new Replacement(CodeBuilder::return_),
+              "write");
     }
   }
 

@@ -22,5 +22,6 @@ public final class ServerAgent {
     Controls controls = Controls.open(directory.resolve("controls"));
     Hooks.begin(directory, controls, !defects.contains(Defect.FSYNC));
     Thread.ofPlatform().daemon().name("chaos-heap").start(new HeapFiller(controls));
+    Thread.ofPlatform().daemon().name("chaos-tables").start(new UnreadableTables(controls));
   }
 }

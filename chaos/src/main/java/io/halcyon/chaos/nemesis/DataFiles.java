@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,12 +41,14 @@ final class DataFiles {
   }
 
   private static List<Path> files(Path data) throws IOException {
-    try (Stream<Path> all = Files.walk(data)) {
+    return named(data, name -> name.endsWith(".sst") || name.startsWith("log_"));
+  }
+
+  /// Returns the files below a directory that have such a name and are not empty, in order.
+  static List<Path> named(Path directory, Predicate<String> name) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
       return all.filter(Files::isRegularFile)
-          .filter(file -> {
-            String name = file.getFileName().toString();
-            return name.endsWith(".sst") || name.startsWith("log_");
-          })
+          .filter(file -> name.test(file.getFileName().toString()))
           .filter(file -> file.toFile().length() > 0)
           .sorted()
           .toList();

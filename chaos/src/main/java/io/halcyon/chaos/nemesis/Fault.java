@@ -70,6 +70,25 @@ public sealed interface Fault {
   /// @param choice which file and which byte: a number of any size
   record Damage(ServerId server, long choice) implements Fault {}
 
+  /// Makes the tables of a shard's leader unreadable (`EIO`).
+  ///
+  /// @param choice which shard: a number of any size
+  record ReadError(int choice) implements Fault {}
+
+  /// Makes one of a node's log files unreadable (`EIO`), while it is down.
+  ///
+  /// @param choice which file: a number of any size
+  record LogReadError(ServerId server, int choice) implements Fault {}
+
+  /// Cuts nodes' power in the middle of a write to each of their logs.
+  ///
+  /// @param seed of what reaches the disks
+  record TornTail(List<ServerId> servers, long seed) implements Fault {
+    public TornTail {
+      servers = List.copyOf(servers);
+    }
+  }
+
   /// Freezes one process (SIGSTOP) for a while.
   record Pause(ServerId server, Duration length) implements Fault {}
 
@@ -174,6 +193,9 @@ public sealed interface Fault {
           "heap of %s has %d MB left, for %s"
               .formatted(f.server(), f.megabytes(), seconds(f.length()));
       case Damage f -> "kill -9 " + f.server() + " and flip a byte of its data";
+      case ReadError _ -> "read errors in the tables of a leader";
+      case LogReadError f -> "kill -9 " + f.server() + " and make a log file unreadable";
+      case TornTail f -> "power cut of " + f.servers() + " with torn log tails";
       case Pause f -> "pause " + f.server() + " for " + seconds(f.length());
       case LateEntry f ->
           "hold up a leader's entry, kill -9 of all routers, another leads for "

@@ -6,6 +6,7 @@ import io.halcyon.chaos.cluster.Disks;
 import io.halcyon.chaos.cluster.Network;
 import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.runtime.Randomness;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,7 @@ public final class Nemesis {
 
   private final ClusterDriver cluster;
   private final Operator operator;
+  private final ReadFaults readFaults;
   private final Duration patience;
 
   /// @param patience how long servers may take to be ready, and replicas to be made anew
@@ -43,6 +46,7 @@ public final class Nemesis {
     this.cluster = cluster;
     this.patience = patience;
     this.operator = new Operator(cluster, patience);
+    this.readFaults = new ReadFaults(cluster, patience);
   }
 
   /// Puts in place of a fault that names its victim by a role the same fault with a victim.
@@ -156,6 +160,15 @@ public final class Nemesis {
         // Another fault meanwhile could cost the only good copies.
         cluster.awaitReady(patience);
       }
+      case Fault.ReadError error -> failReadsOfLeader(error);
+      case Fault.LogReadError error -> readFaults.inLog(error.server(), error.choice());
+      case Fault.TornTail torn -> {
+        RandomGenerator random = Randomness.seeded(torn.seed());
+        torn.servers().forEach(cluster::kill);
+        torn.servers().forEach(this::cutPower);
+        torn.servers().forEach(node -> TornTails.tear(cluster.data(node), random));
+        torn.servers().forEach(cluster::start);
+      }
       case Fault.Pause pause -> {
         cluster.pause(pause.server());
         elapse(pause.length());
@@ -225,6 +238,19 @@ public final class Nemesis {
             .forEach(node -> cluster.machine(node).slowNetwork(Duration.ZERO, Duration.ZERO));
       }
     }
+  }
+
+  private void failReadsOfLeader(Fault.ReadError error) {
+    cluster.awaitReady(patience);
+    List<Map.Entry<Integer, ServerId>> leaders = List.copyOf(leaders().entrySet());
+    Map.Entry<Integer, ServerId> led = leaders.get(error.choice() % leaders.size());
+    if (!readFaults.hasTables(led.getValue(), led.getKey())) {
+      // A graceful end flushes the stores.
+      restart(led.getValue());
+      cluster.awaitReady(patience);
+      operator.transferLeader(led.getKey(), operator.node(led.getValue()));
+    }
+    readFaults.inTables(led.getValue(), led.getKey());
   }
 
   /// The logs lose all that they may, also where a file system has kept some of it.

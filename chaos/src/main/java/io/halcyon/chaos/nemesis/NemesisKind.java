@@ -28,6 +28,7 @@ public enum NemesisKind {
   POWER_NODE(
       "power-node", "power", 1, "kill -9 of a node, which loses what it had not forced to disk"),
   POWER_ALL("power-all", "power", 1, "the same for all nodes at once"),
+  TORN_TAIL("torn-tail", "power", 1, "all nodes lose power in the middle of a write to each log"),
   CLOCK_SKEW("clock-skew", "clock", 2, "a node's clock is up to 0.4 s wrong, which is tolerated"),
   CLOCK_JUMP("clock-jump", "clock", 2, "a node's clock jumps by up to 20 s, and back"),
   CLOCK_STROBE("clock-strobe", "clock", 2, "a node's clock jumps to and fro, many times a second"),
@@ -37,6 +38,9 @@ public enum NemesisKind {
   STALL("stall", "disk", 3, "a node's log is not forced to disk at all, for 15 s"),
   FULL_DISK("full-disk", "disk", 3, "a node's disk has no space left"),
   DAMAGE("damage", "disk", 3, "a byte flips in a table or log file of a node that was killed"),
+  READ_ERROR("read-error", "disk", 3, "reads of the tables of a shard's leader fail with EIO"),
+  LOG_READ_ERROR(
+      "log-read-error", "disk", 3, "reads of a log file of a node that was killed fail with EIO"),
   DRAIN("drain", "operation", 2, "a node is drained, ends gracefully, and starts again"),
   TRANSFER("transfer-leader", "operation", 2, "one node becomes the leader of all shards"),
   BACKUP("backup", "operation", 1, "a backup is taken and verified"),
@@ -96,6 +100,11 @@ public enum NemesisKind {
   /// Returns whether each node must have a disk of its own.
   public boolean needsDisks() {
     return this == FULL_DISK;
+  }
+
+  /// Returns whether it relies on Linux's `/proc`.
+  public boolean needsProc() {
+    return this == READ_ERROR || this == LOG_READ_ERROR;
   }
 
   /// Returns how many nodes there must be for it to differ from another kind.

@@ -23,10 +23,15 @@ import java.util.stream.Collectors;
 /// @param verification what the checkers say of the workloads
 /// @param outages what each fault cost
 /// @param samples of the probe
+/// @param replicas whether they were equal at the end; if not, that is among the problems
 /// @param problems what is wrong that no checker finds, in words: not available again, a process
 ///   that ended by itself, an error in a log
 public record ChaosReport(
-    Verification verification, List<Outage> outages, List<Sample> samples, List<String> problems) {
+    Verification verification,
+    List<Outage> outages,
+    List<Sample> samples,
+    ReplicaCheck replicas,
+    List<String> problems) {
   public ChaosReport {
     outages = List.copyOf(outages);
     samples = List.copyOf(samples);
@@ -136,6 +141,12 @@ public record ChaosReport(
   public void addTo(HtmlReport page) {
     if (!problems.isEmpty()) {
       page.problem("Problems", problems.size() + " that no checker finds", problems);
+    }
+    if (replicas.equal()) {
+      page.remark(
+          "Replicas",
+          replicas.summary(),
+          List.of("Hashed at one log index of each shard, after the last fault."));
     }
     page.table(
         "Availability",

@@ -45,10 +45,14 @@ public final class ChaosRun {
                 .run(spec.workloads(), chaos, judge);
       }
       List<String> problems = new ArrayList<>(chaos.problems());
+      ReplicaCheck replicas = ReplicaCheck.of(cluster, spec.recoveryPatience());
+      if (!replicas.equal()) {
+        problems.add("replicas " + replicas.summary());
+      }
       problems.addAll(cluster.unexpectedExits());
       cluster.close();
       problems.addAll(ServerLogs.errors(cluster.logs(), spec.kinds()));
-      return new ChaosReport(verification, chaos.outages(), chaos.samples(), problems);
+      return new ChaosReport(verification, chaos.outages(), chaos.samples(), replicas, problems);
     }
   }
 

@@ -24,6 +24,8 @@ final class ServerLogs {
 
   private static final Pattern CLOCK_BEHIND = Pattern.compile("physical clock is too far behind");
 
+  private static final Pattern READ_ERROR = Pattern.compile("read error: |Input/output error");
+
   /// What servers rightly complain about while a kind of fault happens.
   private static final Map<NemesisKind, Pattern> RIGHTLY =
       Map.of(
@@ -36,6 +38,10 @@ final class ServerLogs {
           NemesisKind.DAMAGE,
           Pattern.compile(
               "(its files are kept|replica stopped).*(mismatch|log file .* is damaged)"),
+          NemesisKind.READ_ERROR,
+          READ_ERROR,
+          NemesisKind.LOG_READ_ERROR,
+          READ_ERROR,
           NemesisKind.FULL_DISK,
           Pattern.compile(
               "No space left on device|Log already failed|Failed to write log entry"

@@ -1,6 +1,7 @@
 package io.halcyon.cli.chaos;
 
 import io.halcyon.chaos.agent.Defect;
+import io.halcyon.chaos.agent.Machine;
 import io.halcyon.chaos.cluster.Backend;
 import io.halcyon.chaos.cluster.Commands;
 import io.halcyon.chaos.cluster.FileSystem;
@@ -64,7 +65,8 @@ import picocli.CommandLine.Spec;
           + " iproute2 and iptables; local needs nothing, and cannot disturb the network. Without"
           + " --backend: netns if it is to be had.",
       "",
-      "Exit codes: 0 valid, 1 a promise was broken, the cluster was not available again in"
+      "Exit codes: 0 valid, 1 a promise was broken, replicas differ or could not be compared,"
+          + " the cluster was not available again in"
           + " time, or the run failed, 3 nothing was found but not everything could be decided."
     },
     footerHeading = "%nExamples:%n",
@@ -283,7 +285,8 @@ public final class ChaosCommand implements Callable<Integer> {
   private void print(ChaosReport result, Path page, String again, List<NemesisKind> kinds) {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("ambiguous", String.format(Locale.ROOT, "%.2f %%", result.ambiguousPercent()));
-    String found = result.verification().decision().word();
+    facts.put("replicas", result.replicas().summary());
+    String found = result.replicas().equal() ? result.verification().decision().word() : "invalid";
     facts.put("result", result.problems().isEmpty() ? found : found + ", with problems");
     if (!result.problems().isEmpty()) {
       facts.put("problems", String.join("; ", result.problems()));
@@ -436,6 +439,9 @@ public final class ChaosCommand implements Callable<Integer> {
     }
     if (kind.needsNetwork() && !chosen.disturbsNetwork()) {
       return Optional.of("that needs the backend containers or netns");
+    }
+    if (kind.needsProc() && !Files.exists(Machine.UNREADABLE)) {
+      return Optional.of("that needs Linux");
     }
     return kind.needsDisks() && disks == null ? FileSystem.TMPFS.obstacle() : Optional.empty();
   }
