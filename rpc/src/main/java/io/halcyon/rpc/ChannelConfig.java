@@ -2,7 +2,7 @@ package io.halcyon.rpc;
 
 import java.time.Duration;
 
-/// Settings of a channel to a server, prefix `rpc.channel`.
+/// Settings of a channel to a server.
 ///
 /// @param messageBytesMax largest message accepted, in bytes
 /// @param keepAlive how long a silent connection with calls under way may last before it is probed
@@ -25,11 +25,11 @@ public record ChannelConfig(
   public ChannelConfig {
     if (messageBytesMax < 1024) {
       throw new IllegalArgumentException(
-          "rpc.channel.message-bytes-max must be at least 1024: " + messageBytesMax);
+          "ChannelConfig.messageBytesMax must be at least 1024: " + messageBytesMax);
     }
     if (!keepAlive.isPositive() || !keepAliveTimeout.isPositive()) {
       throw new IllegalArgumentException(
-          "rpc.channel.keep-alive and keep-alive-timeout must be positive");
+          "ChannelConfig.keepAlive and keepAliveTimeout must be positive");
     }
   }
 }

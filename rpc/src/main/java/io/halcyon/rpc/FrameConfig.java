@@ -2,7 +2,7 @@ package io.halcyon.rpc;
 
 import java.time.Duration;
 
-/// Settings of the client side of a batching stream, prefix `rpc.frame`.
+/// Settings of the client side of a batching stream.
 ///
 /// @param frameBytes a frame is sent when it has reached this size, in bytes; one operation may
 ///   make it longer
@@ -39,30 +39,30 @@ public record FrameConfig(
 
   public FrameConfig {
     if (frameBytes < 1 || frameBytes > FrameMethods.FRAME_BYTES_MAX - OP_BYTES_MAX) {
-      throw new IllegalArgumentException("rpc.frame.frame-bytes out of range: " + frameBytes);
+      throw new IllegalArgumentException("FrameConfig.frameBytes out of range: " + frameBytes);
     }
     if (frameOps < 1) {
-      throw new IllegalArgumentException("rpc.frame.frame-ops must be at least 1: " + frameOps);
+      throw new IllegalArgumentException("FrameConfig.frameOps must be at least 1: " + frameOps);
     }
     if (outstandingOpsMax < 1) {
       throw new IllegalArgumentException(
-          "rpc.frame.outstanding-ops-max must be at least 1: " + outstandingOpsMax);
+          "FrameConfig.outstandingOpsMax must be at least 1: " + outstandingOpsMax);
     }
     if (outstandingBytesMax < OP_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "rpc.frame.outstanding-bytes-max must be at least 4 MiB: " + outstandingBytesMax);
+          "FrameConfig.outstandingBytesMax must be at least 4 MiB: " + outstandingBytesMax);
     }
     if (!connectTimeout.isPositive() || !backoffMin.isPositive()) {
       throw new IllegalArgumentException(
-          "rpc.frame.connect-timeout and backoff-min must be positive");
+          "FrameConfig.connectTimeout and backoffMin must be positive");
     }
     if (silenceMax.compareTo(Duration.ofMillis(30)) < 0) {
       throw new IllegalArgumentException(
-          "rpc.frame.silence-max must be at least 30 ms: " + silenceMax);
+          "FrameConfig.silenceMax must be at least 30 ms: " + silenceMax);
     }
     if (backoffMax.compareTo(backoffMin) < 0) {
       throw new IllegalArgumentException(
-          "rpc.frame.backoff-max " + backoffMax + " is below backoff-min " + backoffMin);
+          "FrameConfig.backoffMax " + backoffMax + " is below backoffMin " + backoffMin);
     }
   }
 }

@@ -2,7 +2,7 @@ package io.halcyon.rpc;
 
 import java.time.Duration;
 
-/// Settings of the server side of batching streams, prefix `rpc.server.frame`.
+/// Settings of the server side of batching streams.
 ///
 /// @param frameBytes a frame of answers is sent when it has reached this size, in bytes
 /// @param frameOps most answers in a frame
@@ -23,12 +23,12 @@ public record FrameServerConfig(
   public FrameServerConfig {
     if (frameBytes < 1 || frameBytes > FrameMethods.FRAME_BYTES_MAX / 2) {
       throw new IllegalArgumentException(
-          "rpc.server.frame.frame-bytes out of range: " + frameBytes);
+          "FrameServerConfig.frameBytes out of range: " + frameBytes);
     }
     if (frameOps < 1 || inFlightOpsMax < 1 || inFlightBytesMax < 1 || retryAfterMillis < 0) {
       throw new IllegalArgumentException(
-          "rpc.server.frame: frame-ops, in-flight-ops-max and in-flight-bytes-max must be at least"
-              + " 1, retry-after-millis at least 0");
+          "FrameServerConfig: frameOps, inFlightOpsMax and inFlightBytesMax must be at least"
+              + " 1, retryAfterMillis at least 0");
     }
   }
 

@@ -3,7 +3,7 @@ package io.halcyon.rpc;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/// Settings of a gRPC server, prefix `rpc.server`.
+/// Settings of a gRPC server.
 ///
 /// @param address to bind; port 0 takes a free one
 /// @param messageBytesMax largest message accepted, in bytes
@@ -20,11 +20,11 @@ public record RpcServerConfig(
   public RpcServerConfig {
     if (messageBytesMax < 1024) {
       throw new IllegalArgumentException(
-          "rpc.server.message-bytes-max must be at least 1024: " + messageBytesMax);
+          "RpcServerConfig.messageBytesMax must be at least 1024: " + messageBytesMax);
     }
     if (!keepAlive.isPositive() || closeGrace.isNegative() || callsPerConnectionMax < 1) {
       throw new IllegalArgumentException(
-          "rpc.server: keep-alive and calls-per-connection-max must be positive, close-grace not"
+          "RpcServerConfig: keepAlive and callsPerConnectionMax must be positive, closeGrace not"
               + " negative");
     }
   }

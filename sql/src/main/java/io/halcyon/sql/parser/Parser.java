@@ -103,7 +103,7 @@ public final class Parser {
           SyntaxError.TOO_COMPLEX,
           "statement is longer than " + config.statementCharsMax() + " characters",
           0,
-          "The bound is sql.parser.statement-chars-max.");
+          "Split the statement, or load the data with COPY.");
     }
     TokenList tokens = Lexer.scan(sql);
     return new Grammar(tokens, config, stored);

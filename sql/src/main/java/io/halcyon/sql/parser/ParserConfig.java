@@ -2,7 +2,7 @@ package io.halcyon.sql.parser;
 
 import io.halcyon.core.config.Describe;
 
-/// Bounds of what the parser takes in, prefix `sql.parser`.
+/// Bounds of what the parser takes in.
 ///
 /// @param statementCharsMax longest text, in characters
 /// @param nestingMax deepest nesting: what is in parentheses, or otherwise within something else,
@@ -18,11 +18,11 @@ public record ParserConfig(
   public ParserConfig {
     if (statementCharsMax < 1) {
       throw new IllegalArgumentException(
-          "sql.parser.statement-chars-max must be positive: " + statementCharsMax);
+          "ParserConfig.statementCharsMax must be positive: " + statementCharsMax);
     }
     if (nestingMax < 10 || nestingMax > 10_000) {
       throw new IllegalArgumentException(
-          "sql.parser.nesting-max must be 10 to 10000: " + nestingMax);
+          "ParserConfig.nestingMax must be 10 to 10000: " + nestingMax);
     }
   }
 }

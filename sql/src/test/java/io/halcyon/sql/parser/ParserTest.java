@@ -156,8 +156,8 @@ class ParserTest {
 
   @Test
   void configurationIsChecked() {
-    assertThatThrownBy(() -> new ParserConfig(0, 100)).hasMessageContaining("statement-chars-max");
-    assertThatThrownBy(() -> new ParserConfig(1, 1)).hasMessageContaining("nesting-max");
+    assertThatThrownBy(() -> new ParserConfig(0, 100)).hasMessageContaining("statementCharsMax");
+    assertThatThrownBy(() -> new ParserConfig(1, 1)).hasMessageContaining("nestingMax");
     assertThat(ParserConfig.DEFAULT).isEqualTo(new ParserConfig(64 << 20, 400));
   }
 

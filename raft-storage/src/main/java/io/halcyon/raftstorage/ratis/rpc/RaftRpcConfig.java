@@ -2,7 +2,7 @@ package io.halcyon.raftstorage.ratis.rpc;
 
 import java.time.Duration;
 
-/// Settings of the Raft messages between nodes, prefix `node.raft.rpc`.
+/// Settings of the Raft messages between nodes.
 ///
 /// @param appendsMax appends of one group on their way to one follower
 /// @param appendBytesMax their bytes; one append is always allowed
@@ -17,13 +17,13 @@ public record RaftRpcConfig(int appendsMax, long appendBytesMax, Duration round,
 
   public RaftRpcConfig {
     if (appendsMax < 1) {
-      throw new IllegalArgumentException("node.raft.rpc.appends-max must be positive");
+      throw new IllegalArgumentException("RaftRpcConfig.appendsMax must be positive");
     }
     if (appendBytesMax < 1) {
-      throw new IllegalArgumentException("node.raft.rpc.append-bytes-max must be positive");
+      throw new IllegalArgumentException("RaftRpcConfig.appendBytesMax must be positive");
     }
     if (round.isNegative()) {
-      throw new IllegalArgumentException("node.raft.rpc.round must not be negative: " + round);
+      throw new IllegalArgumentException("RaftRpcConfig.round must not be negative: " + round);
     }
   }
 }
