@@ -1,10 +1,12 @@
 package io.halcyon.cli.sql;
 
+import io.halcyon.cli.input.InvalidInputException;
 import io.halcyon.cli.input.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The data of a `COPY FROM STDIN` as UTF-8, with its line ends unchanged. Owned by one thread.
@@ -14,6 +16,8 @@ final class CopyLines extends InputStream {
     /// Returns the next line with its end; null if there are no more.
     @Nullable String next() throws IOException;
   }
+
+  private static final Pattern PADDED_MARK = Pattern.compile(" ++\\\\\\.\\s*+|\\\\\\. \\s*+");
 
   private final Source source;
   private final boolean endsAtMark;
@@ -27,7 +31,18 @@ final class CopyLines extends InputStream {
   }
 
   static CopyLines of(TextInput input, boolean endsAtMark) {
-    return new CopyLines(() -> input.readLineWithEnd(SqlLexer.CHARS_MAX), endsAtMark);
+    return new CopyLines(() -> line(input, endsAtMark), endsAtMark);
+  }
+
+  private static @Nullable String line(TextInput input, boolean endsAtMark) throws IOException {
+    long number = input.line();
+    String text = input.readLineWithEnd(SqlLexer.CHARS_MAX);
+    // As data, it would turn the rest of the script into rows.
+    if (endsAtMark && text != null && PADDED_MARK.matcher(text).matches()) {
+      throw new InvalidInputException(
+          number, "the end-of-data marker \\. must stand alone, without blanks");
+    }
+    return text;
   }
 
   /// Passes over what is left of the data.

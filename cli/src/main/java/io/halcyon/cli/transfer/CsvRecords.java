@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Makes pairs of the rows of a CSV file: of its columns `key` and `value`, or of any columns, of
 /// which one is the key and the others become a JSON object. Empty rows are skipped.
 final class CsvRecords implements Records {
   private static final JsonFactory JSON = new JsonFactory();
+  private static final Pattern TOTAL = Pattern.compile("(?i)(grand |sub)?totals?:?|sum:?");
 
   private final ImportOptions options;
   private final CsvHeader header;
@@ -59,6 +61,13 @@ final class CsvRecords implements Records {
     String key = fields.get(header.keyIndex());
     if (options.keys().isMissing(key)) {
       throw invalid("the key, column \"" + header.names().get(header.keyIndex()) + "\", is empty");
+    }
+    if (!options.keys().pairs() && TOTAL.matcher(key).matches()) {
+      options
+          .notes()
+          .accept(
+              "line %d looks like a row of totals; it is imported with the key \"%s\""
+                  .formatted(rows.line(), options.keys().prefix() + key));
     }
     String value = options.keys().pairs() ? fields.get(header.valueIndex()) : json(fields);
     return new Pair(

@@ -39,6 +39,12 @@ class ConfigFileTest {
   }
 
   @Test
+  void aNoBreakSpaceIsNamed() throws IOException {
+    assertThat(config("node:\n  data:\u00a0/data\n  labels:\n", UTF_8).err())
+        .endsWith("line 2 has a no-break space");
+  }
+
+  @Test
   void anInvalidByteIsNamedByItsLine() throws IOException {
     assertThat(config("node:\n  labels:\n    zone: Zürich\n", ISO_8859_1).err())
         .contains("h.yaml: line 3: not UTF-8");

@@ -1,6 +1,7 @@
 package io.halcyon.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.cli.input.TextInput;
 import java.io.IOException;
@@ -75,6 +76,13 @@ class ScriptReaderTest {
     assertThat(items(script))
         .containsExactly(
             new ScriptReader.Item("SELECT 0", 1, true), new ScriptReader.Item("SELECT 1", 5, true));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\\. ", "  \\."})
+  void aMarkWithBlanksIsNotTakenForData(String mark) {
+    CopyLines data = CopyLines.of(TextInput.of("a\n" + mark + "\nSELECT 1;"), true);
+    assertThatThrownBy(data::skipRest).hasMessageStartingWith("line 2: the end-of-data marker");
   }
 
   @Test

@@ -87,6 +87,12 @@ class SavedFilesTest {
   }
 
   @Test
+  void aRowOfTotalsIsPointedOut() throws IOException {
+    assertThat(read("id,n\n1,2\nTotal,2\n")).hasSize(2);
+    assertThat(notes).singleElement().asString().startsWith("line 3 looks like a row of totals");
+  }
+
+  @Test
   void valuesKeepTheirBlanks() throws IOException {
     assertThat(read("id,name\n1, Ann \n")).containsExactly("p/1={\"name\":\" Ann \"}");
   }

@@ -66,11 +66,20 @@ final class YamlLayer {
           file
               + malformed.getProblemMark().map(mark -> ":" + (mark.getLine() + 1)).orElse("")
               + " is not YAML: "
-              + malformed.getProblem());
+              + malformed.getProblem()
+              + noBreakSpace(text));
     } catch (YamlEngineException malformed) {
       problems.add(file + " is not YAML: " + malformed.getMessage());
     }
     return layer.found;
+  }
+
+  /// Text copied from a web page has them; they look like blanks, but YAML reads them as letters.
+  private static String noBreakSpace(String text) {
+    int at = text.indexOf('\u00a0');
+    return at < 0
+        ? ""
+        : "; line " + text.substring(0, at + 1).lines().count() + " has a no-break space";
   }
 
   /// The composer recurses, so depth is checked on the event stream first.
