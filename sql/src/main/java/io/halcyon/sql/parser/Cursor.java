@@ -205,7 +205,8 @@ final class Cursor {
           SyntaxError.TOO_COMPLEX,
           "stack depth limit exceeded",
           characters(tokens.start(index)),
-          "Nesting is limited to %d levels, and each operator of a chain is one. Use IN, VALUES or WITH, or split the statement.".formatted(nestingMax));
+          "Nesting is limited to %d levels, and each operator of a chain is one. Use IN, VALUES or WITH, or split the statement."
+              .formatted(nestingMax));
     }
   }
 
