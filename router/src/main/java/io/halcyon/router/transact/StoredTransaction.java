@@ -132,7 +132,7 @@ final class StoredTransaction implements StorageTransaction {
     return values;
   }
 
-  private boolean tooLarge(Answer answer, List<byte[]> keys) {
+  private boolean tooLarge(Answer answer, List<?> keys) {
     return answer instanceof Answer.Failed(Answer.Reason reason, _, _)
         && reason == Answer.Reason.INVALID
         && !coordinator.over()
@@ -249,29 +249,59 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   @Override
-  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait wait) {
+  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
     Set<Key> passed = new HashSet<>();
+    Set<Key> newer = new HashSet<>();
     List<byte @Nullable []> values =
-        KeysInParts.read(keys, part -> lock(part, strength, wait, passed));
-    boolean[] skipped = new boolean[keys.size()];
-    for (int i = 0; i < skipped.length && !passed.isEmpty(); i++) {
-      skipped[i] = passed.contains(new Key(keys.get(i)));
-    }
-    return new LockedRows(values, skipped);
+        KeysInParts.read(keys, part -> lock(statement(part, strength, wait, existingOnly), passed, newer));
+    return new LockedRows(values, marks(keys, passed), marks(keys, newer));
   }
 
-  /// Returns null if the values are too many bytes for one statement.
-  private @Nullable List<byte @Nullable []> lock(
-      List<byte[]> keys, LockStrength strength, LockWait wait, Set<Key> skipped) {
-    List<Key> wanted = Lists.map(keys, Key::new);
-    LockMode mode = strength == LockStrength.SHARE ? LockMode.SHARED : LockMode.EXCLUSIVE;
-    WaitPolicy policy =
+  private static boolean[] marks(List<byte[]> keys, Set<Key> marked) {
+    boolean[] marks = new boolean[keys.size()];
+    for (int i = 0; i < marks.length && !marked.isEmpty(); i++) {
+      marks[i] = marked.contains(new Key(keys.get(i)));
+    }
+    return marks;
+  }
+
+  @Override
+  public boolean hasLockModes() {
+    return bulk.level() >= Levels.ROW_LOCK_MODES;
+  }
+
+  @Override
+  public void upgradeLocks(List<byte[]> keys) {
+    List<byte[]> weaker =
+        asker.onStrand(() -> Lists.filter(keys, key -> coordinator.lockMode(new Key(key)) == LockMode.NO_KEY_EXCLUSIVE));
+    if (!weaker.isEmpty()) {
+      var _ = lock(weaker, LockStrength.UPDATE, LockWait.WAIT);
+    }
+  }
+
+  private static Statement.Lock statement(List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
+    LockMode mode =
+        switch (strength) {
+          case KEY_SHARE -> LockMode.KEY_SHARED;
+          case SHARE -> LockMode.SHARED;
+          case NO_KEY_UPDATE -> LockMode.NO_KEY_EXCLUSIVE;
+          case UPDATE -> LockMode.EXCLUSIVE;
+        };
+ WaitPolicy policy =
         switch (wait) {
           case WAIT -> WaitPolicy.WAIT;
           case NOWAIT -> WaitPolicy.NOWAIT;
           case SKIP -> WaitPolicy.SKIP_LOCKED;
         };
-    Answer answer = asker.ask(new Statement.Lock(wanted, mode, policy));
+    return new Statement.Lock(Lists.map(keys, Key::new), mode, policy, existingOnly);
+  }
+
+  /// Returns null if the values are too many bytes for one statement.
+  ///
+  /// @param changed takes the keys that are absent, or newer than the snapshot
+  private @Nullable List<byte @Nullable []> lock(Statement.Lock lock, Set<Key> skipped, Set<Key> changed) {
+    List<Key> keys = lock.keys();
+    Answer answer = asker.ask(lock);
     if (tooLarge(answer, keys)) {
       return null;
     }
@@ -284,11 +314,11 @@ final class StoredTransaction implements StorageTransaction {
     Map<Key, Row> found = new HashMap<>();
     locked.rows().forEach(row -> found.put(row.key(), row));
     List<byte @Nullable []> values = new ArrayList<>(keys.size());
-    for (Key key : wanted) {
+    for (Key key : keys) {
       Row row = found.get(key);
       if (row == null) {
         skipped.add(key);
-      }
+      } else if (!row.version().exists() || row.version().timestamp() > locked.readAt()) { changed.add(key); }
       values.add(row == null ? null : value(row));
     }
     return values;
@@ -326,6 +356,12 @@ final class StoredTransaction implements StorageTransaction {
   @Override
   public void put(byte[] key, byte[] value) {
     write(key, new Value(value, 0), false);
+  }
+
+  @Override
+  public void putKeepingKeys(byte[] key, byte[] value) {
+    Value row = new Value(value, 0);
+    write(key, row, new Statement.Put(new Key(key), row, false, true));
   }
 
   @Override

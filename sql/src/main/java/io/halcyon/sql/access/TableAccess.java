@@ -35,15 +35,30 @@ public record TableAccess(
     return new TableAccess(relation, all, conditions, rowsMax, null);
   }
 
+  /// Returns the same with another lock.
+  public TableAccess locking(@Nullable RowLock other) {
+    return new TableAccess(relation, columns, conditions, rowsMax, other);
+  }
+
   /// `FOR UPDATE`, `FOR SHARE`, and what a statement locks that changes rows.
   ///
-  /// @param namedOnly whether only rows that the conditions name by their whole primary key are
-  ///   locked, and only in a transaction of several statements
-  public record RowLock(LockStrength strength, LockWait policy, boolean namedOnly) {
-    /// Of rows that are to be changed: two transactions that read and write the same row wait for
-    /// each other, rather than one of them having to be run again. Nothing depends on it, as
-    /// commits check what was read; so rows that are found by a search are left alone, of which
-    /// there may be many, unless each statement has a snapshot of its own.
-    public static final RowLock CHANGE = new RowLock(LockStrength.UPDATE, LockWait.WAIT, true);
+  /// @param namedOnly whether it is of rows that are to be changed. Commits check those, so the
+  ///   transaction decides which are worth locking before
+  /// @param deferred whether the rows are only candidates, of which a {@link RowLocker} locks those
+  ///   that the query returns
+  public record RowLock(LockStrength strength, LockWait policy, boolean namedOnly, boolean deferred) {
+    /// Of rows that are to be deleted.
+    public static final RowLock REMOVAL = new RowLock(LockStrength.UPDATE, LockWait.WAIT, true);
+
+    /// Of rows that are to be updated; upgraded if a key column turns out to change.
+  public static final RowLock CHANGE = new RowLock(LockStrength.NO_KEY_UPDATE, LockWait.WAIT, true);
+
+    public RowLock(LockStrength strength, LockWait policy, boolean namedOnly) {
+      this(strength, policy, namedOnly, false);
+    }
+
+    public RowLock defer() {
+      return new RowLock(strength, policy, namedOnly, true);
+    }
   }
 }

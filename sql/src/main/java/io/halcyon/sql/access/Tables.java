@@ -74,15 +74,21 @@ public interface Tables {
     return open(access, path, context);
   }
 
-  /// Like {@link #open}, for an access that locks: rows are put in order first, and only those are
-  /// locked that are taken.
+  /// Returns whether rows are locked that have such a lock, so that it matters which.
+  default boolean takes(TableAccess.RowLock lock) {
+    return false;
+  }
+
+  /// Returns whether an access had better lock its rows itself as it reads them. It then locks no
+  /// more than `rowsMax`, all of which meet its conditions.
+  default boolean locksOnRead(TableAccess access) {
+    return false;
+  }
+
+  /// Returns what locks the candidates of an access with a deferred lock.
   ///
-  /// @param sorter of rows as wide as the relation
-  default BatchSource openSorted(
-      TableAccess access,
-      AccessPath path,
-      UnaryOperator<BatchSource> sorter,
-      EvaluationContext context) {
+  /// @param access its columns are those that are looked at
+  default RowLocker locker(TableAccess access, EvaluationContext context) {
     throw new IllegalStateException("no rows are locked here");
   }
 }

@@ -1,4 +1,5 @@
 package io.halcyon.sql.bind;
+import java.util.Collections;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.TableAccess.RowLock;
@@ -19,11 +20,14 @@ record LockingClauses(List<Query.Locking> clauses) {
   @Nullable RowLock of(String item) {
     RowLock found = null;
     for (Query.Locking clause : clauses) {
-      if (means(clause, item) && (found == null || found.strength() == LockStrength.SHARE)) {
-        found = rowLock(clause);
-      }
-    }
-    return found;
+      if (means(clause, item)) { found = found == null ? rowLock(clause) : both(found, rowLock(clause)); } } return found; }
+
+  /// Of several clauses the strongest counts; `NOWAIT` goes before `SKIP LOCKED`, and that before
+  /// waiting.
+  private static RowLock both(RowLock one, RowLock other) {
+    LockStrength strength = Collections.max(List.of(one.strength(), other.strength()));
+    boolean first = one.policy() == LockWait.NOWAIT || other.policy() == LockWait.WAIT;
+    return new RowLock(strength, first ? one.policy() : other.policy(), false);
   }
 
   /// Returns the query of an item, a subquery's or a view's, as one that locks all its own items if
@@ -84,8 +88,10 @@ record LockingClauses(List<Query.Locking> clauses) {
   private static RowLock rowLock(Query.Locking lock) {
     LockStrength strength =
         switch (lock.strength()) {
-          case UPDATE, NO_KEY_UPDATE -> LockStrength.UPDATE;
-          case SHARE, KEY_SHARE -> LockStrength.SHARE;
+          case UPDATE -> LockStrength.UPDATE;
+ case NO_KEY_UPDATE -> LockStrength.NO_KEY_UPDATE;
+ case SHARE -> LockStrength.SHARE;
+ case KEY_SHARE -> LockStrength.KEY_SHARE;
         };
     LockWait policy =
         switch (lock.waiting()) {

@@ -102,7 +102,7 @@ public final class EngineTransaction {
   }
 
   private void mayLock(LockStrength strength) {
-    WriteAccess.require(mode(), "SELECT FOR " + strength);
+    WriteAccess.require(mode(), "SELECT FOR " + strength.words());
   }
 
   /// See {@link SchemaBoundTransaction#scanned}.
@@ -376,7 +376,8 @@ public final class EngineTransaction {
     // A statement that is a transaction by itself is run again by the session if it loses: then it
     // takes its turn, or it might lose for as long as others want the same rows.
     changes.ofBlock(!one);
-    tables.locks().lockNamed(!one || again);
+    tables.locks().ofTransaction(!one, readsAnew());
+ tables.locks().lockNamed(!one || again);
     tables.locks().lockFound(again || (!one && readsAnew()));
   }
 

@@ -117,4 +117,19 @@ abstract class ForwardingTransaction implements StorageTransaction {
   public boolean hasValuesApart() {
     return inner.hasValuesApart();
   }
+
+  @Override
+  public void putKeepingKeys(byte[] key, byte[] value) {
+    inner.putKeepingKeys(key, value);
+  }
+
+  @Override
+  public boolean hasLockModes() {
+    return inner.hasLockModes();
+  }
+
+  @Override
+  public void upgradeLocks(List<byte[]> keys) {
+    inner.upgradeLocks(keys);
+  }
 }

@@ -1,4 +1,5 @@
 package io.halcyon.sql.engine;
+import java.util.function.Supplier;
 
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogStore;
@@ -20,12 +21,24 @@ record GuardedRows(
 
   @Override
   public @Nullable Batch next() {
-    return session
-        .guarded(() -> {
-          session.resumes(statement.context());
-          return new Next(now.callers().<@Nullable Batch>run(statement, rows::next));
-        })
-        .batch();
+    return next(Long.MAX_VALUE);
+  }
+
+  @Override
+  public @Nullable Batch next(long wanted) {
+    return resumed(() -> new Next(rows.next(wanted))).batch();
+  }
+
+  @Override
+  public boolean detachFromTables() {
+    return resumed(rows::detachFromTables);
+  }
+
+  private <T> T resumed(Supplier<T> work) {
+    return session.guarded(() -> {
+      session.resumes(statement.context());
+      return now.callers().run(statement, work);
+    });
   }
 
   @Override

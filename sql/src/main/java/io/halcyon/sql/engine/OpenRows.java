@@ -41,6 +41,27 @@ final class OpenRows implements Rows {
     this.onClose = onClose;
   }
 
+  /// As {@link #settle}; but rows that are to be locked are so only when they are fetched.
+  void settleReads() {
+    if (settled || reading) {
+      return;
+    }
+    boolean detached;
+    reading = true;
+    try {
+      detached = rows.detachFromTables();
+    } catch (SqlError e) {
+      failure = e;
+      settled = true;
+      return;
+    } finally {
+      reading = false;
+    }
+    if (!detached) {
+      settle();
+    }
+  }
+
   /// Reads all that is left. A failure is kept for whoever reads on.
   void settle() {
     if (settled || reading) {
@@ -81,7 +102,10 @@ final class OpenRows implements Rows {
   }
 
   @Override
-  public @Nullable Batch next() {
+  public @Nullable Batch next() { return next(Long.MAX_VALUE); }
+
+ @Override
+ public @Nullable Batch next(long wanted) {
     if (closed) {
       throw new SqlError(
           SqlState.INVALID_CURSOR_NAME, "the portal has ended with its transaction or savepoint");
@@ -92,8 +116,7 @@ final class OpenRows implements Rows {
     requireWhole();
     reading = true;
     try {
-      if (!settled) {
-        return rows.next();
+      if (!settled) { return rows.next(wanted);
       }
       return spilled == null ? null : spilled.next();
     } catch (SqlError e) {

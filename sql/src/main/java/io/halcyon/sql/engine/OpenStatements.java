@@ -1,4 +1,5 @@
 package io.halcyon.sql.engine;
+import org.jspecify.annotations.Nullable;
 
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.storage.Savepoints;
@@ -47,8 +48,7 @@ final class OpenStatements {
   /// What the transaction sees is about to change.
   void settle() {
     for (Open each : List.copyOf(open)) {
-      if (each.readsTables()) {
-        each.rows().settle();
+      if (each.readsTables()) { each.rows().settleReads();
       }
     }
   }
@@ -57,7 +57,9 @@ final class OpenStatements {
     savepoints.add(name, opened);
   }
 
-  void rollbackTo(String name) {
+  @Nullable String innermostSavepoint() { return savepoints.innermost(); }
+
+ void rollbackTo(String name) {
     closeFrom(savepoints.backTo(name));
   }
 

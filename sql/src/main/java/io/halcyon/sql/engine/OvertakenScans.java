@@ -1,4 +1,5 @@
 package io.halcyon.sql.engine;
+import io.halcyon.sql.access.RowLocker;
 
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
@@ -88,13 +89,13 @@ final class OvertakenScans {
       }
 
       @Override
-      public BatchSource openSorted(
-          TableAccess access,
-          AccessPath path,
-          UnaryOperator<BatchSource> sorter,
-          EvaluationContext context) {
-        return new Scan(access, tables.openSorted(access, path, sorter, context));
-      }
+      public boolean takes(TableAccess.RowLock lock) { return tables.takes(lock); }
+
+  @Override
+  public boolean locksOnRead(TableAccess access) { return tables.locksOnRead(access); }
+
+  @Override
+  public RowLocker locker(TableAccess access, EvaluationContext context) { return tables.locker(access, context); }
     };
   }
 

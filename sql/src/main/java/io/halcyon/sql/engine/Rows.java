@@ -14,6 +14,18 @@ public interface Rows extends AutoCloseable {
   /// Returns more rows, at least one; null when there are no more.
   @Nullable Batch next();
 
+  /// As {@link #next}, for a cursor: more rows may come than it wants, but no more are locked.
+  default @Nullable Batch next(long wanted) {
+    return next();
+  }
+
+  /// Reads all that the rows need of tables, but leaves them to be locked when they are fetched.
+  ///
+  /// @return false if they are not such rows; nothing has happened then
+  default boolean detachFromTables() {
+    return false;
+  }
+
   /// Returns the command tag, such as `INSERT 0 1`; complete when the last batch was taken.
   ///
   /// @param returned how many rows were handed to the client, for `SELECT`

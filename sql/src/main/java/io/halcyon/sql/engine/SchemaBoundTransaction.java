@@ -258,11 +258,24 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
+  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
     locks++;
     locking = true;
     try {
-      return promised(inner.lock(keys, strength, policy));
+      return promised(inner.lock(keys, strength, policy, existingOnly));
+    } finally {
+      locking = false;
+    }
+  }
+
+  @Override
+  public void upgradeLocks(List<byte[]> keys) {
+    if (!hasLocked()) {
+      return;
+    }
+    locking = true;
+    try {
+      inner.upgradeLocks(keys);
     } finally {
       locking = false;
     }

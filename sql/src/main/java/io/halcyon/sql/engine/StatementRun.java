@@ -115,11 +115,11 @@ record StatementRun(
       case PreparedStatement.OfQuery(var query, _) when caller.allowed() == Reach.WRITES ->
           Outcome.selected(statement.columns(), executor.all(query, evaluation));
       case PreparedStatement.OfQuery(var query, _) ->
-          new GuardedRows(
-              session,
-              now,
-              caller,
-              new QueryRows(statement.columns(), executor.open(query, evaluation)));
+          {
+        executor.locks().result(query);
+        QueryRows rows = new QueryRows(statement.columns(), executor.open(query, evaluation));
+        yield new GuardedRows(session, now, caller, new LockingRows(rows, executor.locks()));
+      }
       case PreparedStatement.OfChange(var change, var beside) -> {
         WriteAccess.require(now, statement.statement());
         yield new ChangingStatement(now, executor, evaluation, beside).run(change);

@@ -76,13 +76,12 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
+  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
     // Nobody else could have them; and what skips rows reads one table.
     return temporary(keys)
-        ? new LockedRows(
-            mixed(keys, lasting -> inner.lock(lasting, strength, policy).values()),
-            new boolean[keys.size()])
-        : inner.lock(keys, strength, policy);
+        ? LockedRows.uncontended(
+            mixed(keys, lasting -> inner.lock(lasting, strength, policy, existingOnly).values()))
+        : inner.lock(keys, strength, policy, existingOnly);
   }
 
   @Override
@@ -101,6 +100,15 @@ final class TemporaryTransaction extends ForwardingTransaction {
       rows.put(key, value);
     } else {
       inner.put(key, value);
+    }
+  }
+
+  @Override
+  public void putKeepingKeys(byte[] key, byte[] value) {
+    if (TemporaryRows.has(key)) {
+      rows.put(key, value);
+    } else {
+      inner.putKeepingKeys(key, value);
     }
   }
 

@@ -92,7 +92,7 @@ final class Descriptions {
       to.detail("Direction", "Backward");
     }
     if (scan.lock() != null && !scan.lock().namedOnly()) {
-      to.detail("Lock", scan.lock().strength().name());
+      to.detail("Lock", scan.lock().strength().words());
     }
   }
 

@@ -39,7 +39,8 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final MemoryBudget budget;
   private final WithQueries withQueries = new WithQueries(this);
   private final Subplans subplans = new Subplans(this, withQueries::changeByRound);
-  private @Nullable PlanRecorder recorder;
+  private final LockRows locks = new LockRows(this);
+ private @Nullable PlanRecorder recorder;
   // How many stand above what is being opened.
   private int limits;
   private boolean begun;
@@ -144,7 +145,9 @@ public final class Executor implements EvaluationContext.Subqueries {
     budget.reserve(rows);
   }
 
-  MemoryBudget budget() {
+  public LockRows locks() { return locks; }
+
+ MemoryBudget budget() {
     return budget;
   }
 
@@ -188,8 +191,11 @@ public final class Executor implements EvaluationContext.Subqueries {
             ? Effects.postponed(sort, request.rowsMax() < Long.MAX_VALUE)
             : null;
     if (postponed != null) {
-      return open(postponed, request, context);
+      locks.rewritten(query, postponed);
+ return open(postponed, request, context);
     }
+ Opened locked = locks.open(query, request, context);
+ if (locked != null) { return locked; }
     PlanRecorder to = recorder;
     if (to == null) {
       return cancellable(opened(query, request, context));
@@ -344,7 +350,8 @@ public final class Executor implements EvaluationContext.Subqueries {
     boolean same = request.order().isEmpty() || request.order().equals(sort.keys());
     long rowsEach = same ? request.rowsEach() : Long.MAX_VALUE;
     long rowsMax = same ? request.rowsMax() : Long.MAX_VALUE;
-    Ranking ranking = rowsMax < Batch.ROWS ? new Ranking(sort.keys(), (int) rowsMax) : null;
+    long kept = LockRows.areCandidates(sort) ? Long.MAX_VALUE : rowsMax;
+ Ranking ranking = kept < Batch.ROWS ? new Ranking(sort.keys(), (int) rowsMax) : null;
     Opened input =
         open(
             sort.input(),
@@ -356,9 +363,9 @@ public final class Executor implements EvaluationContext.Subqueries {
               input.rows(), batch -> new Batch(batch.size(), batch.columns().subList(0, width)));
       return new Opened(cut, same);
     }
-    Descriptions.describe(recorder, sort, request, same, tables);
+    Descriptions.describe(recorder, sort, same ? request.withRowsMax(kept) : request, same, tables);
     return new Opened(
-        new SortSource(input.rows(), sort.input().columns(), sort.keys(), width, rowsMax, memory()),
+        new SortSource(input.rows(), sort.input().columns(), sort.keys(), width, kept, memory()),
         same);
   }
 

@@ -83,7 +83,7 @@ record TableScans(Executor executor) {
     }
     boolean sorted = Paths.delivers(path, request);
     long rowsMax =
-        request.order().isEmpty() || sorted || sortsToLock(scan, request)
+        request.order().isEmpty() || sorted
             ? request.rowsMax()
             : Long.MAX_VALUE;
     return new Plan(
@@ -91,17 +91,6 @@ record TableScans(Executor executor) {
         new TableAccess(scan.relation(), columns, request.conditions(), rowsMax, scan.lock()),
         path,
         sorted);
-  }
-
-  /// Returns whether only the first rows in an order are to be locked, which no index may have.
-  private static boolean sortsToLock(BoundQuery.Scan scan, Request request) {
-    return scan.lock() != null
-        && !scan.lock().namedOnly()
-        && !scan.relation().kind().computed()
-        && !request.order().isEmpty()
-        && request.rowsMax() < Long.MAX_VALUE
-        && request.order().stream()
-            .allMatch(key -> key.expression() instanceof BoundExpression.Column);
   }
 
   /// Returns whether an index will be read in the order of a request.
@@ -116,7 +105,7 @@ record TableScans(Executor executor) {
       @Nullable GroupStates groups,
       EvaluationContext context) {
     Plan plan = plan(scan, request, context);
-    boolean sorts = !plan.sorted() && sortsToLock(scan, plan.request());
+    
     // A row that is locked may have passed from one alternative to another meanwhile.
     List<Plan> alternatives = scan.lock() == null ? alternatives(scan, plan, context) : List.of();
     if (!alternatives.isEmpty()) {
@@ -132,7 +121,7 @@ record TableScans(Executor executor) {
         plan.sorted() && ranking != null
             ? first(scan, plan, ranking.count(), context)
             : rows(scan, plan, groups, ranking, context),
-        plan.sorted() || sorts);
+        plan.sorted());
   }
 
   /// Opens the first rows of a plan that has them in order; more may come.
@@ -232,15 +221,7 @@ record TableScans(Executor executor) {
     if (Paths.deliversEach(plan.path(), request)) {
       taken = taken.firstOfEach(request.rowsEach());
     }
-    if (!plan.sorted() && sortsToLock(scan, request)) {
-      // All of them: nobody knows how many will be skipped.
-      return tables.openSorted(
-          plan.access(),
-          taken,
-          rows -> sorted(rows, scan, request.order(), Long.MAX_VALUE),
-          context);
-    }
-    if (groups != null) {
+if (groups != null) {
       return tables.openGrouped(plan.access(), taken, groups, context);
     }
     return ranking == null

@@ -29,7 +29,7 @@ public final class Cursor implements AutoCloseable {
     Batch batch = rest;
     rest = null;
     if (batch == null) {
-      batch = over ? null : rows.next();
+      batch = over ? null : rows.next(most);
     }
     if (batch == null) {
       over = true;

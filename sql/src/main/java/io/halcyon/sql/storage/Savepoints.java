@@ -1,4 +1,5 @@
 package io.halcyon.sql.storage;
+import org.jspecify.annotations.Nullable;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -67,6 +68,11 @@ public final class Savepoints<T> {
   /// Returns what is kept for each.
   public Stream<T> states() {
     return stack.stream().map(Saved::state);
+  }
+
+  /// Returns the name of the last one; null if there is none.
+  public @Nullable String innermost() {
+    return stack.isEmpty() ? null : stack.getLast().name();
   }
 
   public int count() {

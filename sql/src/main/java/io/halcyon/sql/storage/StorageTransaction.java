@@ -1,4 +1,5 @@
 package io.halcyon.sql.storage;
+import java.util.Arrays;
 
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,15 @@ public interface StorageTransaction {
   /// As {@link #get}; but the transaction may commit, and its snapshot may move, though they have
   /// changed since.
   List<byte @Nullable []> peek(List<byte[]> keys);
+
+  /// As {@link #peek}; but with `READ_COMMITTED` of what is committed by now, while the statement
+  /// keeps its snapshot.
+  default List<byte @Nullable []> peekLatest(List<byte[]> keys) {
+    long snapshot = swapSnapshot(0);
+    List<byte @Nullable []> values = peek(keys);
+    var _ = swapSnapshot(snapshot);
+    return values;
+  }
 
   /// Moves the snapshot up to a timestamp at which another transaction has read; loses if what has
   /// to be unchanged is not. With `SNAPSHOT` it stays where it is once something has been read.
@@ -65,6 +75,11 @@ public interface StorageTransaction {
   /// `end` if there is none.
   byte[] knownToShardsUpTo(byte[] start, byte[] end);
 
+  /// Returns whether the transaction has written or removed a key.
+  default boolean hasWritten(byte[] key) {
+    return Arrays.equals(knownToShardsUpTo(key, Arrays.copyOf(key, key.length + 1)), key);
+  }
+
   /// Has the shards evaluate a fragment over their rows of a range that is all {@linkplain
   /// #knownToShardsUpTo known to them}.
   ///
@@ -73,7 +88,23 @@ public interface StorageTransaction {
   ShardScan scanAtShards(byte[] start, byte[] end, byte @Nullable [] part, byte[] fragment);
 
   /// Locks keys; what they hold is returned as by {@link #get}.
-  LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy);
+  ///
+  /// `KEY_SHARE` shows the newest versions, too, but neither reads them nor moves the snapshot.
+  ///
+  /// @param existingOnly whether keys that turn out to be absent are only read
+  LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly);
+
+  /// Locks keys, also absent ones.
+  default LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
+    return lock(keys, strength, policy, false);
+  }
+
+  /// Returns whether all four strengths are told apart. While the cluster works at an older level
+  /// there are only `SHARE` and `UPDATE`, and locks stay until the transaction ends.
+  boolean hasLockModes();
+
+  /// Waits until those of some keys that it has locked `NO_KEY_UPDATE` are locked `UPDATE`.
+  void upgradeLocks(List<byte[]> keys);
 
   /// Takes keys that are about to be written for absent, without asking: the commit loses if one is
   /// there then.
@@ -94,6 +125,12 @@ public interface StorageTransaction {
   /// Buffers a write.
   void put(byte[] key, byte[] value);
 
+  /// Buffers an update of a row that changes none of its key columns: it does not conflict with
+  /// `KEY_SHARE`.
+  default void putKeepingKeys(byte[] key, byte[] value) {
+    put(key, value);
+  }
+
   /// Buffers a write that is removed some time after the commit.
   void putFor(byte[] key, byte[] value, Duration life);
 
@@ -113,7 +150,8 @@ public interface StorageTransaction {
 
   void savepoint(String name);
 
-  void rollbackTo(String name);
+  /// Undoes the writes since a savepoint, and releases the locks that were taken since.
+ void rollbackTo(String name);
 
   void release(String name);
 
@@ -181,12 +219,21 @@ public interface StorageTransaction {
   ///
   /// @param values as of {@link #get}; null also for what was skipped
   /// @param skipped for each key, whether it was left alone because another one has it
-  record LockedRows(List<byte @Nullable []> values, boolean[] skipped) {}
+  /// @param changed for each key, whether it is absent or newer than the snapshot
+  record LockedRows(List<byte @Nullable []> values, boolean[] skipped, boolean[] changed) {
+    /// Of keys that nobody else has, or has changed.
+    public static LockedRows uncontended(List<byte @Nullable []> values) {
+      return new LockedRows(values, new boolean[values.size()], new boolean[values.size()]);
+    }
+  }
 
-  /// `FOR SHARE` or `FOR UPDATE`.
-  enum LockStrength {
-    SHARE,
-    UPDATE
+  /// PostgreSQL's modes of row locks, the weakest first.
+  enum LockStrength { KEY_SHARE, SHARE, NO_KEY_UPDATE, UPDATE;
+
+    /// Returns it as it is written after `FOR`.
+    public String words() {
+      return name().replace('_', ' ');
+    }
   }
 
   /// What to do about a lock that another one has.

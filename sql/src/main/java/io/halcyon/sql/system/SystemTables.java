@@ -1,4 +1,5 @@
 package io.halcyon.sql.system;
+import io.halcyon.sql.access.RowLocker;
 
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
@@ -138,13 +139,13 @@ public final class SystemTables implements Tables {
   }
 
   @Override
-  public BatchSource openSorted(
-      TableAccess access,
-      AccessPath path,
-      UnaryOperator<BatchSource> sorter,
-      EvaluationContext context) {
-    return stored.openSorted(access, path, sorter, context);
-  }
+  public boolean takes(TableAccess.RowLock lock) { return stored.takes(lock); }
+
+  @Override
+  public boolean locksOnRead(TableAccess access) { return stored.locksOnRead(access); }
+
+  @Override
+  public RowLocker locker(TableAccess access, EvaluationContext context) { return stored.locker(access, context); }
 
   @Override
   public BatchSource open(TableAccess access, AccessPath path, EvaluationContext context) {

@@ -1,4 +1,5 @@
 package io.halcyon.sql.table;
+import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.TableAccess.RowLock;
@@ -11,14 +12,23 @@ public final class ChangeLocks {
   /// More keys than this at once are not locked.
   private static final int NAMED_MAX = 1_000;
 
-  private static final RowLock WITHOUT_BOUND =
-      new RowLock(RowLock.CHANGE.strength(), RowLock.CHANGE.policy(), false);
-
   private boolean named;
   private boolean found;
   private boolean all;
+ private boolean explicit;
+ private boolean readCommitted;
   // Whose keys are treated alike at the moment; 0 if none are.
   private int rowsAlike;
+
+  /// Says what kind of transaction it is. An explicit one locks all rows that it changes.
+  public void ofTransaction(boolean isExplicit, boolean isReadCommitted) {
+    explicit = isExplicit;
+    readCommitted = isReadCommitted;
+  }
+
+  boolean readCommitted() {
+    return readCommitted;
+  }
 
   /// Sets whether rows are locked that are named by their key.
   public void lockNamed(boolean locks) {
@@ -64,23 +74,33 @@ public final class ChangeLocks {
         : null;
   }
 
-  /// Returns how points are locked when they are read.
+  /// Returns whether rows that are named by their keys can be locked and read in one step. Not under
+  /// `READ COMMITTED`, whose snapshot is from before any wait.
+  boolean locksOnRead(RowLock lock) {
+    return !readCommitted && lock.strength() != LockStrength.KEY_SHARE;
+  }
+
+  /// Returns how points are locked when they are read; null if they are not.
   @Nullable RowLock ofPoints(@Nullable RowLock lock, int points) {
-    boolean locked = lock != null && (!lock.namedOnly() || all || (named && points <= NAMED_MAX));
+    boolean locked = lock != null && locksOnRead(lock) && (!lock.namedOnly() || (named && points <= NAMED_MAX));
     return locked ? lock : null;
   }
 
-  /// Returns an access with the lock of the rows that it finds.
-  TableAccess ofFound(TableAccess access) {
-    RowLock lock = access.lock();
-    return lock == null || !lock.namedOnly() || (found && !all)
-        ? access
-        : new TableAccess(
-            access.relation(),
-            access.columns(),
-            access.conditions(),
-            access.rowsMax(),
-            all ? WITHOUT_BOUND : null);
+  /// Returns how rows are locked after they were read; null if they are not.
+  @Nullable RowLock ofFound(@Nullable RowLock lock) {
+    if (lock == null || !lock.namedOnly()) {
+      return lock;
+    }
+    if (all) {
+      return new RowLock(lock.strength(), lock.policy(), false);
+    }
+    return found || explicit ? lock : null;
+  }
+
+  /// Returns whether a lock has to wait until joins and conditions have left its row. An autocommit
+  /// statement that runs again does not lose once more if it locks as it reads.
+  boolean defers(RowLock lock) {
+    return !lock.namedOnly() || (ofFound(lock) != null && (explicit || readCommitted));
   }
 
   /// Returns whether keys are locked that are looked for in a unique index, if they are few.

@@ -1,4 +1,5 @@
 package io.halcyon.sql.table;
+import java.util.stream.IntStream;
 
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundChange;
@@ -51,6 +52,7 @@ public final class Changes {
   private final DisplacedEntries displaced;
   private final ForeignKeys foreignKeys = new ForeignKeys(this);
   private final Exclusions exclusions;
+ private final MovedRows moved;
   private final Triggers triggers = new Triggers(this);
   // The statements that wait for a function to return, the innermost first.
   private final Deque<StatementChanges> interrupted = new ArrayDeque<>();
@@ -73,7 +75,7 @@ public final class Changes {
       Deferrals deferrals) {
     this.transaction = transaction;
     this.writes = new HeldWrites(transaction, tables);
-    this.exclusions = new Exclusions(this, writes);
+    this.exclusions = new Exclusions(this, writes); this.moved = new MovedRows(transaction);
     this.catalog = catalog;
     this.layouts = layouts;
     this.tables = tables;
@@ -87,9 +89,9 @@ public final class Changes {
     block = several;
   }
 
-  /// Under snapshot isolation a parent that is locked late is a conflict if it has changed at all.
-  boolean holdsParentsLate() {
-    return block && isolation != Isolation.SNAPSHOT;
+  /// Returns whether parents are locked only at the commit, for want of `KEY SHARE`. Under snapshot
+  /// isolation a parent that is locked late is a conflict if it has changed at all.
+  boolean holdsParentsLate() { return block && isolation != Isolation.SNAPSHOT && !transaction.hasLockModes();
   }
 
   /// A statement begins.
@@ -98,7 +100,7 @@ public final class Changes {
     writers.clear();
     writes.forget();
     now = new StatementChanges();
-    foreignKeys.forgetStatement();
+    foreignKeys.forgetStatement(); 
   }
 
   /// As {@link #statement}, of one of several parts: none of them sees what the others change, only
@@ -342,7 +344,7 @@ public final class Changes {
 
   /// Notes that rows must meet a foreign key when the statement ends.
   void checkForeignKey(TableDescriptor table, ForeignKeyDescriptor key, Batch rows) {
-    foreignKeys.childrenCame(table, List.of(key), null, rows);
+    foreignKeys.validate(table, key, rows);
   }
 
   /// Replaces rows.
@@ -351,11 +353,23 @@ public final class Changes {
   void update(TableDescriptor table, Batch before, Batch after) {
     if (before.size() > 0) {
       writing(table, before);
-      writer(table).update(before, after);
+      writer(table).update(before, after, () -> changingKeys(table, before, after));
       count(table, before);
       exclusions.rowsCame(table, before, after);
       foreignKeys.childrenCame(table, before, after);
       parentsWent(table, before, after);
+    }
+  }
+
+  /// Rows whose key columns change need the strongest lock, and may move to another primary key.
+  private void changingKeys(TableDescriptor table, Batch before, Batch after) {
+    TableLayout layout = layout(table.id());
+    int[] rows = IntStream.range(0, before.size()).filter(row -> layout.changesKey(before, after, row)).toArray();
+    if (rows.length > 0) {
+      
+      List<byte[]> keys = layout.primaryKeys(before.select(rows, rows.length));
+      transaction.upgradeLocks(keys);
+      moved.record(table, keys, layout.primaryKeys(after.select(rows, rows.length)));
     }
   }
 
@@ -373,7 +387,8 @@ public final class Changes {
   void delete(TableDescriptor table, Batch rows) {
     if (rows.size() > 0) {
       writing(table, rows);
-      writer(table).delete(rows);
+      transaction.upgradeLocks(layout(table.id()).primaryKeys(rows));
+ writer(table).delete(rows);
       count(table, rows);
       parentsWent(table, rows, null);
     }
@@ -424,9 +439,7 @@ public final class Changes {
     List<KeyRange> points = KeyRange.points(keys);
     EntrySource entries =
         new EntrySource(transaction, points, Manner.ALL, tables.locks().ofKeys(keys.size()));
-    RowSource rows =
-        new RowSource(
-            transaction, layout, layout.indexNumbered(index).entries(), entries, access, with);
+    RowSource rows = tables.locking(layout.indexNumbered(index).entries(), entries, access.locking(TableAccess.RowLock.CHANGE), with);
     return Batches.concat(Gathered.from(rows, Long.MAX_VALUE, with.room()), relation.outputs());
   }
 
@@ -473,9 +486,7 @@ public final class Changes {
     return ReplicationRole.isReplica(context().session());
   }
 
-  boolean serializable() {
-    return isolation == Isolation.SERIALIZABLE;
-  }
+  Isolation isolation() { return isolation; }
 
   /// Under READ COMMITTED what is read from here on is what is committed by now: also the children
   /// of those for whose parent the statement has waited. Nothing that was read before may still be

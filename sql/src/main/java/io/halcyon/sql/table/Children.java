@@ -72,7 +72,7 @@ final class Children {
     RelationDescriptor relation = changes.stored(checks.getFirst().child());
     TableAccess all = TableAccess.whole(relation, referring(checks, relation), Long.MAX_VALUE);
     // Else a later snapshot could show entries that others have made for a child which is gone.
-    TableAccess.RowLock lock = changes.tables().locks().ofKeys(1);
+    TableAccess.RowLock lock = TableAccess.RowLock.CHANGE;
     return read(new TableAccess(relation, all.columns(), all.conditions(), all.rowsMax(), lock));
   }
 

@@ -66,7 +66,8 @@ final class EntrySource {
   private final Manner manner;
   private final @Nullable RowLock lock;
   private @Nullable Postings postings;
-  private int pageRows;
+  private boolean peeks;
+ private int pageRows;
   private int pointsMax = Batch.ROWS;
   // Of the first of those that are left.
   private int rangeRows;
@@ -100,6 +101,12 @@ final class EntrySource {
             transaction, List.of(), new Manner(false, rowsMax, Integer.MAX_VALUE), null);
     rows.postings = postings;
     return rows;
+  }
+
+  /// Makes it read points without the commit checking them.
+  EntrySource peeking() {
+    peeks = true;
+    return this;
   }
 
   private boolean hasMore() {
@@ -173,7 +180,7 @@ final class EntrySource {
     while (true) {
       int count = Math.min(pointsMax, keys.size());
       try {
-        return read(transaction, keys.subList(0, count), locking);
+        return read(keys.subList(0, count), locking);
       } catch (SqlError e) {
         if (count == 1 || !e.sqlState().equals(SqlState.OUT_OF_MEMORY)) {
           throw e;
@@ -184,11 +191,16 @@ final class EntrySource {
   }
 
   /// Returns the values of keys, null where there is none: the newest ones, if they are locked.
-  static List<byte @Nullable []> read(
-      StorageTransaction transaction, List<byte[]> keys, @Nullable RowLock lock) {
-    return lock == null
-        ? transaction.get(keys)
-        : transaction.lock(keys, lock.strength(), lock.policy()).values();
+  static List<byte @Nullable []> read(StorageTransaction transaction, List<byte[]> keys, @Nullable RowLock lock) {
+    return lock == null ? transaction.get(keys) : transaction.lock(keys, lock.strength(), lock.policy()).values();
+  }
+
+  /// The same for rows, of which absent ones are not locked.
+  private List<byte @Nullable []> read(List<byte[]> keys, @Nullable RowLock locking) {
+    if (locking != null) {
+      return transaction.lock(keys, locking.strength(), locking.policy(), true).values();
+    }
+    return peeks ? transaction.peek(keys) : transaction.get(keys);
   }
 
   private Page ranges() {

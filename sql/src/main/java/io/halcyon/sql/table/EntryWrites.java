@@ -7,6 +7,11 @@ import org.jspecify.annotations.Nullable;
 interface EntryWrites {
   void put(byte[] key, byte[] value);
 
+  /// Writes a row none of whose key columns has changed.
+  default void putKeepingKeys(byte[] key, byte[] value) {
+    put(key, value);
+  }
+
   void delete(byte[] key);
 
   /// Changes, or with null removes, an entry that no other row can have, along with its row.

@@ -1,4 +1,7 @@
 package io.halcyon.sql.table;
+import io.halcyon.sql.engine.TransactionMode.Isolation;
+import io.halcyon.sql.storage.StorageTransaction;
+import java.util.LinkedHashSet;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
@@ -32,11 +35,15 @@ import org.jspecify.annotations.Nullable;
 /// that are deferred when the transaction commits; `RESTRICT` and the actions come before them,
 /// when the statement has made its own changes.
 ///
-/// In a block a parent that is there is only looked at, and *held*, by a shared lock or by
-/// validation, from the commit on. There is no lock like PostgreSQL's `FOR KEY SHARE`: held from
-/// the statement on, two who each add a child and then update its parent would be a deadlock. Owned
-/// by the session's thread.
+/// A check locks its parent `FOR KEY SHARE`. While the cluster works at a level without that mode, an
+/// explicit transaction only looks at a parent that is there, and *holds* it from the commit on: by
+/// a shared lock from the statement on, two that each add a child and then update its parent would
+/// deadlock. Owned by the session's thread.
 final class ForeignKeys {
+  /// A serializable statement reads more parents than this without locks, and its commit validates
+  /// them: locks are in a leader's memory.
+  private static final int LOCKED_MAX = 10_000;
+
 
   private final Changes changes;
   private final Children children;
@@ -45,6 +52,8 @@ final class ForeignKeys {
   private final List<Check> ofTransaction = new ArrayList<>();
   // The parents that were only looked at so far, with the constraints.
   private final Set<List<Object>> unheld = new HashSet<>();
+ // Whether the statement under way checks rows that were there before.
+ private boolean validating;
 
   /// Something to be looked at later.
   ///
@@ -67,7 +76,13 @@ final class ForeignKeys {
     childrenCame(child, enforced(child), before, rows);
   }
 
-  void childrenCame(
+  /// Rows that are there must meet a new constraint.
+  void validate(TableDescriptor child, ForeignKeyDescriptor key, Batch rows) {
+    validating = true;
+    childrenCame(child, List.of(key), null, rows);
+  }
+
+  private void childrenCame(
       TableDescriptor child, List<ForeignKeyDescriptor> keys, @Nullable Batch before, Batch rows) {
     keys.forEach(key -> checks(child, key, before, rows).forEach(this::note));
   }
@@ -81,7 +96,7 @@ final class ForeignKeys {
     for (ForeignKeyDescriptor key : enforced(child)) {
       List<Check> open = checks(child, key, null, rows);
       if (key.table() != child.id()) {
-        open = withoutParent(open);
+        open = withoutParent(open, true);
         if (!open.isEmpty() && !changes.deferrals().deferred(key)) {
           throw violations.missing(open.getFirst());
         }
@@ -116,7 +131,7 @@ final class ForeignKeys {
   }
 
   /// As in PostgreSQL, 1.5 changes if it becomes 1.50.
-  private static boolean changed(
+  static boolean changed(
       TableDescriptor table, Batch before, Batch after, int row, List<Integer> ordinals) {
     return Lists.any(
         ordinals,
@@ -303,7 +318,7 @@ final class ForeignKeys {
   void statementEnded() {
     List<Check> due = List.copyOf(ofStatement);
     ofStatement.clear();
-    make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due);
+    make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due); validating = false;
   }
 
   /// Leaves those checks to the commit whose parents are there for now; returns the others.
@@ -357,7 +372,7 @@ final class ForeignKeys {
   }
 
   /// Forgets what a statement that has failed would have had checked.
-  void forgetStatement() {
+  void forgetStatement() { validating = false;
     ofStatement.clear();
   }
 
@@ -371,12 +386,14 @@ final class ForeignKeys {
       changes.seeLatest();
     }
     List<Check> due = noted.stream().map(this::current).filter(Objects::nonNull).toList();
-    requireNoChildren(withoutParent(due.stream().filter(each -> !each.parentSide()).toList()));
-    requireNoChildren(withoutParent(due.stream().filter(Check::parentSide).toList()));
+    requireNoChildren(withoutParent(due.stream().filter(each -> !each.parentSide()).toList(), validating));
+    requireNoChildren(withoutParent(due.stream().filter(Check::parentSide).toList(), false));
   }
 
   /// Returns those of some checks whose parent is not there.
-  private List<Check> withoutParent(List<Check> checks) {
+  ///
+ /// @param bulk whether they are of a load, or of all rows of a table
+ private List<Check> withoutParent(List<Check> checks, boolean bulk) {
     List<Check> without = new ArrayList<>();
     List<Check> asked = new ArrayList<>();
     List<byte[]> keys = new ArrayList<>();
@@ -389,9 +406,7 @@ final class ForeignKeys {
         keys.add(key);
       }
     }
-    List<byte @Nullable []> found = present(keys);
-    for (int i = 0; i < asked.size(); i++) {
-      if (found.get(i) == null) {
+    Set<Bytes> found = present(asked, keys, bulk); for (int i = 0; i < asked.size(); i++) { if (!found.contains(new Bytes(keys.get(i)))) {
         without.add(asked.get(i));
       }
     }
@@ -411,14 +426,35 @@ final class ForeignKeys {
     return null;
   }
 
-  /// In a transaction that is not serializable nothing else keeps a parent from going meanwhile.
-  private List<byte @Nullable []> present(List<byte[]> keys) {
-    if (keys.isEmpty()) {
-      return List.of();
+  /// Returns the keys of the parents that are there, and keeps them from going.
+  ///
+  /// @param checks all of the parents' side, or none
+  /// @param keys of their parents
+  private Set<Bytes> present(List<Check> checks, List<byte[]> keys, boolean bulk) {
+    Map<List<Integer>, Set<Bytes>> byIndex = new LinkedHashMap<>();
+    for (int i = 0; i < checks.size(); i++) {
+      ForeignKeyDescriptor key = checks.get(i).key();
+      byIndex.computeIfAbsent(List.of(key.table(), key.index()), _ -> new LinkedHashSet<>()).add(new Bytes(keys.get(i)));
     }
-    return changes.serializable()
-        ? changes.transaction().get(keys)
-        : changes.transaction().lock(keys, LockStrength.SHARE, LockWait.WAIT).values();
+    StorageTransaction transaction = changes.transaction();
+    boolean serializable = changes.isolation() == Isolation.SERIALIZABLE;
+    Set<Bytes> present = new HashSet<>();
+    byIndex.forEach((index, distinct) -> {
+      List<byte[]> wanted = distinct.stream().map(Bytes::array).toList();
+      // The key of a parent that went is among the transaction's own writes.
+      boolean reads = checks.getFirst().parentSide() || (serializable && (bulk || wanted.size() > LOCKED_MAX || !transaction.hasLockModes()));
+      if (!reads && transaction.hasLockModes()) {
+        present.addAll(new ParentLocks(changes, index.getFirst(), index.getLast()).lock(wanted));
+        return;
+      }
+      List<byte @Nullable []> values = reads ? transaction.get(wanted) : transaction.lock(wanted, LockStrength.SHARE, LockWait.WAIT).values();
+      for (int i = 0; i < wanted.size(); i++) {
+        if (values.get(i) != null) {
+          present.add(new Bytes(wanted.get(i)));
+        }
+      }
+    });
+    return present;
   }
 
   /// Returns where the parent must be; null if it can be nowhere.

@@ -1,4 +1,5 @@
 package io.halcyon.sql.table;
+import io.halcyon.sql.access.TableAccess.RowLock;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.memory.ValueRoom;
@@ -24,7 +25,7 @@ final class HeldWrites implements EntryWrites {
   private long heldBytes;
 
   /// @param value null for a removal
-  private record Held(byte @Nullable [] value, boolean derived) {}
+  private record Held(byte @Nullable [] value, boolean derived, boolean keepsKeys) {}
 
   HeldWrites(StorageTransaction transaction, StoredTables tables) {
     this.transaction = transaction;
@@ -63,12 +64,12 @@ final class HeldWrites implements EntryWrites {
     if (held != null) {
       heldBytes += key.length + (value == null ? 0 : value.length);
       room.holding(heldBytes);
-      held.merge(key, write, (before, now) -> new Held(value, before.derived() && now.derived()));
+      held.merge(key, write, (before, now) -> new Held(value, before.derived() && now.derived(), before.keepsKeys() && now.keepsKeys()));
     } else if (write.derived()) {
       transaction.derive(key, value);
     } else if (value == null) {
       transaction.delete(key);
-    } else {
+    } else if (write.keepsKeys()) { transaction.putKeepingKeys(key, value); } else {
       transaction.put(key, value);
     }
   }
@@ -111,24 +112,26 @@ final class HeldWrites implements EntryWrites {
 
   @Override
   public void put(byte[] key, byte[] value) {
-    write(key, new Held(value, false));
+    write(key, new Held(value, false, false));
   }
 
   @Override
+ public void putKeepingKeys(byte[] key, byte[] value) { write(key, new Held(value, false, true)); }
+
+ @Override
   public void delete(byte[] key) {
-    write(key, new Held(null, false));
+    write(key, new Held(null, false, false));
   }
 
   @Override
   public void derive(byte[] key, byte @Nullable [] value) {
-    write(key, new Held(value, true));
+    write(key, new Held(value, true, false));
   }
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    List<byte @Nullable []> found =
-        new ArrayList<>(EntrySource.read(transaction, keys, tables.locks().ofKeys(keys.size())));
-    if (held != null) {
+    List<byte @Nullable []> found = new ArrayList<>(EntrySource.read(transaction, keys, tables.locks().ofKeys(keys.size())));
+  if (held != null) {
       for (int i = 0; i < keys.size(); i++) {
         Held write = held.get(keys.get(i));
         if (write != null) {

@@ -1,4 +1,5 @@
 package io.halcyon.sql.table;
+import io.halcyon.sql.access.RowLocker;
 
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.TableAccess;
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// gets the rows themselves where an entry does not hold them, checks the conditions, locks. Owned
 /// by one thread.
 final class RowSource implements BatchSource {
-  /// More rows than this are changed without being locked before: locks are in a leader's memory.
-  private static final int LOCKED_MAX = 10_000;
-
   /// Shards search for rows to change if at most one of so many has met the conditions so far: each
   /// that they find is read a second time.
   private static final int SEARCHED_PER_ROW_MIN = 8;
@@ -46,7 +44,7 @@ final class RowSource implements BatchSource {
   private final RowDecoder decoder;
   private final List<CompiledExpression> conditions;
   private @Nullable EntrySieve sieve;
-  private boolean candidates;
+  private @Nullable RowLocker locker;
   private boolean shardsHelp;
   private ShardWork work = ShardWork.NONE;
   // Made when a range turns out to be long: that costs more than a short one does.
@@ -58,9 +56,10 @@ final class RowSource implements BatchSource {
   // Reads the rows that shards have named.
   private @Nullable EntrySource found;
   private DoublePredicate goesOn = _ -> true;
-  private long examined;
+  private Runnable onClose = () -> {};
+ private long examined;
   private long passed;
-  private int locked;
+  
 
   // Entries whose rows were too large to be read with those before them.
   private EntrySource.@Nullable Page unfetched;
@@ -138,19 +137,17 @@ final class RowSource implements BatchSource {
     return this;
   }
 
-  /// Makes it give the rows that would be locked, as wide as the relation.
-  RowSource asCandidates() {
-    this.candidates = true;
+  /// Makes it lock the rows that meet the conditions, unless they were locked as they were read.
+  RowSource lockedBy(RowLocker locker) {
+    this.locker = locker;
     return this;
   }
 
-  /// Locks candidates, and returns what is wanted of those that are still there and still meet the
-  /// conditions.
-  Batch taken(Batch rows) {
-    return projected(locked(rows, Objects.requireNonNull(access.lock())));
-  }
+  RowSource onClose(Runnable action) {
+ this.onClose = action;
+ return this; }
 
-  private ShardRows shards() {
+ private ShardRows shards() {
     if (shards == null) {
       shards = ShardRows.of(transaction, index, access, work, context);
       leftToCheck = shards.left().stream().map(c -> CompiledExpression.of(c, width)).toList();
@@ -198,14 +195,12 @@ final class RowSource implements BatchSource {
       }
       Batch rows = met(page);
       passed += rows.size();
-      if (candidates && rows.size() > 0) {
-        return rows;
+      if (locker != null && page.lock() == null && rows.size() > 0) {
+        RowLocker.Locked locked = locker.lock(rows);
+ rows = locked.changed().isEmpty() ? locked.rows() : checked(locked.rows(), conditions);
       }
-      RowLock lock = access.lock();
-      if (lock != null && page.lock() == null && rows.size() > 0) {
-        rows = locked(rows, lock);
-      }
-      if (rows.size() > 0) {
+
+  if (rows.size() > 0) {
         return projected(rows);
       }
     }
@@ -250,7 +245,7 @@ final class RowSource implements BatchSource {
   private EntrySource.@Nullable Page nextPage() {
     KeyRange rest = shardsSearch && search == null ? entries.longRest() : null;
     if (rest != null && passed * SEARCHED_PER_ROW_MIN <= examined) {
-      search = ShardSearch.begin(transaction, index, access, rest, context, this::primaryKeys);
+      search = ShardSearch.begin(transaction, index, access, rest, context, layout::primaryKeys);
       shardsSearch = search != null;
       if (shardsSearch) {
         entries.skip(rest);
@@ -275,7 +270,7 @@ final class RowSource implements BatchSource {
     if (search == null) {
       return shards == null ? List.of() : KeyRange.points(shards.passedOver());
     }
-    List<KeyRange> keys = search.next(LOCKED_MAX);
+    List<KeyRange> keys = search.next(StoredRowLocker.CHANGES_LOCKED_MAX);
     search = keys.isEmpty() ? null : search;
     return keys;
   }
@@ -300,7 +295,7 @@ final class RowSource implements BatchSource {
 
   /// Returns the rows that entries belong to.
   private EntrySource.Page fetched(EntrySource.Page page) {
-    List<byte[]> keys = primaryKeys(decoder.keyColumns(index, page));
+    List<byte[]> keys = layout.primaryKeys(decoder.keyColumns(index, page));
     List<byte[]> values = new ArrayList<>(keys.size());
     List<byte[]> present = new ArrayList<>(keys.size());
     int read = 0;
@@ -309,7 +304,8 @@ final class RowSource implements BatchSource {
       if (value != null) {
         present.add(key);
         values.add(value);
-      } else if (!isOwnRemoval(key)) {
+      } else if (!transaction.hasWritten(key)) {
+        // Under READ COMMITTED it may have removed a later version, with other entries.
         throw new SqlError(
             SqlState.DATA_CORRUPTED,
             "index \"%s\" has an entry without a row".formatted(index.index().name()));
@@ -319,63 +315,6 @@ final class RowSource implements BatchSource {
     return new EntrySource.Page(present, values, page.lock());
   }
 
-  /// Returns whether a row is missing because the transaction has removed it. Under READ COMMITTED
-  /// that may have been another version than the snapshot's, with other entries.
-  private boolean isOwnRemoval(byte[] key) {
-    byte[] behind = Arrays.copyOf(key, key.length + 1);
-    return Arrays.equals(transaction.knownToShardsUpTo(key, behind), key);
-  }
-
-  private List<byte[]> primaryKeys(Batch rows) {
-    List<byte[]> keys = new ArrayList<>(rows.size());
-    for (int row = 0; row < rows.size(); row++) {
-      @Nullable Object[] values = new @Nullable Object[layout.table().columns().size()];
-      for (KeyPart part : layout.rows().parts()) {
-        values[part.ordinal()] = rows.columns().get(part.ordinal()).get(row);
-      }
-      keys.add(layout.rows().key(values, new @Nullable Object[0]));
-    }
-    return keys;
-  }
-
-  /// Locks rows. In a transaction of one snapshot a row that has changed since is a conflict, which
-  /// the storage reports. Where each statement has its own, what was locked is the row as it is
-  /// now: that is looked at again, and gone on with.
-  private Batch locked(Batch rows, RowLock lock) {
-    if (lock.namedOnly() && locked >= LOCKED_MAX) {
-      return rows;
-    }
-    locked += rows.size();
-    List<byte[]> keys = primaryKeys(rows);
-    LockedRows taken = transaction.lock(keys, lock.strength(), lock.policy());
-    int[] kept = new int[rows.size()];
-    int count = 0;
-    List<byte[]> keptKeys = new ArrayList<>(rows.size());
-    List<byte[]> values = new ArrayList<>(rows.size());
-    for (int row = 0; row < rows.size(); row++) {
-      byte[] value = taken.values().get(row);
-      if (!taken.skipped()[row] && value != null) {
-        kept[count++] = row;
-        keptKeys.add(keys.get(row));
-        values.add(value);
-      }
-    }
-    Batch left = count == rows.size() ? rows : rows.select(kept, count);
-    Batch now = decoder.decoded(layout.rows(), new EntrySource.Page(keptKeys, values, lock));
-    return same(left, now) ? left : checked(now, conditions);
-  }
-
-  private static boolean same(Batch before, Batch now) {
-    for (int i = 0; i < now.columns().size(); i++) {
-      for (int row = 0; row < now.size(); row++) {
-        if (!Objects.equals(before.columns().get(i).get(row), now.columns().get(i).get(row))) {
-          return false;
-        }
-      }
-    }
-    return true;
-  }
-
   @Override
   public void close() {
     if (shards != null) {
@@ -383,6 +322,6 @@ final class RowSource implements BatchSource {
     }
     if (search != null) {
       search.close();
-    }
+    } onClose.run();
   }
 }

@@ -1,4 +1,9 @@
 package io.halcyon.sql.table;
+import io.halcyon.sql.evaluate.Batches;
+import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.access.RowLocker;
+import java.util.Objects;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
@@ -356,26 +361,37 @@ public final class StoredTables implements Tables {
   }
 
   @Override
-  public BatchSource openSorted(
-      TableAccess access,
-      AccessPath path,
-      UnaryOperator<BatchSource> sorter,
-      EvaluationContext context) {
-    return open(access, path, ShardWork.NONE, sorter, context);
+  public boolean takes(RowLock lock) {
+    return locks.defers(lock);
+  }
+
+  @Override
+  public boolean locksOnRead(TableAccess access) {
+    RowLock lock = Objects.requireNonNull(access.lock());
+    if (lock.namedOnly()) {
+      return true;
+    }
+    IndexLayout rows = layouts.apply(access.relation().id()).indexes().getFirst();
+    IndexMatch match = match(rows, Comparison.among(access.conditions()));
+    boolean several = Lists.any(match.equal(), each -> each.kind() == Comparison.Kind.IN);
+    return locks.locksOnRead(lock) && match.unique() && (!several || access.rowsMax() == Long.MAX_VALUE);
+  }
+
+  @Override
+  public RowLocker locker(TableAccess access, EvaluationContext context) {
+    TableLayout layout = layouts.apply(access.relation().id());
+    return new StoredRowLocker(transaction, layout, access.locking(locks.ofFound(access.lock())), locks.readCommitted(), context);
+  }
+
+  /// Returns a source of rows that locks them as an access says.
+  RowSource locking(EntryLayout index, EntrySource entries, TableAccess access, EvaluationContext context) {
+    TableAccess taken = access.locking(locks.ofFound(access.lock()));
+    RowSource rows = new RowSource(transaction, layouts.apply(access.relation().id()), index, entries, taken, context);
+    return taken.lock() == null ? rows : rows.lockedBy(locker(access, context));
   }
 
   private BatchSource open(
       TableAccess access, AccessPath path, ShardWork work, EvaluationContext context) {
-    return open(access, path, work, null, context);
-  }
-
-  /// @param sorter null unless rows are to be sorted before they are locked
-  private BatchSource open(
-      TableAccess access,
-      AccessPath path,
-      ShardWork work,
-      @Nullable UnaryOperator<BatchSource> sorter,
-      EvaluationContext context) {
     RowLock asked = access.lock();
     if (asked != null && !asked.namedOnly()) {
       mayLock.accept(asked.strength());
@@ -395,7 +411,7 @@ public final class StoredTables implements Tables {
             || (access.rowsMax() < Long.MAX_VALUE
                 && keys.exact()
                 && match.among(access.conditions()).size() == access.conditions().size());
-    long wanted = sorter == null ? access.rowsMax() : Long.MAX_VALUE;
+    long wanted = access.rowsMax();
     long rowsMax = bounded || wanted > Batch.ROWS ? wanted : wanted + SPARE_ROWS;
     int rowsEach = exact ? Math.clamp(path.rowsEach(), 1, Integer.MAX_VALUE) : Integer.MAX_VALUE;
     List<KeyRange> inOrder = path.reverse() ? ranges.reversed() : ranges;
@@ -407,40 +423,58 @@ public final class StoredTables implements Tables {
         scan == null
             ? null
             : scan.rows(ranges, rowsMax, patience(scan, access, inAnyOrder), context);
-    if (asked != null && !asked.namedOnly() && (!named || sorter != null)) {
-      Manner manner = new Manner(path.reverse(), Math.max(rowsMax, SPARE_ROWS), rowsEach);
-      EntrySource none = new EntrySource(transaction, List.of(), manner, null);
-      RowSource locker = new RowSource(transaction, layout, index.entries(), none, access, context);
-      StorageTransaction apart =
-          asked.policy() == LockWait.SKIP ? aside.apply(layout.table().id()) : null;
+    boolean deferred = asked != null && asked.deferred();
+    // Some of the candidates may be skipped.
+    Manner manner = new Manner(path.reverse(), deferred ? Math.max(rowsMax, SPARE_ROWS) : rowsMax, rowsEach);
+    boolean atShards = inAnyOrder && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
+    if (asked != null && deferred) {
+      // A key-share lock does not stand for a read of its row.
+      boolean skips = asked.policy() == LockWait.SKIP && asked.strength() != LockStrength.KEY_SHARE;
+      StorageTransaction apart = skips ? aside.apply(layout.table().id()) : null;
       StorageTransaction searching = apart == null ? transaction : apart;
-      EntrySource entries =
-          byTerms == null
-              ? new EntrySource(searching, inOrder, manner, null)
-              : byTerms.apply(searching);
-      RowSource found =
-          new RowSource(searching, layout, index.entries(), entries, access, context)
-              .sieved(match)
-              .asCandidates();
-      if (wanted == Long.MAX_VALUE && inAnyOrder) {
+      EntrySource entries = byTerms == null ? new EntrySource(searching, inOrder, manner, null) : byTerms.apply(searching);
+      RowSource found = new RowSource(searching, layout, index.entries(), entries, access.locking(null), context).sieved(match);
+      if (atShards && wanted == Long.MAX_VALUE) {
         found = found.withShards(ShardWork.NONE);
       }
-      return new LockedInTurn(
-          sorter == null ? found : sorter.apply(found), locker, access.rowsMax(), apart);
+      return apart == null ? found : found.onClose(apart::rollback);
     }
-    EntrySource entries =
-        byTerms != null
-            ? byTerms.apply(transaction)
-            : new EntrySource(
-                transaction,
-                inOrder,
-                new Manner(path.reverse(), rowsMax, rowsEach),
-                index.index().primary() ? locks.ofPoints(access.lock(), ranges.size()) : null);
-    RowSource rows =
-        new RowSource(transaction, layout, index.entries(), entries, locks.ofFound(access), context)
-            .sieved(match);
-    boolean many = access.rowsMax() > SHARD_ROWS_MIN || !exact;
-    return many && inAnyOrder ? rows.withShards(work) : rows;
+    RowLock onRead = index.index().primary() && match.unique() && byTerms == null ? locks.ofPoints(asked, ranges.size()) : null;
+    if (onRead != null && !exact) {
+      // The rows are few, and a plan alone must not read them.
+      return BatchSource.ofAll(() -> {
+        EntrySource met = new EntrySource(transaction, meeting(layout, inOrder, access, context), manner, onRead);
+        return Gathered.from(locking(index.entries(), met, access, context), Long.MAX_VALUE, context.room());
+      });
+    }
+
+  EntrySource entries = byTerms == null ? new EntrySource(transaction, inOrder, manner, onRead) : byTerms.apply(transaction);
+    RowSource rows = locking(index.entries(), entries, access, context).sieved(match);
+    return atShards ? rows.withShards(work) : rows;
+  }
+
+  /// Returns those of some named rows that meet the conditions in the snapshot, and so are to be
+  /// locked. Only the others count as read: a lock may yet move the snapshot up to a later version.
+  private List<KeyRange> meeting(TableLayout layout, List<KeyRange> points, TableAccess access, EvaluationContext context) {
+    EntrySource entries = new EntrySource(transaction, points, Manner.ALL, null).peeking();
+    List<Integer> key = Lists.map(layout.rows().parts(), KeyPart::ordinal);
+    TableAccess search = new TableAccess(access.relation(), key, access.conditions(), Long.MAX_VALUE, null);
+    Set<Bytes> met = new HashSet<>();
+    try (RowSource rows = new RowSource(transaction, layout, layout.rows(), entries, search, context)) {
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        List<Vector> wide = new ArrayList<>(Batches.nulls(access.relation().outputs(), batch.size()).columns());
+        for (int i = 0; i < key.size(); i++) {
+          wide.set(key.get(i), batch.columns().get(i));
+        }
+        layout.primaryKeys(new Batch(batch.size(), wide)).forEach(found -> met.add(new Bytes(found)));
+      }
+    }
+    List<KeyRange> others = Lists.filter(points, point -> !met.contains(new Bytes(point.start())));
+    EntrySource unmet = new EntrySource(transaction, others, Manner.ALL, null);
+    while (unmet.next() != null) {
+      context.room().requireGoing();
+    }
+    return Lists.filter(points, point -> met.contains(new Bytes(point.start())));
   }
 
   /// Who writes never goes through all rows instead: it would lose to any other writer for that.

@@ -1,4 +1,5 @@
 package io.halcyon.sql.table;
+import io.halcyon.sql.value.Batch;
 
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
@@ -35,6 +36,7 @@ public final class TableLayout {
   private final List<@Nullable BoundExpression> defaults;
   private final List<BoundExpression> checks;
   private final Set<Integer> loose;
+ private final List<Integer> keyColumns;
   private final boolean callsFunctions;
   // of columns of domains, by where they are
   private final Map<Integer, List<BoundExpression>> domains;
@@ -88,6 +90,13 @@ public final class TableLayout {
     this.defaults = defaults;
     this.checks = checks;
     this.loose = NamedRow.looseColumns(this);
+    this.keyColumns =
+        indexes.stream()
+            .filter(each -> each.index().unique() && each.predicate() == null && each.expressions().isEmpty())
+            .flatMap(each -> each.index().parts().stream())
+            .map(part -> table.ordinal(part.column()))
+            .distinct()
+            .toList();
     this.callsFunctions = !UserCalls.in(invariants()).isEmpty();
   }
 
@@ -99,6 +108,34 @@ public final class TableLayout {
   /// Returns the context in which its {@link #invariants} are evaluated for a statement.
   EvaluationContext ofInvariants(EvaluationContext statement) {
     return callsFunctions ? statement.in(statement.session().services().sealed(table)) : statement;
+  }
+
+  /// Returns the ordinals of the columns of those unique indexes that a foreign key can refer to.
+  List<Integer> keyColumns() {
+    return keyColumns;
+  }
+
+  /// Returns whether one of the {@link #keyColumns} differs between two versions of a row.
+  boolean changesKey(Batch before, Batch after, int row) {
+    return ForeignKeys.changed(table, before, after, row, keyColumns);
+  }
+
+  /// Returns the keys under which rows are stored; only their primary key's columns are looked at.
+  List<byte[]> primaryKeys(Batch batch) {
+    List<byte[]> keys = new ArrayList<>(batch.size());
+    for (int row = 0; row < batch.size(); row++) {
+      keys.add(key(rows(), batch, row));
+    }
+    return keys;
+  }
+
+  /// Returns a row's key in an index without expressions.
+  byte[] key(EntryLayout index, Batch batch, int row) {
+    @Nullable Object[] values = new @Nullable Object[table.columns().size()];
+    for (EntryLayout.KeyPart part : index.order()) {
+      values[part.ordinal()] = batch.columns().get(part.ordinal()).get(row);
+    }
+    return index.key(values, new @Nullable Object[0]);
   }
 
   /// See {@link NamedRow#looseColumns}.

@@ -106,7 +106,7 @@ final class TableWriter {
         byte[] key = ofIndex.keys().get(row);
         if (key != null) {
           EntryLayout index = ofIndex.entries().layout();
-          index.apart().write(key, index.value(rows.row(row), null), null, writes);
+          index.apart().write(key, index.value(rows.row(row), null), null, false, writes);
         }
       }
     }
@@ -166,8 +166,8 @@ final class TableWriter {
   /// Replaces rows.
   ///
   /// @param before the rows as they are, with their stored values
-  void update(Batch before, Batch after) {
-    check(after);
+  /// @param checked is run when the new rows are known to be valid, before anything is written
+ void update(Batch before, Batch after, Runnable checked) { check(after); checked.run();
     List<Keys> old = keys(before, true);
     List<Keys> now = keys(after, false);
     now.replaceAll(each -> staying(each, after, old));
@@ -217,7 +217,7 @@ final class TableWriter {
       byte[] value = index.value(after.row(row), stored);
       boolean same = old != null && Arrays.equals(key, old.keys().get(row));
       if (primary) {
-        index.apart().write(key, value, same ? stored : null, writes);
+        index.apart().write(key, value, same ? stored : null, same && !layout.changesKey(before, after, row), writes);
       } else if (!same && index.index().unique()) {
         // Another row may be after the same new key.
         writes.put(key, value);

@@ -373,17 +373,22 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy) {
+    public boolean hasLockModes() { return true; }
+
+ @Override public void upgradeLocks(List<byte[]> keys) {}
+
+ @Override
+ public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
       if (!sees) {
         if (strength == LockStrength.UPDATE) {
           keptExclusively.incrementAndGet();
           exclusive = true;
         }
-        return new LockedRows(Collections.nCopies(keys.size(), null), new boolean[keys.size()]);
+        return LockedRows.uncontended(Collections.nCopies(keys.size(), null));
       }
       // The newest versions are locked, so the snapshot moves up to them.
       advance(0);
-      return new LockedRows(get(keys), new boolean[keys.size()]);
+      return LockedRows.uncontended(get(keys));
     }
 
     @Override
