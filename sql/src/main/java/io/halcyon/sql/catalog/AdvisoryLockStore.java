@@ -1,4 +1,7 @@
 package io.halcyon.sql.catalog;
+import io.halcyon.core.runtime.Randomness;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -10,7 +13,12 @@ import java.util.List;
 /// leader.
 ///
 /// Keys: `table 1 | index 12 | space (4) | number (8)`, with who has the lock: `holder (8) |
-/// exclusive (1) | until (8)` for each. Who holds beyond its timestamp holds no more. Stateless.
+/// exclusive (1) | until (8)` for each. Who holds beyond its timestamp holds no more.
+///
+/// A session that has waited for long says for what: `table 1 | index 18 | process id (4)`, with
+/// `space (4) | number (8) | exclusive (1) | since (8)`. That expires unless it is said again.
+///
+/// Stateless.
 public final class AdvisoryLockStore {
   private static final int HOLDER_BYTES = 2 * Long.BYTES + 1;
 
@@ -19,7 +27,46 @@ public final class AdvisoryLockStore {
   /// Who has a lock.
   ///
   /// @param until the last timestamp for which it does
-  public record Holder(long id, boolean exclusive, long until) {}
+  public record Holder(long id, boolean exclusive, long until) {
+    /// Returns a new id for a session: its process id, then random bits.
+    public static long idFor(int processId) {
+      return (long) processId << Integer.SIZE | Randomness.identity() >>> Integer.SIZE;
+    }
+
+    /// Returns the process id of its session; any number if an earlier release has written it.
+    public int processId() {
+      return (int) (id >>> Integer.SIZE);
+    }
+  }
+
+  /// What a session waits for.
+  ///
+  /// @param sinceMillis by its router's clock
+  public record Wait(int space, long number, boolean exclusive, long sinceMillis) {}
+
+  /// Returns what a session waits for; null if it has not said so.
+  public static @Nullable Wait waitOf(StorageTransaction transaction, int processId) {
+    byte[] value = transaction.get(List.of(waitKey(processId))).getFirst();
+    if (value == null) {
+      return null;
+    }
+    ByteBuffer buffer = ByteBuffer.wrap(value);
+    return new Wait(buffer.getInt(), buffer.getLong(), buffer.get() != 0, buffer.getLong());
+  }
+
+  public static void writeWait(StorageTransaction transaction, int processId, Wait wait, Duration life) {
+    ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES + 1);
+    buffer.putInt(wait.space()).putLong(wait.number()).put((byte) (wait.exclusive() ? 1 : 0));
+    transaction.putFor(waitKey(processId), buffer.putLong(wait.sinceMillis()).array(), life);
+  }
+
+  public static void removeWait(StorageTransaction transaction, int processId) {
+    transaction.delete(waitKey(processId));
+  }
+
+  private static byte[] waitKey(int processId) {
+    return CatalogIndex.ADVISORY_WAITS.key().appendInt4(processId, KeyOrder.ASC_NULLS_LAST).distributedBy(0, 0).toBytes();
+  }
 
   /// Returns the space of the locks of a database: each has two of its own.
   ///

@@ -1,4 +1,9 @@
 package io.halcyon.sql.engine;
+import java.util.Objects;
+import io.halcyon.sql.catalog.AdvisoryLockStore.Wait;
+import io.halcyon.sql.storage.Savepoints;
+import io.halcyon.sql.session.SessionServices;
+import io.halcyon.core.hlc.PhysicalClock;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -42,12 +47,13 @@ final class AdvisoryLocks implements AutoCloseable {
 
   private final Storage storage;
   private final int database;
-  private final LongSupplier nanoTime;
-  private final long id = Randomness.identity();
+  private final PhysicalClock clock;
   private final CountDownLatch closed = new CountDownLatch(1);
   // Guarded by this.
   private final Map<Name, Held> held = new LinkedHashMap<>();
-  private boolean renewing;
+  // Drawn when the session first locks.
+ private long id;
+ private boolean renewing;
   private volatile long renewedNanos;
 
   /// The timestamps to which the terms of what is held are known to last.
@@ -55,10 +61,12 @@ final class AdvisoryLocks implements AutoCloseable {
 
   // The session's thread's. Up to the timestamp a commit under the locks may still happen.
   private long unsettledUntil;
-  private boolean ofTransaction;
-  // Since the mark: the session's locks that were taken, and whether an earlier one was released.
+  // The transaction's locks in the order in which they were taken.
+ private final List<AdvisoryLock> ofTransaction = new ArrayList<>();
+ private final Savepoints<Integer> savepoints = new Savepoints<>();
+  // Since the mark: the session's locks that were taken, and whether the statement must not run again, as after releasing an earlier one.
   private final List<AdvisoryLock> gained = new ArrayList<>();
-  private boolean released;
+  private boolean irreversible;
 
   private record Name(int space, long number) {}
 
@@ -88,17 +96,17 @@ final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
-  AdvisoryLocks(Storage storage, int database, LongSupplier nanoTime) {
+  AdvisoryLocks(Storage storage, int database, PhysicalClock clock) {
     this.database = database;
     this.storage = storage;
-    this.nanoTime = nanoTime;
+    this.clock = clock;
   }
 
   /// Makes sure that what was locked still is.
   ///
   /// @throws SqlError 57P01 if that is in doubt
   void requireHeld() {
-    if (renewing && nanoTime.getAsLong() - renewedNanos > TERM.toNanos() / 3 * 2) {
+    if (renewing && clock.monotonicNanos() - renewedNanos > TERM.toNanos() / 3 * 2) {
       throw new SqlError(
           SqlState.ADMIN_SHUTDOWN,
           "the session's advisory locks could not be renewed and may be lost: connect again");
@@ -126,16 +134,24 @@ final class AdvisoryLocks implements AutoCloseable {
   ///
   /// @param giveUp asked while waiting; may throw
   /// @return false if it has given up
-  boolean lock(AdvisoryLock lock, BooleanSupplier giveUp) {
-    long pause = 1;
-    while (!tryLock(lock)) {
-      if (giveUp.getAsBoolean()) {
-        return false;
+  /// @throws SqlError 40P01 if waiting would be a deadlock
+  boolean lock(AdvisoryLock lock, SessionServices session, BooleanSupplier giveUp) {
+    Name name = name(lock);
+    Wait wanted = new Wait(name.space(), name.number(), !lock.shared(), clock.millis());
+    try (AdvisoryWait wait = new AdvisoryWait(storage, session.sessions(), clock, session.processId(), wanted)) {
+      for (long pause = 1; !tryLock(lock, session.processId()); pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
+        if (giveUp.getAsBoolean()) {
+          return false;
+        }
+        wait.requireNoDeadlock();
+        pause(pause);
       }
-      pause(pause);
-      pause = Math.min(2 * pause, PAUSE_MILLIS_MAX);
+      return true;
+    } catch (SqlError e) {
+      // Run again, the statement would close the same cycle.
+      irreversible |= e.sqlState().equals(SqlState.DEADLOCK_DETECTED);
+      throw e;
     }
-    return true;
   }
 
   /// Waits, unless the session ends.
@@ -152,7 +168,8 @@ final class AdvisoryLocks implements AutoCloseable {
     return new Name(AdvisoryLockStore.space(database, lock.space()), lock.number());
   }
 
-  private synchronized boolean tryLock(AdvisoryLock lock) {
+  private synchronized boolean tryLock(AdvisoryLock lock, int processId) {
+ id = id == 0 ? Holder.idFor(processId) : id;
     Name name = name(lock);
     Held known = held.get(name);
     boolean enough = known != null && (lock.shared() || known.isExclusive());
@@ -160,10 +177,7 @@ final class AdvisoryLocks implements AutoCloseable {
       return false;
     }
     held.computeIfAbsent(name, _ -> new Held()).add(lock, 1);
-    ofTransaction |= lock.ofTransaction();
-    if (!lock.ofTransaction()) {
-      gained.add(lock);
-    }
+    (lock.ofTransaction() ? ofTransaction : gained).add(lock);
     if (!renewing) {
       renewing = true;
       Thread.ofVirtual().name("halcyon-sql-advisory-locks").start(this::renew);
@@ -172,7 +186,7 @@ final class AdvisoryLocks implements AutoCloseable {
   }
 
   private boolean take(Name name, boolean exclusive) {
-    long asked = nanoTime.getAsLong();
+    long asked = clock.monotonicNanos();
     boolean taken =
         stored(
             name,
@@ -239,7 +253,7 @@ final class AdvisoryLocks implements AutoCloseable {
       return false;
     }
     known.add(lock, -1);
-    released |= !gained.remove(lock);
+    irreversible |= !gained.remove(lock);
     releaseIfFree(name, known);
     return true;
   }
@@ -247,19 +261,19 @@ final class AdvisoryLocks implements AutoCloseable {
   /// See {@link EngineSession#markLocks}.
   void mark() {
     gained.clear();
-    released = false;
+    irreversible = false;
   }
 
   /// See {@link EngineSession#revertLocks}.
   boolean revert() {
-    if (!released) {
+    if (!irreversible) {
       List.copyOf(gained).forEach(this::unlock);
     }
-    return !released;
+    return !irreversible;
   }
 
   synchronized void unlockAll() {
-    released |= !held.isEmpty();
+    irreversible |= !held.isEmpty();
     gained.clear();
     Map.copyOf(held)
         .forEach((name, known) -> {
@@ -269,22 +283,37 @@ final class AdvisoryLocks implements AutoCloseable {
         });
   }
 
+  void savepoint(String name) {
+    savepoints.add(name, ofTransaction.size());
+  }
+
+  /// Releases the transaction's locks that were taken since a savepoint.
+  void rollbackTo(String name) {
+    releaseFrom(savepoints.backTo(name));
+  }
+
+  void release(String name) {
+    savepoints.release(name);
+  }
+
   /// The transaction has ended.
   void transactionEnded() {
+    savepoints.clear();
+    releaseFrom(0);
+  }
+
+  private void releaseFrom(int first) {
     // A renewal keeps the monitor for as long as the cluster does not answer.
-    if (!ofTransaction) {
+    if (ofTransaction.size() == first) {
       return;
     }
-    ofTransaction = false;
     synchronized (this) {
-      Map.copyOf(held)
-          .forEach((name, known) -> {
-            if (known.exclusiveOfTransaction + known.sharedOfTransaction > 0) {
-              known.exclusiveOfTransaction = 0;
-              known.sharedOfTransaction = 0;
-              releaseIfFree(name, known);
-            }
-          });
+      while (ofTransaction.size() > first) {
+        AdvisoryLock lock = ofTransaction.removeLast();
+        Held known = Objects.requireNonNull(held.get(name(lock)));
+        known.add(lock, -1);
+        releaseIfFree(name(lock), known);
+      }
     }
   }
 
@@ -323,7 +352,7 @@ final class AdvisoryLocks implements AutoCloseable {
           renewing = false;
           return;
         }
-        long asked = nanoTime.getAsLong();
+        long asked = clock.monotonicNanos();
         if (held.keySet().stream().allMatch(this::renewed)) {
           renewedNanos = asked;
         }

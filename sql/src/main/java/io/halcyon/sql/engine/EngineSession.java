@@ -110,6 +110,10 @@ public interface EngineSession extends AutoCloseable {
 
   void rollbackTo(String name);
 
+  /// A statement of an explicit transaction has failed: releases the locks that it has taken since
+  /// its last savepoint, without waiting for the client to roll back.
+  default void abort() {}
+
   void release(String name);
 
   /// Returns what the session notifies and listens to, which its commits put into effect.

@@ -74,7 +74,7 @@ final class StoredServices extends CatalogServices {
             engine,
             () -> "on".equals(above.setting("transaction_read_only")),
             this::requireNotCancelled);
-    this.locks = new AdvisoryLocks(engine.storage(), database, engine.clock()::monotonicNanos);
+    this.locks = new AdvisoryLocks(engine.storage(), database, engine.clock());
     this.notifications =
         new SessionNotifications(
             engine.storage(),
@@ -113,8 +113,7 @@ final class StoredServices extends CatalogServices {
     reserves().giveBack();
     long timeout = TimeUnit.MILLISECONDS.toNanos(patience().lockTimeoutMillis());
     long begun = engine.clock().monotonicNanos();
-    return locks.lock(
-        lock,
+    return locks.lock(lock, this,
         () -> {
           requireNotCancelled();
           if (timeout > 0 && engine.clock().monotonicNanos() - begun > timeout) {

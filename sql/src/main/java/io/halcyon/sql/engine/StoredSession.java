@@ -1,4 +1,6 @@
 package io.halcyon.sql.engine;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -25,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the statements of one connection over stored tables.
 final class StoredSession implements EngineSession {
-  private final StoredEngine engine;
+  private static final Logger log = LoggerFactory.getLogger(StoredSession.class);
+
+ private final StoredEngine engine;
   private final int database;
   private TransactionMode mode = TransactionMode.DEFAULT;
   private boolean begun;
@@ -412,7 +416,7 @@ final class StoredSession implements EngineSession {
       blank = false;
       now.savepoint(name);
       notifications().savepoint(name);
-      open.savepoint(name);
+      open.savepoint(name); services.locks().savepoint(name);
       return true;
     });
   }
@@ -422,9 +426,21 @@ final class StoredSession implements EngineSession {
     guarded(() -> {
       transaction().rollbackTo(name);
       notifications().rollbackTo(name);
-      open.rollbackTo(name);
-      return true;
-    });
+      open.rollbackTo(name); services.locks().rollbackTo(name); return true; }); }
+
+  @Override
+  public void abort() {
+    String savepoint = open.innermostSavepoint();
+    try {
+      if (savepoint == null) {
+        rollback();
+      } else {
+        rollbackTo(savepoint);
+      }
+    } catch (SqlError e) {
+      // The client is told the statement's own error now, and this one when it rolls back.
+      log.atDebug().addKeyValue("problem", e.getMessage()).log("a failed transaction keeps its locks");
+    }
   }
 
   @Override
@@ -432,7 +448,7 @@ final class StoredSession implements EngineSession {
     guarded(() -> {
       transaction().release(name);
       notifications().release(name);
-      open.release(name);
+      open.release(name); services.locks().release(name);
       return true;
     });
   }

@@ -232,7 +232,7 @@ public final class SqlSession implements AutoCloseable {
         engine.rollback();
         over(false);
       }
-      case BLOCK -> state = State.FAILED;
+      case BLOCK -> { state = State.FAILED; engine.abort(); }
       case IDLE, FAILED -> {
         // Nothing changes.
       }
