@@ -30,7 +30,7 @@ class DeferredConstraintsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
+    cluster = SteadyCluster.ofThreeNodes();
     sql = cluster.client().sql();
     sql.update(
         "CREATE TABLE seat (id int PRIMARY KEY, v int CONSTRAINT once UNIQUE INITIALLY DEFERRED)");

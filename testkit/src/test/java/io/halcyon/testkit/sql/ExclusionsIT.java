@@ -42,7 +42,7 @@ class ExclusionsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
+    cluster = SteadyCluster.ofThreeNodes();
     sql = cluster.client().sql();
     sql.update(
         """

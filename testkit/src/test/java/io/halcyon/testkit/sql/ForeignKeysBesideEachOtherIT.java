@@ -31,7 +31,7 @@ class ForeignKeysBesideEachOtherIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
+    cluster = SteadyCluster.ofThreeNodes();
     sql = cluster.client().sql();
     sql.update(
         """

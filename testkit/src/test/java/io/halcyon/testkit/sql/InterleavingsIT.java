@@ -45,8 +45,7 @@ class InterleavingsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    // With a single node no shard gets another leader, who would not know of the locks.
-    cluster = Halcyon.cluster(1).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    cluster = SteadyCluster.ofThreeNodes();
     halcyon =
         new Rivals("jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test");
     Integer port = Integer.getInteger("halcyon.differential.postgres");
@@ -56,11 +55,9 @@ class InterleavingsIT {
     if (Boolean.getBoolean("halcyon.differential.record")) {
       List<String> digests = new ArrayList<>();
       for (int seed = 0; seed < RECORDED_SEEDS; seed++) {
-        digests.add(
-            allowed(Objects.requireNonNull(postgres), seed).stream()
-                .map(InterleavingsIT::digest)
-                .collect(Collectors.joining(" ")));
-      }
+        digests.add(digest(Objects.requireNonNull(postgres).play(READ_COMMITTED, pair(seed)).bySession()));
+
+  }
       Files.write(RECORDED, digests);
     }
   }
@@ -109,18 +106,10 @@ class InterleavingsIT {
     if (postgres == null) {
       assertThat(digest(outcome))
           .as("%s", outcome)
-          .isIn(List.of(Files.readAllLines(RECORDED).get(seed).split(" ")));
+          .isEqualTo(Files.readAllLines(RECORDED).get(seed));
     } else {
-      assertThat(outcome).as("seed %d", seed).isIn(allowed(postgres, seed));
+      assertThat(outcome).as("seed %d", seed).isEqualTo(postgres.play(READ_COMMITTED, pair(seed)).bySession());
     }
-  }
-
-  /// A statement that waits for a row which it names takes its snapshot afterwards, as if it had
-  /// been sent only then.
-  private static List<Outcome> allowed(Rivals oracle, int seed) throws Exception {
-    List<Step> later = pair(seed).stream().sorted(Comparator.comparingInt(Step::session)).toList();
-    return List.of(
-        oracle.play(READ_COMMITTED, pair(seed)).bySession(), oracle.play(READ_COMMITTED, later));
   }
 
   private static String digest(Outcome outcome) {

@@ -29,7 +29,7 @@ class LockTableIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(2).start();
+    cluster = SteadyCluster.ofThreeNodes();
     sql = cluster.client().sql();
     sql.update("CREATE TABLE t (n int); CREATE TABLE other AS SELECT 1 AS a");
   }

@@ -37,8 +37,7 @@ class ReadCommittedIT {
 
   @BeforeAll
   static void start() throws Exception {
-    // With a single node no shard gets another leader, who would not know of the locks.
-    cluster = Halcyon.cluster(1).shards(3).start();
+    cluster = SteadyCluster.ofThreeNodes();
     sql = cluster.client().sql();
     sql.update("CREATE TABLE counters (id int PRIMARY KEY, n int NOT NULL)");
     sql.update("INSERT INTO counters SELECT i, 0 FROM generate_series(1, 20) i");

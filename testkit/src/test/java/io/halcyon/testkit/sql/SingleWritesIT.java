@@ -28,7 +28,7 @@ class SingleWritesIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = Halcyon.cluster(1).shards(3).start();
+    cluster = SteadyCluster.ofThreeNodes();
     sql = cluster.client().sql();
   }
 

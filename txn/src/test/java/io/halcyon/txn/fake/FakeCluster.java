@@ -128,6 +128,8 @@ public final class FakeCluster implements Routing {
 
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
 
+ private boolean lockModes;
+
   private record Place(ShardId shard, long call) {}
 
   private record Caller(Session session, long call) {}
@@ -269,6 +271,16 @@ public final class FakeCluster implements Routing {
   @Override
   public boolean writesWithDecision() {
     return !ofFirstLevel;
+  }
+
+  /// From now on shards know all lock modes.
+  public void useLockModes() {
+    lockModes = true;
+  }
+
+  @Override
+  public boolean hasLockModes() {
+    return lockModes;
   }
 
   @Override

@@ -1,4 +1,5 @@
 package io.halcyon.txn.lock;
+import io.halcyon.txn.record.Owner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -221,5 +222,31 @@ class LockTableTest {
         has(owner, mode);
       }
     }
+  }
+
+  @Test
+  void aLateUnlockLeavesWhatALaterStatementHasAskedFor() {
+    Owner owner = txn(1).id().owner();
+    assertThat(has(1, LockMode.EXCLUSIVE)).isTrue();
+    locks.askedBy(owner, KEY, 5);
+
+    assertThat(locks.unlock(owner, List.of(KEY), null, 4)).isEmpty();
+    assertThat(locks.unlock(owner, List.of(KEY), LockMode.KEY_SHARED, 6)).containsExactly(KEY);
+    assertThat(has(2, LockMode.NO_KEY_EXCLUSIVE)).isTrue();
+    assertThat(has(2, LockMode.EXCLUSIVE)).isFalse();
+  }
+
+  @Test
+  void aGrantNumberOutlastsAnUpgradeButNoExpiry() {
+    Owner owner = txn(1).id().owner();
+    assertThat(has(1, LockMode.SHARED)).isTrue();
+    long grant = locks.lastGrant();
+    assertThat(has(1, LockMode.EXCLUSIVE)).isTrue();
+    assertThat(locks.heldSince(owner, KEY, grant)).isTrue();
+
+    locks.expire(1, 1, 1);
+
+    assertThat(has(1, LockMode.EXCLUSIVE)).isTrue();
+    assertThat(locks.heldSince(owner, KEY, grant)).isFalse();
   }
 }
