@@ -249,11 +249,13 @@ final class StoredTransaction implements StorageTransaction {
   }
 
   @Override
-  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
+  public LockedRows lock(
+      List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
     Set<Key> passed = new HashSet<>();
     Set<Key> newer = new HashSet<>();
     List<byte @Nullable []> values =
-        KeysInParts.read(keys, part -> lock(statement(part, strength, wait, existingOnly), passed, newer));
+        KeysInParts.read(
+            keys, part -> lock(statement(part, strength, wait, existingOnly), passed, newer));
     return new LockedRows(values, marks(keys, passed), marks(keys, newer));
   }
 
@@ -273,13 +275,16 @@ final class StoredTransaction implements StorageTransaction {
   @Override
   public void upgradeLocks(List<byte[]> keys) {
     List<byte[]> weaker =
-        asker.onStrand(() -> Lists.filter(keys, key -> coordinator.lockMode(new Key(key)) == LockMode.NO_KEY_EXCLUSIVE));
+        asker.onStrand(() ->
+            Lists.filter(
+                keys, key -> coordinator.lockMode(new Key(key)) == LockMode.NO_KEY_EXCLUSIVE));
     if (!weaker.isEmpty()) {
       var _ = lock(weaker, LockStrength.UPDATE, LockWait.WAIT);
     }
   }
 
-  private static Statement.Lock statement(List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
+  private static Statement.Lock statement(
+      List<byte[]> keys, LockStrength strength, LockWait wait, boolean existingOnly) {
     LockMode mode =
         switch (strength) {
           case KEY_SHARE -> LockMode.KEY_SHARED;
@@ -287,7 +292,7 @@ final class StoredTransaction implements StorageTransaction {
           case NO_KEY_UPDATE -> LockMode.NO_KEY_EXCLUSIVE;
           case UPDATE -> LockMode.EXCLUSIVE;
         };
- WaitPolicy policy =
+    WaitPolicy policy =
         switch (wait) {
           case WAIT -> WaitPolicy.WAIT;
           case NOWAIT -> WaitPolicy.NOWAIT;
@@ -299,7 +304,8 @@ final class StoredTransaction implements StorageTransaction {
   /// Returns null if the values are too many bytes for one statement.
   ///
   /// @param changed takes the keys that are absent, or newer than the snapshot
-  private @Nullable List<byte @Nullable []> lock(Statement.Lock lock, Set<Key> skipped, Set<Key> changed) {
+  private @Nullable List<byte @Nullable []> lock(
+      Statement.Lock lock, Set<Key> skipped, Set<Key> changed) {
     List<Key> keys = lock.keys();
     Answer answer = asker.ask(lock);
     if (tooLarge(answer, keys)) {
@@ -318,7 +324,9 @@ final class StoredTransaction implements StorageTransaction {
       Row row = found.get(key);
       if (row == null) {
         skipped.add(key);
-      } else if (!row.version().exists() || row.version().timestamp() > locked.readAt()) { changed.add(key); }
+      } else if (!row.version().exists() || row.version().timestamp() > locked.readAt()) {
+        changed.add(key);
+      }
       values.add(row == null ? null : value(row));
     }
     return values;

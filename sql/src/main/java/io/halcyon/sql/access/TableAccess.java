@@ -46,12 +46,14 @@ public record TableAccess(
   ///   transaction decides which are worth locking before
   /// @param deferred whether the rows are only candidates, of which a {@link RowLocker} locks those
   ///   that the query returns
-  public record RowLock(LockStrength strength, LockWait policy, boolean namedOnly, boolean deferred) {
+  public record RowLock(
+      LockStrength strength, LockWait policy, boolean namedOnly, boolean deferred) {
     /// Of rows that are to be deleted.
     public static final RowLock REMOVAL = new RowLock(LockStrength.UPDATE, LockWait.WAIT, true);
 
     /// Of rows that are to be updated; upgraded if a key column turns out to change.
-  public static final RowLock CHANGE = new RowLock(LockStrength.NO_KEY_UPDATE, LockWait.WAIT, true);
+    public static final RowLock CHANGE =
+        new RowLock(LockStrength.NO_KEY_UPDATE, LockWait.WAIT, true);
 
     public RowLock(LockStrength strength, LockWait policy, boolean namedOnly) {
       this(strength, policy, namedOnly, false);

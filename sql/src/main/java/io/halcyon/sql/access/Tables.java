@@ -5,7 +5,6 @@ import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import java.util.List;
 import java.util.function.DoublePredicate;
-import java.util.function.UnaryOperator;
 
 /// Where the executor gets rows of tables: the port that the table layer implements. One instance
 /// serves the statements of one transaction, on its thread.

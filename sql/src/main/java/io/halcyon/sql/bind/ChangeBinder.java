@@ -190,7 +190,9 @@ public final class ChangeBinder {
       if (definition != null) {
         return aim.named().shown(queries.view(table.id(), definition, table.outputs()));
       }
-      BoundQuery.Scan all = new BoundQuery.Scan(table, table.outputs(), command == Command.DELETE ? RowLock.REMOVAL : RowLock.CHANGE);
+      BoundQuery.Scan all =
+          new BoundQuery.Scan(
+              table, table.outputs(), command == Command.DELETE ? RowLock.REMOVAL : RowLock.CHANGE);
       return aim.named().shown(policies.rows(all, command, reads));
     }
 

@@ -1,5 +1,4 @@
 package io.halcyon.sql.bind;
-import java.util.Collections;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.TableAccess.RowLock;
@@ -10,6 +9,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,12 @@ record LockingClauses(List<Query.Locking> clauses) {
   @Nullable RowLock of(String item) {
     RowLock found = null;
     for (Query.Locking clause : clauses) {
-      if (means(clause, item)) { found = found == null ? rowLock(clause) : both(found, rowLock(clause)); } } return found; }
+      if (means(clause, item)) {
+        found = found == null ? rowLock(clause) : both(found, rowLock(clause));
+      }
+    }
+    return found;
+  }
 
   /// Of several clauses the strongest counts; `NOWAIT` goes before `SKIP LOCKED`, and that before
   /// waiting.
@@ -89,9 +94,9 @@ record LockingClauses(List<Query.Locking> clauses) {
     LockStrength strength =
         switch (lock.strength()) {
           case UPDATE -> LockStrength.UPDATE;
- case NO_KEY_UPDATE -> LockStrength.NO_KEY_UPDATE;
- case SHARE -> LockStrength.SHARE;
- case KEY_SHARE -> LockStrength.KEY_SHARE;
+          case NO_KEY_UPDATE -> LockStrength.NO_KEY_UPDATE;
+          case SHARE -> LockStrength.SHARE;
+          case KEY_SHARE -> LockStrength.KEY_SHARE;
         };
     LockWait policy =
         switch (lock.waiting()) {

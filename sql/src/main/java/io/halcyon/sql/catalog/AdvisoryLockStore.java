@@ -1,13 +1,13 @@
 package io.halcyon.sql.catalog;
-import io.halcyon.core.runtime.Randomness;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 import io.halcyon.core.key.KeyOrder;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// How advisory locks are stored: beside the catalog, on its shard, so that they outlast any
 /// leader.
@@ -54,7 +54,8 @@ public final class AdvisoryLockStore {
     return new Wait(buffer.getInt(), buffer.getLong(), buffer.get() != 0, buffer.getLong());
   }
 
-  public static void writeWait(StorageTransaction transaction, int processId, Wait wait, Duration life) {
+  public static void writeWait(
+      StorageTransaction transaction, int processId, Wait wait, Duration life) {
     ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES + 1);
     buffer.putInt(wait.space()).putLong(wait.number()).put((byte) (wait.exclusive() ? 1 : 0));
     transaction.putFor(waitKey(processId), buffer.putLong(wait.sinceMillis()).array(), life);
@@ -65,7 +66,11 @@ public final class AdvisoryLockStore {
   }
 
   private static byte[] waitKey(int processId) {
-    return CatalogIndex.ADVISORY_WAITS.key().appendInt4(processId, KeyOrder.ASC_NULLS_LAST).distributedBy(0, 0).toBytes();
+    return CatalogIndex.ADVISORY_WAITS
+        .key()
+        .appendInt4(processId, KeyOrder.ASC_NULLS_LAST)
+        .distributedBy(0, 0)
+        .toBytes();
   }
 
   /// Returns the space of the locks of a database: each has two of its own.

@@ -29,10 +29,10 @@ public enum CatalogIndex {
   NEXT_JOB(15),
   /// Has no keys: a router that warms up deletes some.
   SCRATCH(16),
- /// See `sql.table.MovedRows`.
- MOVED_ROWS(17),
- /// See {@link AdvisoryLockStore}.
- ADVISORY_WAITS(18);
+  /// See `sql.table.MovedRows`.
+  MOVED_ROWS(17),
+  /// See {@link AdvisoryLockStore}.
+  ADVISORY_WAITS(18);
 
   /// Number of the table that the catalog is.
   private static final int TABLE = 1;

@@ -1,19 +1,17 @@
 package io.halcyon.sql.engine;
-import java.util.Objects;
-import io.halcyon.sql.catalog.AdvisoryLockStore.Wait;
-import io.halcyon.sql.storage.Savepoints;
-import io.halcyon.sql.session.SessionServices;
-import io.halcyon.core.hlc.PhysicalClock;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
-import io.halcyon.core.runtime.Randomness;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.AdvisoryLockStore;
 import io.halcyon.sql.catalog.AdvisoryLockStore.Holder;
+import io.halcyon.sql.catalog.AdvisoryLockStore.Wait;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.session.AdvisoryLock;
+import io.halcyon.sql.session.SessionServices;
+import io.halcyon.sql.storage.Savepoints;
 import io.halcyon.sql.storage.Storage;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.time.Duration;
@@ -22,13 +20,13 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,8 +50,8 @@ final class AdvisoryLocks implements AutoCloseable {
   // Guarded by this.
   private final Map<Name, Held> held = new LinkedHashMap<>();
   // Drawn when the session first locks.
- private long id;
- private boolean renewing;
+  private long id;
+  private boolean renewing;
   private volatile long renewedNanos;
 
   /// The timestamps to which the terms of what is held are known to last.
@@ -62,9 +60,10 @@ final class AdvisoryLocks implements AutoCloseable {
   // The session's thread's. Up to the timestamp a commit under the locks may still happen.
   private long unsettledUntil;
   // The transaction's locks in the order in which they were taken.
- private final List<AdvisoryLock> ofTransaction = new ArrayList<>();
- private final Savepoints<Integer> savepoints = new Savepoints<>();
-  // Since the mark: the session's locks that were taken, and whether the statement must not run again, as after releasing an earlier one.
+  private final List<AdvisoryLock> ofTransaction = new ArrayList<>();
+  private final Savepoints<Integer> savepoints = new Savepoints<>();
+  // Since the mark: the session's locks that were taken, and whether the statement must not run
+  // again, as after releasing an earlier one.
   private final List<AdvisoryLock> gained = new ArrayList<>();
   private boolean irreversible;
 
@@ -138,8 +137,11 @@ final class AdvisoryLocks implements AutoCloseable {
   boolean lock(AdvisoryLock lock, SessionServices session, BooleanSupplier giveUp) {
     Name name = name(lock);
     Wait wanted = new Wait(name.space(), name.number(), !lock.shared(), clock.millis());
-    try (AdvisoryWait wait = new AdvisoryWait(storage, session.sessions(), clock, session.processId(), wanted)) {
-      for (long pause = 1; !tryLock(lock, session.processId()); pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
+    try (AdvisoryWait wait =
+        new AdvisoryWait(storage, session.sessions(), clock, session.processId(), wanted)) {
+      for (long pause = 1;
+          !tryLock(lock, session.processId());
+          pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
         if (giveUp.getAsBoolean()) {
           return false;
         }
@@ -169,7 +171,7 @@ final class AdvisoryLocks implements AutoCloseable {
   }
 
   private synchronized boolean tryLock(AdvisoryLock lock, int processId) {
- id = id == 0 ? Holder.idFor(processId) : id;
+    id = id == 0 ? Holder.idFor(processId) : id;
     Name name = name(lock);
     Held known = held.get(name);
     boolean enough = known != null && (lock.shared() || known.isExclusive());

@@ -1,7 +1,7 @@
 package io.halcyon.sql.engine;
 
-import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.sql.catalog.AdvisoryLockStore;
 import io.halcyon.sql.catalog.AdvisoryLockStore.Holder;
 import io.halcyon.sql.catalog.AdvisoryLockStore.Wait;
@@ -60,13 +60,19 @@ final class AdvisoryWait implements AutoCloseable {
       return;
     }
     recorded = true;
-    storage.change(transaction -> AdvisoryLockStore.writeWait(transaction, processId, own, RECORD_LIFE));
+    storage.change(
+        transaction -> AdvisoryLockStore.writeWait(transaction, processId, own, RECORD_LIFE));
     List<Integer> cycle = cycle();
     // The edges are not all of one moment, but those of a deadlock stay.
     if (!cycle.isEmpty() && cycle.equals(cycle())) {
       throw new SqlError(SqlState.DEADLOCK_DETECTED, "deadlock detected")
-          .withDetail("Process %d waits for an advisory lock; blocked by process %s.".formatted(
-              processId, cycle.stream().map(String::valueOf).collect(Collectors.joining(", which is blocked by process "))));
+          .withDetail(
+              "Process %d waits for an advisory lock; blocked by process %s."
+                  .formatted(
+                      processId,
+                      cycle.stream()
+                          .map(String::valueOf)
+                          .collect(Collectors.joining(", which is blocked by process "))));
     }
     lookedNanos = clock.monotonicNanos();
   }
@@ -81,25 +87,33 @@ final class AdvisoryWait implements AutoCloseable {
       while (!open.isEmpty() && !reachedFrom.containsKey(processId)) {
         int waiter = open.remove();
         for (int blocker : blockersOf(waiter, blockers, snapshot)) {
-          if (blocker != 0 && blocker != waiter && reachedFrom.putIfAbsent(blocker, waiter) == null) {
+          if (blocker != 0
+              && blocker != waiter
+              && reachedFrom.putIfAbsent(blocker, waiter) == null) {
             open.add(blocker);
           }
         }
       }
       Deque<Integer> way = new ArrayDeque<>();
-      for (int at = processId; reachedFrom.containsKey(at) && (way.isEmpty() || at != processId); at = reachedFrom.get(at)) {
+      for (int at = processId;
+          reachedFrom.containsKey(at) && (way.isEmpty() || at != processId);
+          at = reachedFrom.get(at)) {
         way.addFirst(at);
       }
       return List.copyOf(way);
     });
   }
 
-  private SortedSet<Integer> blockersOf(int waiter, Map<Integer, SortedSet<Integer>> ofRowsAndTables, StorageTransaction snapshot) {
+  private SortedSet<Integer> blockersOf(
+      int waiter, Map<Integer, SortedSet<Integer>> ofRowsAndTables, StorageTransaction snapshot) {
     Wait wait = AdvisoryLockStore.waitOf(snapshot, waiter);
     if (wait == null) {
       return ofRowsAndTables.getOrDefault(waiter, Collections.emptySortedSet());
     }
-    boolean later = wait.sinceMillis() == own.sinceMillis() ? waiter > processId : wait.sinceMillis() > own.sinceMillis();
+    boolean later =
+        wait.sinceMillis() == own.sinceMillis()
+            ? waiter > processId
+            : wait.sinceMillis() > own.sinceMillis();
     if (later) {
       return Collections.emptySortedSet();
     }

@@ -377,7 +377,7 @@ public final class EngineTransaction {
     // takes its turn, or it might lose for as long as others want the same rows.
     changes.ofBlock(!one);
     tables.locks().ofTransaction(!one, readsAnew());
- tables.locks().lockNamed(!one || again);
+    tables.locks().lockNamed(!one || again);
     tables.locks().lockFound(again || (!one && readsAnew()));
   }
 

@@ -1,10 +1,10 @@
 package io.halcyon.sql.engine;
-import java.util.function.Supplier;
 
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.catalog.CatalogStore;
 import io.halcyon.sql.value.Batch;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Rows whose failures are errors of SQL.

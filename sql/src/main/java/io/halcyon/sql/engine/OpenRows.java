@@ -102,10 +102,12 @@ final class OpenRows implements Rows {
   }
 
   @Override
-  public @Nullable Batch next() { return next(Long.MAX_VALUE); }
+  public @Nullable Batch next() {
+    return next(Long.MAX_VALUE);
+  }
 
- @Override
- public @Nullable Batch next(long wanted) {
+  @Override
+  public @Nullable Batch next(long wanted) {
     if (closed) {
       throw new SqlError(
           SqlState.INVALID_CURSOR_NAME, "the portal has ended with its transaction or savepoint");
@@ -116,7 +118,8 @@ final class OpenRows implements Rows {
     requireWhole();
     reading = true;
     try {
-      if (!settled) { return rows.next(wanted);
+      if (!settled) {
+        return rows.next(wanted);
       }
       return spilled == null ? null : spilled.next();
     } catch (SqlError e) {

@@ -1,11 +1,11 @@
 package io.halcyon.sql.engine;
-import org.jspecify.annotations.Nullable;
 
 import io.halcyon.sql.memory.MemoryBudget;
 import io.halcyon.sql.storage.Savepoints;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The statements of a session whose rows are not closed yet: cursors and portals.
 ///
@@ -48,7 +48,8 @@ final class OpenStatements {
   /// What the transaction sees is about to change.
   void settle() {
     for (Open each : List.copyOf(open)) {
-      if (each.readsTables()) { each.rows().settleReads();
+      if (each.readsTables()) {
+        each.rows().settleReads();
       }
     }
   }
@@ -57,9 +58,11 @@ final class OpenStatements {
     savepoints.add(name, opened);
   }
 
-  @Nullable String innermostSavepoint() { return savepoints.innermost(); }
+  @Nullable String innermostSavepoint() {
+    return savepoints.innermost();
+  }
 
- void rollbackTo(String name) {
+  void rollbackTo(String name) {
     closeFrom(savepoints.backTo(name));
   }
 

@@ -1,9 +1,9 @@
 package io.halcyon.sql.engine;
-import io.halcyon.sql.access.RowLocker;
 
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
+import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps one statement from seeing what the functions write that it calls. A transaction reads its
@@ -89,13 +88,19 @@ final class OvertakenScans {
       }
 
       @Override
-      public boolean takes(TableAccess.RowLock lock) { return tables.takes(lock); }
+      public boolean takes(TableAccess.RowLock lock) {
+        return tables.takes(lock);
+      }
 
-  @Override
-  public boolean locksOnRead(TableAccess access) { return tables.locksOnRead(access); }
+      @Override
+      public boolean locksOnRead(TableAccess access) {
+        return tables.locksOnRead(access);
+      }
 
-  @Override
-  public RowLocker locker(TableAccess access, EvaluationContext context) { return tables.locker(access, context); }
+      @Override
+      public RowLocker locker(TableAccess access, EvaluationContext context) {
+        return tables.locker(access, context);
+      }
     };
   }
 

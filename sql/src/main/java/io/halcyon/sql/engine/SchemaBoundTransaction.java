@@ -258,7 +258,8 @@ final class SchemaBoundTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
+  public LockedRows lock(
+      List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
     locks++;
     locking = true;
     try {

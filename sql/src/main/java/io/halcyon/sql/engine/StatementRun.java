@@ -114,8 +114,7 @@ record StatementRun(
       }
       case PreparedStatement.OfQuery(var query, _) when caller.allowed() == Reach.WRITES ->
           Outcome.selected(statement.columns(), executor.all(query, evaluation));
-      case PreparedStatement.OfQuery(var query, _) ->
-          {
+      case PreparedStatement.OfQuery(var query, _) -> {
         executor.locks().result(query);
         QueryRows rows = new QueryRows(statement.columns(), executor.open(query, evaluation));
         yield new GuardedRows(session, now, caller, new LockingRows(rows, executor.locks()));

@@ -113,7 +113,9 @@ final class StoredServices extends CatalogServices {
     reserves().giveBack();
     long timeout = TimeUnit.MILLISECONDS.toNanos(patience().lockTimeoutMillis());
     long begun = engine.clock().monotonicNanos();
-    return locks.lock(lock, this,
+    return locks.lock(
+        lock,
+        this,
         () -> {
           requireNotCancelled();
           if (timeout > 0 && engine.clock().monotonicNanos() - begun > timeout) {

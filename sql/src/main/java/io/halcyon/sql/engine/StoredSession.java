@@ -1,6 +1,4 @@
 package io.halcyon.sql.engine;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -24,12 +22,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Runs the statements of one connection over stored tables.
 final class StoredSession implements EngineSession {
   private static final Logger log = LoggerFactory.getLogger(StoredSession.class);
 
- private final StoredEngine engine;
+  private final StoredEngine engine;
   private final int database;
   private TransactionMode mode = TransactionMode.DEFAULT;
   private boolean begun;
@@ -416,7 +416,8 @@ final class StoredSession implements EngineSession {
       blank = false;
       now.savepoint(name);
       notifications().savepoint(name);
-      open.savepoint(name); services.locks().savepoint(name);
+      open.savepoint(name);
+      services.locks().savepoint(name);
       return true;
     });
   }
@@ -426,7 +427,11 @@ final class StoredSession implements EngineSession {
     guarded(() -> {
       transaction().rollbackTo(name);
       notifications().rollbackTo(name);
-      open.rollbackTo(name); services.locks().rollbackTo(name); return true; }); }
+      open.rollbackTo(name);
+      services.locks().rollbackTo(name);
+      return true;
+    });
+  }
 
   @Override
   public void abort() {
@@ -439,7 +444,9 @@ final class StoredSession implements EngineSession {
       }
     } catch (SqlError e) {
       // The client is told the statement's own error now, and this one when it rolls back.
-      log.atDebug().addKeyValue("problem", e.getMessage()).log("a failed transaction keeps its locks");
+      log.atDebug()
+          .addKeyValue("problem", e.getMessage())
+          .log("a failed transaction keeps its locks");
     }
   }
 
@@ -448,7 +455,8 @@ final class StoredSession implements EngineSession {
     guarded(() -> {
       transaction().release(name);
       notifications().release(name);
-      open.release(name); services.locks().release(name);
+      open.release(name);
+      services.locks().release(name);
       return true;
     });
   }

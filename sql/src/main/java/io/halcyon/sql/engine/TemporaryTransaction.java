@@ -76,7 +76,8 @@ final class TemporaryTransaction extends ForwardingTransaction {
   }
 
   @Override
-  public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
+  public LockedRows lock(
+      List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
     // Nobody else could have them; and what skips rows reads one table.
     return temporary(keys)
         ? LockedRows.uncontended(

@@ -40,7 +40,7 @@ public final class Executor implements EvaluationContext.Subqueries {
   private final WithQueries withQueries = new WithQueries(this);
   private final Subplans subplans = new Subplans(this, withQueries::changeByRound);
   private final LockRows locks = new LockRows(this);
- private @Nullable PlanRecorder recorder;
+  private @Nullable PlanRecorder recorder;
   // How many stand above what is being opened.
   private int limits;
   private boolean begun;
@@ -145,9 +145,11 @@ public final class Executor implements EvaluationContext.Subqueries {
     budget.reserve(rows);
   }
 
-  public LockRows locks() { return locks; }
+  public LockRows locks() {
+    return locks;
+  }
 
- MemoryBudget budget() {
+  MemoryBudget budget() {
     return budget;
   }
 
@@ -192,10 +194,12 @@ public final class Executor implements EvaluationContext.Subqueries {
             : null;
     if (postponed != null) {
       locks.rewritten(query, postponed);
- return open(postponed, request, context);
+      return open(postponed, request, context);
     }
- Opened locked = locks.open(query, request, context);
- if (locked != null) { return locked; }
+    Opened locked = locks.open(query, request, context);
+    if (locked != null) {
+      return locked;
+    }
     PlanRecorder to = recorder;
     if (to == null) {
       return cancellable(opened(query, request, context));
@@ -351,7 +355,7 @@ public final class Executor implements EvaluationContext.Subqueries {
     long rowsEach = same ? request.rowsEach() : Long.MAX_VALUE;
     long rowsMax = same ? request.rowsMax() : Long.MAX_VALUE;
     long kept = LockRows.areCandidates(sort) ? Long.MAX_VALUE : rowsMax;
- Ranking ranking = kept < Batch.ROWS ? new Ranking(sort.keys(), (int) rowsMax) : null;
+    Ranking ranking = kept < Batch.ROWS ? new Ranking(sort.keys(), (int) rowsMax) : null;
     Opened input =
         open(
             sort.input(),

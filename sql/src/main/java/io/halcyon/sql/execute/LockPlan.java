@@ -1,7 +1,6 @@
 package io.halcyon.sql.execute;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.TableAccess.RowLock;
@@ -13,6 +12,7 @@ import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.bind.Repeatable;
+import io.halcyon.sql.bind.SortKey;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.value.Batch;
@@ -31,13 +31,14 @@ import org.jspecify.annotations.Nullable;
 /// A query that locks rows, rewritten so that it locks them last.
 ///
 /// Its *inputs* are the tables that it locks, and the largest parts of it that lock none. Each
-/// candidate carries the input rows that it was made of. So the tables' rows can be locked after all
-/// joins, conditions and sorts; and if one has changed meanwhile, the query can be evaluated again
-/// over that row and the same partners.
+/// candidate carries the input rows that it was made of. So the tables' rows can be locked after
+/// all joins, conditions and sorts; and if one has changed meanwhile, the query can be evaluated
+/// again over that row and the same partners.
 ///
 /// @param candidates the query's rows, unlocked, with more columns behind its own
 /// @param recheck makes the query over one row of each input, in their order
-record LockPlan(BoundQuery candidates, List<Input> inputs, Function<Iterator<Batch>, BoundQuery> recheck) {
+record LockPlan(
+    BoundQuery candidates, List<Input> inputs, Function<Iterator<Batch>, BoundQuery> recheck) {
   /// @param places where each of its columns is among those of the candidates; -1 if not needed
   /// @param locker null if its rows are not locked
   record Input(List<OutputColumn> columns, int[] places, @Nullable RowLocker locker) {
@@ -53,7 +54,10 @@ record LockPlan(BoundQuery candidates, List<Input> inputs, Function<Iterator<Bat
     }
 
     private Input moved(IntUnaryOperator to) {
-      return new Input(columns, IntStream.of(places).map(at -> at < 0 ? at : to.applyAsInt(at)).toArray(), locker);
+      return new Input(
+          columns,
+          IntStream.of(places).map(at -> at < 0 ? at : to.applyAsInt(at)).toArray(),
+          locker);
     }
   }
 
@@ -61,12 +65,15 @@ record LockPlan(BoundQuery candidates, List<Input> inputs, Function<Iterator<Bat
   /// Limits, groups and the nullable sides of outer joins lock for themselves.
   static boolean reaches(BoundQuery query, Predicate<RowLock> kind) {
     return switch (query) {
-      case BoundQuery.Scan scan -> scan.lock() != null && !scan.relation().kind().computed() && kind.test(scan.lock());
+      case BoundQuery.Scan scan ->
+          scan.lock() != null && !scan.relation().kind().computed() && kind.test(scan.lock());
       case BoundQuery.Filter filter -> reaches(filter.input(), kind);
       case BoundQuery.Barrier barrier -> reaches(barrier.input(), kind);
       case BoundQuery.Project project -> reaches(project.input(), kind);
       case BoundQuery.Sort sort -> reaches(sort.input(), kind);
-      case Join join -> (reaches(join.left(), kind) && passesLeft(join)) || (passesRight(join) && reaches(join.right(), kind));
+      case Join join ->
+          (reaches(join.left(), kind) && passesLeft(join))
+              || (passesRight(join) && reaches(join.right(), kind));
       default -> false;
     };
   }
@@ -74,7 +81,10 @@ record LockPlan(BoundQuery candidates, List<Input> inputs, Function<Iterator<Bat
   /// More columns on the left move those of the right, which a correlated subquery would not find.
   private static boolean passesLeft(Join join) {
     boolean kept = join.kind() == Join.Kind.INNER || join.kind() == Join.Kind.LEFT;
-    return kept && (join.condition() == null || !hasCorrelatedSubquery(join.condition()) || keepsColumns(join.left()));
+    return kept
+        && (join.condition() == null
+            || !hasCorrelatedSubquery(join.condition())
+            || keepsColumns(join.left()));
   }
 
   private static boolean passesRight(Join join) {
@@ -112,7 +122,8 @@ record LockPlan(BoundQuery candidates, List<Input> inputs, Function<Iterator<Bat
       return switch (query) {
         case BoundQuery.Scan scan -> scan(scan, needed);
         case BoundQuery.Filter(var input, var condition) ->
-            of(input, with(needed, List.of(condition))).under(rows -> new BoundQuery.Filter(rows, condition));
+            of(input, with(needed, List.of(condition)))
+                .under(rows -> new BoundQuery.Filter(rows, condition));
         case BoundQuery.Barrier(var input) -> of(input, needed).under(BoundQuery.Barrier::new);
         case BoundQuery.Project project -> project(project, needed);
         case BoundQuery.Sort sort -> sort(sort, needed);
@@ -130,16 +141,22 @@ record LockPlan(BoundQuery candidates, List<Input> inputs, Function<Iterator<Bat
     private static LockPlan input(BoundQuery query, BitSet needed, @Nullable RowLocker locker) {
       List<OutputColumn> columns = query.columns();
       int[] places = IntStream.range(0, columns.size()).map(i -> needed.get(i) ? i : -1).toArray();
-      return new LockPlan(query, List.of(new Input(columns, places, locker)), rows -> new BoundQuery.Given("", columns, List.of(rows.next())));
+      return new LockPlan(
+          query,
+          List.of(new Input(columns, places, locker)),
+          rows -> new BoundQuery.Given("", columns, List.of(rows.next())));
     }
 
     private LockPlan scan(BoundQuery.Scan scan, BitSet needed) {
       RowLock lock = Objects.requireNonNull(scan.lock());
       List<Integer> columns = needed.stream().boxed().toList();
-      RowLocker locker = tables.locker(new TableAccess(scan.relation(), columns, List.of(), Long.MAX_VALUE, lock), context);
+      RowLocker locker =
+          tables.locker(
+              new TableAccess(scan.relation(), columns, List.of(), Long.MAX_VALUE, lock), context);
       BitSet read = (BitSet) needed.clone();
       locker.keyColumns().forEach(read::set);
-      return input(new BoundQuery.Scan(scan.relation(), scan.columns(), lock.defer()), read, locker);
+      return input(
+          new BoundQuery.Scan(scan.relation(), scan.columns(), lock.defer()), read, locker);
     }
 
     private LockPlan project(BoundQuery.Project project, BitSet needed) {
@@ -147,7 +164,8 @@ record LockPlan(BoundQuery candidates, List<Input> inputs, Function<Iterator<Bat
       for (int i = needed.nextClearBit(0); i < own.size(); i = needed.nextClearBit(i + 1)) {
         BoundExpression unused = own.get(i);
         if (Repeatable.is(unused)) {
-          own.set(i, new BoundExpression.Constant(unused.at(), unused.type(), unused.modifier(), null));
+          own.set(
+              i, new BoundExpression.Constant(unused.at(), unused.type(), unused.modifier(), null));
         }
       }
       LockPlan below = of(project.input(), with(new BitSet(), own));
@@ -183,30 +201,49 @@ record LockPlan(BoundQuery candidates, List<Input> inputs, Function<Iterator<Bat
       }
       BitSet ofRight = all.get(leftWidth, width);
       LockPlan left = passesLeft(join) ? of(join.left(), ofLeft) : input(join.left(), ofLeft, null);
-      LockPlan right = passesRight(join) ? of(join.right(), ofRight) : input(join.right(), ofRight, null);
+      LockPlan right =
+          passesRight(join) ? of(join.right(), ofRight) : input(join.right(), ofRight, null);
       int extra = left.candidates.columns().size() - leftWidth;
       List<OutputColumn> columns = new ArrayList<>(left.candidates.columns());
       columns.addAll(right.candidates.columns());
       BoundExpression condition = join.condition();
       if (condition != null && extra > 0) {
-        condition = Conjuncts.moved(condition, IntStream.range(0, width).map(at -> at < leftWidth ? at : at + extra).toArray());
+        condition =
+            Conjuncts.moved(
+                condition,
+                IntStream.range(0, width).map(at -> at < leftWidth ? at : at + extra).toArray());
       }
-      BoundQuery joined = new Join(join.kind(), left.candidates, right.candidates, condition, join.lateral(), columns);
+      BoundQuery joined =
+          new Join(
+              join.kind(), left.candidates, right.candidates, condition, join.lateral(), columns);
       // The left's further columns go to the end.
       int end = columns.size() - extra;
       List<Input> inputs = new ArrayList<>();
-      left.inputs.forEach(input -> inputs.add(input.moved(at -> at < leftWidth ? at : at - leftWidth + end)));
+      left.inputs.forEach(
+          input -> inputs.add(input.moved(at -> at < leftWidth ? at : at - leftWidth + end)));
       right.inputs.forEach(input -> inputs.add(input.moved(at -> at + leftWidth)));
-      IntStream order = IntStream.range(0, columns.size()).map(at -> at < leftWidth ? at : at < end ? at + extra : at - end + leftWidth);
+      IntStream order =
+          IntStream.range(0, columns.size())
+              .map(at -> at < leftWidth ? at : at < end ? at + extra : at - end + leftWidth);
       return new LockPlan(
           extra == 0 ? joined : permuted(joined, order),
           inputs,
-          rows -> new Join(join.kind(), left.recheck.apply(rows), right.recheck.apply(rows), join.condition(), join.lateral(), join.columns()));
+          rows ->
+              new Join(
+                  join.kind(),
+                  left.recheck.apply(rows),
+                  right.recheck.apply(rows),
+                  join.condition(),
+                  join.lateral(),
+                  join.columns()));
     }
 
     private static BoundQuery permuted(BoundQuery query, IntStream order) {
       List<Integer> columns = order.boxed().toList();
-      return new BoundQuery.Project(query, Lists.map(columns, query.columns()::get), Lists.map(columns, at -> Conjuncts.column(query, at)));
+      return new BoundQuery.Project(
+          query,
+          Lists.map(columns, query.columns()::get),
+          Lists.map(columns, at -> Conjuncts.column(query, at)));
     }
   }
 

@@ -1,15 +1,16 @@
 package io.halcyon.sql.execute;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.BoundQuery;
 import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.UserCalls;
 import io.halcyon.sql.evaluate.EvaluationContext;
-import io.halcyon.core.runtime.Lists;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Opens queries that lock rows, so that they lock only those which they return: after joins,
@@ -77,18 +78,29 @@ public final class LockRows {
       return null;
     }
     LockPlan.Planner planner = new LockPlan.Planner(executor.tables(), context);
-    if (!planner.applies(query) || locksOnRead(query, request.conditions(), request.rowsMax(), context)) {
+    if (!planner.applies(query)
+        || locksOnRead(query, request.conditions(), request.rowsMax(), context)) {
       return null;
     }
-    BoundQuery filtered = request.conditions().isEmpty() ? query : new BoundQuery.Filter(query, Conjuncts.all(request.conditions()));
+    BoundQuery filtered =
+        request.conditions().isEmpty()
+            ? query
+            : new BoundQuery.Filter(query, Conjuncts.all(request.conditions()));
     BitSet needed = (BitSet) request.needed().clone();
     request.order().forEach(key -> Conjuncts.columns(key.expression(), needed));
     LockPlan plan = planner.of(filtered, needed);
     BitSet read = plan.carried();
     read.or(needed);
-    Opened candidates = executor.open(plan.candidates(), new Request(List.of(), read, request.order(), request.rowsMax()), context);
-    long wanted = candidates.sorted() || request.order().isEmpty() ? request.rowsMax() : Long.MAX_VALUE;
-    LockingSource rows = new LockingSource(executor, plan, candidates.rows(), query.columns(), needed, wanted, context);
+    Opened candidates =
+        executor.open(
+            plan.candidates(),
+            new Request(List.of(), read, request.order(), request.rowsMax()),
+            context);
+    long wanted =
+        candidates.sorted() || request.order().isEmpty() ? request.rowsMax() : Long.MAX_VALUE;
+    LockingSource rows =
+        new LockingSource(
+            executor, plan, candidates.rows(), query.columns(), needed, wanted, context);
     ofResult = result ? rows : ofResult;
     return new Opened(rows, candidates.sorted());
   }
@@ -100,47 +112,49 @@ public final class LockRows {
 
   /// Returns whether a query is of one table that will be given all conditions, and locks its rows
   /// itself.
-  private boolean locksOnRead(BoundQuery query, List<BoundExpression> conditions, long rowsMax, EvaluationContext context) {
-    List<BoundExpression> below = new ArrayList<>();
-    switch (query) {
-      case BoundQuery.Scan scan -> {
-        return executor.tables().locksOnRead(new TableAccess(scan.relation(), List.of(), conditions, rowsMax, scan.lock()));
-      }
+  private boolean locksOnRead(
+      BoundQuery query, List<BoundExpression> conditions, long rowsMax, EvaluationContext context) {
+    return switch (query) {
+      case BoundQuery.Scan scan ->
+          executor
+              .tables()
+              .locksOnRead(
+                  new TableAccess(scan.relation(), List.of(), conditions, rowsMax, scan.lock()));
       case BoundQuery.Filter(var input, var condition) -> {
-        for (BoundExpression each : Conjuncts.of(condition)) {
-          if (!Conjuncts.movable(each) || executor.subplans().join(each, input.columns().size()) != null) {
-            return false;
-          }
-          below.add(each);
-        }
-        below.addAll(conditions);
-        return locksOnRead(input, below, rowsMax, context);
+        List<BoundExpression> all = new ArrayList<>(Conjuncts.of(condition));
+        boolean stay =
+            Lists.any(
+                all,
+                each ->
+                    !Conjuncts.movable(each)
+                        || executor.subplans().join(each, input.columns().size()) != null);
+        all.addAll(conditions);
+        yield !stay && locksOnRead(input, all, rowsMax, context);
       }
-      case BoundQuery.Project(var input, _, var expressions) -> {
-        for (BoundExpression each : conditions) {
-          if (!Conjuncts.columns(each).stream().allMatch(at -> Conjuncts.movable(expressions.get(at))) || !Conjuncts.substitutable(each, expressions)) {
-            return false;
-          }
-          below.add(Conjuncts.substitute(each, expressions::get));
-        }
-        return locksOnRead(input, below, rowsMax, context);
-      }
+      case BoundQuery.Project(var input, _, var expressions) ->
+          conditions.stream().allMatch(each -> passes(each, expressions))
+              && locksOnRead(
+                  input,
+                  Lists.map(conditions, each -> Conjuncts.substitute(each, expressions::get)),
+                  rowsMax,
+                  context);
       case BoundQuery.Barrier barrier -> {
-        for (BoundExpression each : conditions) {
-          BoundExpression safe = Leakproof.in(context).within(barrier, each);
-          if (safe == null) {
-            return false;
-          }
-          below.add(safe);
-        }
-        return locksOnRead(barrier.input(), below, rowsMax, context);
+        List<BoundExpression> safe =
+            conditions.stream()
+                .map(each -> Leakproof.in(context).within(barrier, each))
+                .filter(Objects::nonNull)
+                .toList();
+        yield safe.size() == conditions.size()
+            && locksOnRead(barrier.input(), safe, rowsMax, context);
       }
-      case BoundQuery.Sort sort -> {
-        return locksOnRead(sort.input(), conditions, rowsMax, context);
-      }
-      default -> {
-        return false;
-      }
-    }
+      case BoundQuery.Sort sort -> locksOnRead(sort.input(), conditions, rowsMax, context);
+      default -> false;
+    };
+  }
+
+  /// Returns whether a condition can be checked below a select list.
+  private static boolean passes(BoundExpression condition, List<BoundExpression> list) {
+    return Conjuncts.columns(condition).stream().allMatch(at -> Conjuncts.movable(list.get(at)))
+        && Conjuncts.substitutable(condition, list);
   }
 }

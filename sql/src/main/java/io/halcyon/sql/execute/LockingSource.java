@@ -35,7 +35,14 @@ final class LockingSource implements BatchSource {
   /// @param columns of the plan's query
   /// @param needed those of them that are looked at
   /// @param wanted how many rows will be taken, as far as known
-  LockingSource(Executor executor, LockPlan plan, BatchSource candidates, List<OutputColumn> columns, BitSet needed, long wanted, EvaluationContext context) {
+  LockingSource(
+      Executor executor,
+      LockPlan plan,
+      BatchSource candidates,
+      List<OutputColumn> columns,
+      BitSet needed,
+      long wanted,
+      EvaluationContext context) {
     this.executor = executor;
     this.plan = plan;
     this.candidates = candidates;
@@ -73,8 +80,12 @@ final class LockingSource implements BatchSource {
         }
       }
     }
-    candidates = file == null ? Sources.of(kept) : Sources.chain(List.of(Sources.of(kept), file.read()));
-    plan.inputs().stream().map(LockPlan.Input::locker).filter(Objects::nonNull).forEach(RowLocker::detach);
+    candidates =
+        file == null ? Sources.of(kept) : Sources.chain(List.of(Sources.of(kept), file.read()));
+    plan.inputs().stream()
+        .map(LockPlan.Input::locker)
+        .filter(Objects::nonNull)
+        .forEach(RowLocker::detach);
   }
 
   @Override
@@ -89,7 +100,8 @@ final class LockingSource implements BatchSource {
       if (rows == null) {
         return null;
       }
-      int count = Math.clamp(Math.min(demand, wanted > 0 ? wanted : Long.MAX_VALUE), 1, rows.size() - from);
+      int count =
+          Math.clamp(Math.min(demand, wanted > 0 ? wanted : Long.MAX_VALUE), 1, rows.size() - from);
       Batch taken = locked(rows.between(from, from + count));
       from += count;
       wanted -= taken.size();
@@ -139,8 +151,11 @@ final class LockingSource implements BatchSource {
 
   /// Returns what the query makes of one row of each input: one row, or none.
   private Batch rechecked(List<Batch> inputs, int row) {
-    BoundQuery query = plan.recheck().apply(Lists.map(inputs, input -> input.between(row, row + 1)).iterator());
-    return Objects.requireNonNull(executor.aside(() -> Sources.whole(executor.open(query, Request.of(needed), context).rows(), columns)));
+    BoundQuery query =
+        plan.recheck().apply(Lists.map(inputs, input -> input.between(row, row + 1)).iterator());
+    return Objects.requireNonNull(
+        executor.aside(() ->
+            Sources.whole(executor.open(query, Request.of(needed), context).rows(), columns)));
   }
 
   @Override

@@ -82,10 +82,7 @@ record TableScans(Executor executor) {
       request = asked.with(implied.stream().filter(bounding::contains).toList(), new BitSet());
     }
     boolean sorted = Paths.delivers(path, request);
-    long rowsMax =
-        request.order().isEmpty() || sorted
-            ? request.rowsMax()
-            : Long.MAX_VALUE;
+    long rowsMax = request.order().isEmpty() || sorted ? request.rowsMax() : Long.MAX_VALUE;
     return new Plan(
         request,
         new TableAccess(scan.relation(), columns, request.conditions(), rowsMax, scan.lock()),
@@ -105,7 +102,7 @@ record TableScans(Executor executor) {
       @Nullable GroupStates groups,
       EvaluationContext context) {
     Plan plan = plan(scan, request, context);
-    
+
     // A row that is locked may have passed from one alternative to another meanwhile.
     List<Plan> alternatives = scan.lock() == null ? alternatives(scan, plan, context) : List.of();
     if (!alternatives.isEmpty()) {
@@ -221,7 +218,7 @@ record TableScans(Executor executor) {
     if (Paths.deliversEach(plan.path(), request)) {
       taken = taken.firstOfEach(request.rowsEach());
     }
-if (groups != null) {
+    if (groups != null) {
       return tables.openGrouped(plan.access(), taken, groups, context);
     }
     return ranking == null

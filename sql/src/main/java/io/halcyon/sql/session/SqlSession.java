@@ -232,7 +232,10 @@ public final class SqlSession implements AutoCloseable {
         engine.rollback();
         over(false);
       }
-      case BLOCK -> { state = State.FAILED; engine.abort(); }
+      case BLOCK -> {
+        state = State.FAILED;
+        engine.abort();
+      }
       case IDLE, FAILED -> {
         // Nothing changes.
       }

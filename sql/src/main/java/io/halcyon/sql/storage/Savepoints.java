@@ -1,5 +1,4 @@
 package io.halcyon.sql.storage;
-import org.jspecify.annotations.Nullable;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -7,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What some part of a transaction was at each of its savepoints, by PostgreSQL's rules: a name
 /// means the last savepoint that has it, and hides earlier ones until that is gone.

@@ -1,7 +1,7 @@
 package io.halcyon.sql.storage;
-import java.util.Arrays;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -151,7 +151,7 @@ public interface StorageTransaction {
   void savepoint(String name);
 
   /// Undoes the writes since a savepoint, and releases the locks that were taken since.
- void rollbackTo(String name);
+  void rollbackTo(String name);
 
   void release(String name);
 
@@ -228,7 +228,11 @@ public interface StorageTransaction {
   }
 
   /// PostgreSQL's modes of row locks, the weakest first.
-  enum LockStrength { KEY_SHARE, SHARE, NO_KEY_UPDATE, UPDATE;
+  enum LockStrength {
+    KEY_SHARE,
+    SHARE,
+    NO_KEY_UPDATE,
+    UPDATE;
 
     /// Returns it as it is written after `FOR`.
     public String words() {

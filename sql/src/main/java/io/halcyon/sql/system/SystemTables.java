@@ -1,9 +1,9 @@
 package io.halcyon.sql.system;
-import io.halcyon.sql.access.RowLocker;
 
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
+import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.Tables;
 import io.halcyon.sql.bind.BoundExpression;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.DoublePredicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -139,13 +138,19 @@ public final class SystemTables implements Tables {
   }
 
   @Override
-  public boolean takes(TableAccess.RowLock lock) { return stored.takes(lock); }
+  public boolean takes(TableAccess.RowLock lock) {
+    return stored.takes(lock);
+  }
 
   @Override
-  public boolean locksOnRead(TableAccess access) { return stored.locksOnRead(access); }
+  public boolean locksOnRead(TableAccess access) {
+    return stored.locksOnRead(access);
+  }
 
   @Override
-  public RowLocker locker(TableAccess access, EvaluationContext context) { return stored.locker(access, context); }
+  public RowLocker locker(TableAccess access, EvaluationContext context) {
+    return stored.locker(access, context);
+  }
 
   @Override
   public BatchSource open(TableAccess access, AccessPath path, EvaluationContext context) {

@@ -1,8 +1,7 @@
 package io.halcyon.sql.table;
-import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 
-import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.TableAccess.RowLock;
+import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +14,8 @@ public final class ChangeLocks {
   private boolean named;
   private boolean found;
   private boolean all;
- private boolean explicit;
- private boolean readCommitted;
+  private boolean explicit;
+  private boolean readCommitted;
   // Whose keys are treated alike at the moment; 0 if none are.
   private int rowsAlike;
 
@@ -74,15 +73,16 @@ public final class ChangeLocks {
         : null;
   }
 
-  /// Returns whether rows that are named by their keys can be locked and read in one step. Not under
-  /// `READ COMMITTED`, whose snapshot is from before any wait.
+  /// Returns whether rows that are named by their keys can be locked and read in one step. Not
+  /// under `READ COMMITTED`, whose snapshot is from before any wait.
   boolean locksOnRead(RowLock lock) {
     return !readCommitted && lock.strength() != LockStrength.KEY_SHARE;
   }
 
   /// Returns how points are locked when they are read; null if they are not.
   @Nullable RowLock ofPoints(@Nullable RowLock lock, int points) {
-    boolean locked = lock != null && locksOnRead(lock) && (!lock.namedOnly() || (named && points <= NAMED_MAX));
+    boolean locked =
+        lock != null && locksOnRead(lock) && (!lock.namedOnly() || (named && points <= NAMED_MAX));
     return locked ? lock : null;
   }
 

@@ -1,5 +1,4 @@
 package io.halcyon.sql.table;
-import java.util.stream.IntStream;
 
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundChange;
@@ -37,6 +36,7 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Changes of rows in one transaction: every one, whatever statement or foreign key makes it, goes
@@ -52,7 +52,7 @@ public final class Changes {
   private final DisplacedEntries displaced;
   private final ForeignKeys foreignKeys = new ForeignKeys(this);
   private final Exclusions exclusions;
- private final MovedRows moved;
+  private final MovedRows moved;
   private final Triggers triggers = new Triggers(this);
   // The statements that wait for a function to return, the innermost first.
   private final Deque<StatementChanges> interrupted = new ArrayDeque<>();
@@ -75,7 +75,8 @@ public final class Changes {
       Deferrals deferrals) {
     this.transaction = transaction;
     this.writes = new HeldWrites(transaction, tables);
-    this.exclusions = new Exclusions(this, writes); this.moved = new MovedRows(transaction);
+    this.exclusions = new Exclusions(this, writes);
+    this.moved = new MovedRows(transaction);
     this.catalog = catalog;
     this.layouts = layouts;
     this.tables = tables;
@@ -91,7 +92,8 @@ public final class Changes {
 
   /// Returns whether parents are locked only at the commit, for want of `KEY SHARE`. Under snapshot
   /// isolation a parent that is locked late is a conflict if it has changed at all.
-  boolean holdsParentsLate() { return block && isolation != Isolation.SNAPSHOT && !transaction.hasLockModes();
+  boolean holdsParentsLate() {
+    return block && isolation != Isolation.SNAPSHOT && !transaction.hasLockModes();
   }
 
   /// A statement begins.
@@ -100,7 +102,7 @@ public final class Changes {
     writers.clear();
     writes.forget();
     now = new StatementChanges();
-    foreignKeys.forgetStatement(); 
+    foreignKeys.forgetStatement();
   }
 
   /// As {@link #statement}, of one of several parts: none of them sees what the others change, only
@@ -364,9 +366,12 @@ public final class Changes {
   /// Rows whose key columns change need the strongest lock, and may move to another primary key.
   private void changingKeys(TableDescriptor table, Batch before, Batch after) {
     TableLayout layout = layout(table.id());
-    int[] rows = IntStream.range(0, before.size()).filter(row -> layout.changesKey(before, after, row)).toArray();
+    int[] rows =
+        IntStream.range(0, before.size())
+            .filter(row -> layout.changesKey(before, after, row))
+            .toArray();
     if (rows.length > 0) {
-      
+
       List<byte[]> keys = layout.primaryKeys(before.select(rows, rows.length));
       transaction.upgradeLocks(keys);
       moved.record(table, keys, layout.primaryKeys(after.select(rows, rows.length)));
@@ -388,7 +393,7 @@ public final class Changes {
     if (rows.size() > 0) {
       writing(table, rows);
       transaction.upgradeLocks(layout(table.id()).primaryKeys(rows));
- writer(table).delete(rows);
+      writer(table).delete(rows);
       count(table, rows);
       parentsWent(table, rows, null);
     }
@@ -439,7 +444,12 @@ public final class Changes {
     List<KeyRange> points = KeyRange.points(keys);
     EntrySource entries =
         new EntrySource(transaction, points, Manner.ALL, tables.locks().ofKeys(keys.size()));
-    RowSource rows = tables.locking(layout.indexNumbered(index).entries(), entries, access.locking(TableAccess.RowLock.CHANGE), with);
+    RowSource rows =
+        tables.locking(
+            layout.indexNumbered(index).entries(),
+            entries,
+            access.locking(TableAccess.RowLock.CHANGE),
+            with);
     return Batches.concat(Gathered.from(rows, Long.MAX_VALUE, with.room()), relation.outputs());
   }
 
@@ -486,7 +496,9 @@ public final class Changes {
     return ReplicationRole.isReplica(context().session());
   }
 
-  Isolation isolation() { return isolation; }
+  Isolation isolation() {
+    return isolation;
+  }
 
   /// Under READ COMMITTED what is read from here on is what is committed by now: also the children
   /// of those for whose parent the statement has waited. Nothing that was read before may still be

@@ -67,7 +67,7 @@ final class EntrySource {
   private final @Nullable RowLock lock;
   private @Nullable Postings postings;
   private boolean peeks;
- private int pageRows;
+  private int pageRows;
   private int pointsMax = Batch.ROWS;
   // Of the first of those that are left.
   private int rangeRows;
@@ -191,8 +191,11 @@ final class EntrySource {
   }
 
   /// Returns the values of keys, null where there is none: the newest ones, if they are locked.
-  static List<byte @Nullable []> read(StorageTransaction transaction, List<byte[]> keys, @Nullable RowLock lock) {
-    return lock == null ? transaction.get(keys) : transaction.lock(keys, lock.strength(), lock.policy()).values();
+  static List<byte @Nullable []> read(
+      StorageTransaction transaction, List<byte[]> keys, @Nullable RowLock lock) {
+    return lock == null
+        ? transaction.get(keys)
+        : transaction.lock(keys, lock.strength(), lock.policy()).values();
   }
 
   /// The same for rows, of which absent ones are not locked.

@@ -1,7 +1,4 @@
 package io.halcyon.sql.table;
-import io.halcyon.sql.engine.TransactionMode.Isolation;
-import io.halcyon.sql.storage.StorageTransaction;
-import java.util.LinkedHashSet;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Constraint.ActionKind;
@@ -10,10 +7,12 @@ import io.halcyon.sql.catalog.ForeignKeyDescriptor;
 import io.halcyon.sql.catalog.RoleDescriptor.Privilege;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor.Event;
+import io.halcyon.sql.engine.TransactionMode.Isolation;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.role.Authority;
+import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
 import io.halcyon.sql.value.Batch;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,15 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// that are deferred when the transaction commits; `RESTRICT` and the actions come before them,
 /// when the statement has made its own changes.
 ///
-/// A check locks its parent `FOR KEY SHARE`. While the cluster works at a level without that mode, an
-/// explicit transaction only looks at a parent that is there, and *holds* it from the commit on: by
-/// a shared lock from the statement on, two that each add a child and then update its parent would
-/// deadlock. Owned by the session's thread.
+/// A check locks its parent `FOR KEY SHARE`. While the cluster works at a level without that mode,
+/// an explicit transaction only looks at a parent that is there, and *holds* it from the commit on:
+/// by a shared lock from the statement on, two that each add a child and then update its parent
+/// would deadlock. Owned by the session's thread.
 final class ForeignKeys {
   /// A serializable statement reads more parents than this without locks, and its commit validates
   /// them: locks are in a leader's memory.
   private static final int LOCKED_MAX = 10_000;
-
 
   private final Changes changes;
   private final Children children;
@@ -52,8 +51,8 @@ final class ForeignKeys {
   private final List<Check> ofTransaction = new ArrayList<>();
   // The parents that were only looked at so far, with the constraints.
   private final Set<List<Object>> unheld = new HashSet<>();
- // Whether the statement under way checks rows that were there before.
- private boolean validating;
+  // Whether the statement under way checks rows that were there before.
+  private boolean validating;
 
   /// Something to be looked at later.
   ///
@@ -318,7 +317,8 @@ final class ForeignKeys {
   void statementEnded() {
     List<Check> due = List.copyOf(ofStatement);
     ofStatement.clear();
-    make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due); validating = false;
+    make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due);
+    validating = false;
   }
 
   /// Leaves those checks to the commit whose parents are there for now; returns the others.
@@ -372,7 +372,8 @@ final class ForeignKeys {
   }
 
   /// Forgets what a statement that has failed would have had checked.
-  void forgetStatement() { validating = false;
+  void forgetStatement() {
+    validating = false;
     ofStatement.clear();
   }
 
@@ -386,14 +387,15 @@ final class ForeignKeys {
       changes.seeLatest();
     }
     List<Check> due = noted.stream().map(this::current).filter(Objects::nonNull).toList();
-    requireNoChildren(withoutParent(due.stream().filter(each -> !each.parentSide()).toList(), validating));
+    requireNoChildren(
+        withoutParent(due.stream().filter(each -> !each.parentSide()).toList(), validating));
     requireNoChildren(withoutParent(due.stream().filter(Check::parentSide).toList(), false));
   }
 
   /// Returns those of some checks whose parent is not there.
   ///
- /// @param bulk whether they are of a load, or of all rows of a table
- private List<Check> withoutParent(List<Check> checks, boolean bulk) {
+  /// @param bulk whether they are of a load, or of all rows of a table
+  private List<Check> withoutParent(List<Check> checks, boolean bulk) {
     List<Check> without = new ArrayList<>();
     List<Check> asked = new ArrayList<>();
     List<byte[]> keys = new ArrayList<>();
@@ -406,7 +408,9 @@ final class ForeignKeys {
         keys.add(key);
       }
     }
-    Set<Bytes> found = present(asked, keys, bulk); for (int i = 0; i < asked.size(); i++) { if (!found.contains(new Bytes(keys.get(i)))) {
+    Set<Bytes> found = present(asked, keys, bulk);
+    for (int i = 0; i < asked.size(); i++) {
+      if (!found.contains(new Bytes(keys.get(i)))) {
         without.add(asked.get(i));
       }
     }
@@ -434,7 +438,9 @@ final class ForeignKeys {
     Map<List<Integer>, Set<Bytes>> byIndex = new LinkedHashMap<>();
     for (int i = 0; i < checks.size(); i++) {
       ForeignKeyDescriptor key = checks.get(i).key();
-      byIndex.computeIfAbsent(List.of(key.table(), key.index()), _ -> new LinkedHashSet<>()).add(new Bytes(keys.get(i)));
+      byIndex
+          .computeIfAbsent(List.of(key.table(), key.index()), _ -> new LinkedHashSet<>())
+          .add(new Bytes(keys.get(i)));
     }
     StorageTransaction transaction = changes.transaction();
     boolean serializable = changes.isolation() == Isolation.SERIALIZABLE;
@@ -442,12 +448,18 @@ final class ForeignKeys {
     byIndex.forEach((index, distinct) -> {
       List<byte[]> wanted = distinct.stream().map(Bytes::array).toList();
       // The key of a parent that went is among the transaction's own writes.
-      boolean reads = checks.getFirst().parentSide() || (serializable && (bulk || wanted.size() > LOCKED_MAX || !transaction.hasLockModes()));
+      boolean reads =
+          checks.getFirst().parentSide()
+              || (serializable
+                  && (bulk || wanted.size() > LOCKED_MAX || !transaction.hasLockModes()));
       if (!reads && transaction.hasLockModes()) {
         present.addAll(new ParentLocks(changes, index.getFirst(), index.getLast()).lock(wanted));
         return;
       }
-      List<byte @Nullable []> values = reads ? transaction.get(wanted) : transaction.lock(wanted, LockStrength.SHARE, LockWait.WAIT).values();
+      List<byte @Nullable []> values =
+          reads
+              ? transaction.get(wanted)
+              : transaction.lock(wanted, LockStrength.SHARE, LockWait.WAIT).values();
       for (int i = 0; i < wanted.size(); i++) {
         if (values.get(i) != null) {
           present.add(new Bytes(wanted.get(i)));

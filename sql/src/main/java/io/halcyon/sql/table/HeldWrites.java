@@ -1,5 +1,4 @@
 package io.halcyon.sql.table;
-import io.halcyon.sql.access.TableAccess.RowLock;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.memory.ValueRoom;
@@ -64,12 +63,19 @@ final class HeldWrites implements EntryWrites {
     if (held != null) {
       heldBytes += key.length + (value == null ? 0 : value.length);
       room.holding(heldBytes);
-      held.merge(key, write, (before, now) -> new Held(value, before.derived() && now.derived(), before.keepsKeys() && now.keepsKeys()));
+      held.merge(
+          key,
+          write,
+          (before, now) ->
+              new Held(
+                  value, before.derived() && now.derived(), before.keepsKeys() && now.keepsKeys()));
     } else if (write.derived()) {
       transaction.derive(key, value);
     } else if (value == null) {
       transaction.delete(key);
-    } else if (write.keepsKeys()) { transaction.putKeepingKeys(key, value); } else {
+    } else if (write.keepsKeys()) {
+      transaction.putKeepingKeys(key, value);
+    } else {
       transaction.put(key, value);
     }
   }
@@ -116,9 +122,11 @@ final class HeldWrites implements EntryWrites {
   }
 
   @Override
- public void putKeepingKeys(byte[] key, byte[] value) { write(key, new Held(value, false, true)); }
+  public void putKeepingKeys(byte[] key, byte[] value) {
+    write(key, new Held(value, false, true));
+  }
 
- @Override
+  @Override
   public void delete(byte[] key) {
     write(key, new Held(null, false, false));
   }
@@ -130,8 +138,9 @@ final class HeldWrites implements EntryWrites {
 
   @Override
   public List<byte @Nullable []> get(List<byte[]> keys) {
-    List<byte @Nullable []> found = new ArrayList<>(EntrySource.read(transaction, keys, tables.locks().ofKeys(keys.size())));
-  if (held != null) {
+    List<byte @Nullable []> found =
+        new ArrayList<>(EntrySource.read(transaction, keys, tables.locks().ofKeys(keys.size())));
+    if (held != null) {
       for (int i = 0; i < keys.size(); i++) {
         Held write = held.get(keys.get(i));
         if (write != null) {

@@ -1,8 +1,8 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.key.KeyOrder;
-import io.halcyon.core.runtime.Randomness;
 import io.halcyon.core.runtime.Lists;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.sql.catalog.CatalogIndex;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Records where rows went whose primary key was changed. A row is stored under its primary key, so
 /// without these records a `READ COMMITTED` statement that waited for it would take it for deleted.
 ///
-/// Key: `table 1 | index 17 | hash of the old key (16)`. Value: `transaction (8) | step (4) |
-/// new key`. A transaction that moves very many rows writes one record for their table instead.
-/// Records expire. Owned by the session's thread.
+/// Key: `table 1 | index 17 | hash of the old key (16)`. Value: `transaction (8) | step (4) | new
+/// key`. A transaction that moves very many rows writes one record for their table instead. Records
+/// expire. Owned by the session's thread.
 final class MovedRows {
   /// As long as a statement may read by default.
   private static final Duration LIFE = Duration.ofDays(1);
@@ -53,7 +53,8 @@ final class MovedRows {
     if (table.temporary() || !transaction.hasLockModes()) {
       return;
     }
-    id = id == 0 ? Randomness.identity() : id; step++;
+    id = id == 0 ? Randomness.identity() : id;
+    step++;
     for (int row = 0; row < from.size(); row++) {
       if (Arrays.equals(from.get(row), to.get(row))) {
         continue;
@@ -75,7 +76,8 @@ final class MovedRows {
   /// `READ COMMITTED` statement; null where there is none.
   ///
   /// @throws io.halcyon.sql.error.SqlError 40001 if rows have moved without a record of their own
-  static List<@Nullable Move> sinceSnapshot(StorageTransaction transaction, TableDescriptor table, List<byte[]> rows) {
+  static List<@Nullable Move> sinceSnapshot(
+      StorageTransaction transaction, TableDescriptor table, List<byte[]> rows) {
     List<byte[]> keys = new ArrayList<>(Lists.map(rows, MovedRows::key));
     keys.add(keyOfTable(table));
     List<byte @Nullable []> now = transaction.peekLatest(keys);
@@ -96,7 +98,8 @@ final class MovedRows {
 
   private static Move move(byte[] value) {
     ByteBuffer header = ByteBuffer.wrap(value);
-    return new Move(header.getLong(), header.getInt(), Arrays.copyOfRange(value, HEADER_BYTES, value.length));
+    return new Move(
+        header.getLong(), header.getInt(), Arrays.copyOfRange(value, HEADER_BYTES, value.length));
   }
 
   private static byte[] keyOfTable(TableDescriptor table) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds the rows that a foreign key refers to in one unique index, and locks them `FOR KEY SHARE`.
 /// Serves one statement.
 final class ParentLocks {
- private static final int ROUNDS_MAX = 10;
+  private static final int ROUNDS_MAX = 10;
   private final StorageTransaction transaction;
   private final Isolation isolation;
   private final TableLayout parent;
@@ -32,13 +32,19 @@ final class ParentLocks {
     this.isolation = changes.isolation();
     this.parent = changes.layout(table);
     this.index = parent.indexNumbered(index).entries();
-    this.decoder = new RowDecoder(transaction, parent.rows(), Set.of(), parent.table().columns().size(), changes.context());
+    this.decoder =
+        new RowDecoder(
+            transaction,
+            parent.rows(),
+            Set.of(),
+            parent.table().columns().size(),
+            changes.context());
   }
 
   /// Returns those of some keys of the index that a row has, and will have until the commit.
   ///
-  /// @throws io.halcyon.sql.error.SqlError 40001 if the transaction's one snapshot has a parent that
-  ///   has gone since
+  /// @throws io.halcyon.sql.error.SqlError 40001 if the transaction's one snapshot has a parent
+  ///   that has gone since
   Set<Bytes> lock(List<byte[]> keys) {
     List<byte[]> own = new ArrayList<>();
     List<byte[]> others = new ArrayList<>();
@@ -51,7 +57,7 @@ final class ParentLocks {
       lockByEntries(open);
     }
 
-  if (isolation != Isolation.READ_COMMITTED && !existing(absent(open)).isEmpty()) {
+    if (isolation != Isolation.READ_COMMITTED && !existing(absent(open)).isEmpty()) {
       throw StoredRowLocker.concurrentUpdate();
     }
     return present;
@@ -96,10 +102,13 @@ final class ParentLocks {
     if (rows.isEmpty()) {
       return;
     }
-    List<byte @Nullable []> values = transaction.lock(rows, LockStrength.KEY_SHARE, LockWait.WAIT, true).values();
+    List<byte @Nullable []> values =
+        transaction.lock(rows, LockStrength.KEY_SHARE, LockWait.WAIT, true).values();
     for (int i = 0; i < rows.size(); i++) {
       byte[] value = values.get(i);
-      if (value != null && (index.index().primary() || Arrays.equals(keys.get(i), entryKey(rows.get(i), value)))) {
+      if (value != null
+          && (index.index().primary()
+              || Arrays.equals(keys.get(i), entryKey(rows.get(i), value)))) {
         present.add(new Bytes(keys.get(i)));
       }
     }

@@ -1,9 +1,8 @@
 package io.halcyon.sql.table;
-import io.halcyon.sql.access.RowLocker;
 
 import io.halcyon.sql.access.BatchSource;
+import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
-import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -11,14 +10,10 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
-import io.halcyon.sql.storage.StorageTransaction.LockedRows;
-import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
@@ -57,9 +52,8 @@ final class RowSource implements BatchSource {
   private @Nullable EntrySource found;
   private DoublePredicate goesOn = _ -> true;
   private Runnable onClose = () -> {};
- private long examined;
+  private long examined;
   private long passed;
-  
 
   // Entries whose rows were too large to be read with those before them.
   private EntrySource.@Nullable Page unfetched;
@@ -144,10 +138,11 @@ final class RowSource implements BatchSource {
   }
 
   RowSource onClose(Runnable action) {
- this.onClose = action;
- return this; }
+    this.onClose = action;
+    return this;
+  }
 
- private ShardRows shards() {
+  private ShardRows shards() {
     if (shards == null) {
       shards = ShardRows.of(transaction, index, access, work, context);
       leftToCheck = shards.left().stream().map(c -> CompiledExpression.of(c, width)).toList();
@@ -197,10 +192,10 @@ final class RowSource implements BatchSource {
       passed += rows.size();
       if (locker != null && page.lock() == null && rows.size() > 0) {
         RowLocker.Locked locked = locker.lock(rows);
- rows = locked.changed().isEmpty() ? locked.rows() : checked(locked.rows(), conditions);
+        rows = locked.changed().isEmpty() ? locked.rows() : checked(locked.rows(), conditions);
       }
 
-  if (rows.size() > 0) {
+      if (rows.size() > 0) {
         return projected(rows);
       }
     }
@@ -322,6 +317,7 @@ final class RowSource implements BatchSource {
     }
     if (search != null) {
       search.close();
-    } onClose.run();
+    }
+    onClose.run();
   }
 }

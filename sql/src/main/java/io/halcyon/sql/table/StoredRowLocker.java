@@ -1,13 +1,13 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.core.runtime.Lists;
-import io.halcyon.sql.bind.BoundQuery.OutputColumn;
-import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.TableAccess.RowLock;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
@@ -51,15 +51,22 @@ final class StoredRowLocker implements RowLocker {
   private long snapshot;
 
   /// @param access with its lock
-  StoredRowLocker(StorageTransaction transaction, TableLayout layout, TableAccess access, boolean readCommitted, EvaluationContext context) {
+  StoredRowLocker(
+      StorageTransaction transaction,
+      TableLayout layout,
+      TableAccess access,
+      boolean readCommitted,
+      EvaluationContext context) {
     this.transaction = transaction;
     this.layout = layout;
     this.lock = Objects.requireNonNull(access.lock());
     this.readCommitted = readCommitted;
- this.outputs = access.relation().outputs();
+    this.outputs = access.relation().outputs();
     this.needed = StoredTables.needed(access);
     layout.rows().parts().forEach(part -> needed.add(part.ordinal()));
-    this.decoder = new RowDecoder(transaction, layout.rows(), needed, access.relation().columns().size(), context);
+    this.decoder =
+        new RowDecoder(
+            transaction, layout.rows(), needed, access.relation().columns().size(), context);
   }
 
   /// A row as its lock shows it.
@@ -101,7 +108,13 @@ final class StoredRowLocker implements RowLocker {
     List<Integer> changed = new ArrayList<>();
     for (int row = 0; row < keys.size(); row++) {
       byte[] value = taken.values().get(row);
-      current.add(value == null ? null : new Current(keys.get(row), value, lock.strength() == LockStrength.KEY_SHARE && !taken.changed()[row]));
+      current.add(
+          value == null
+              ? null
+              : new Current(
+                  keys.get(row),
+                  value,
+                  lock.strength() == LockStrength.KEY_SHARE && !taken.changed()[row]));
       if (taken.changed()[row]) {
         changed.add(row);
       }
@@ -110,7 +123,8 @@ final class StoredRowLocker implements RowLocker {
       compareKeys(keys, changed, current);
     }
     if (!changed.isEmpty() && readCommitted && transaction.hasLockModes()) {
-      List<@Nullable Move> moves = MovedRows.sinceSnapshot(transaction, layout.table(), Lists.map(changed, keys::get));
+      List<@Nullable Move> moves =
+          MovedRows.sinceSnapshot(transaction, layout.table(), Lists.map(changed, keys::get));
       for (int i = 0; i < changed.size(); i++) {
         Move move = moves.get(i);
         if (move != null) {
@@ -122,12 +136,15 @@ final class StoredRowLocker implements RowLocker {
   }
 
   /// A `KEY SHARE` lock conflicts only with changes of key columns, and the storage reports none.
-  private void compareKeys(List<byte[]> keys, List<Integer> changed, List<@Nullable Current> current) {
+  private void compareKeys(
+      List<byte[]> keys, List<Integer> changed, List<@Nullable Current> current) {
     List<byte @Nullable []> read = transaction.peek(Lists.map(changed, keys::get));
     for (int i = 0; i < changed.size(); i++) {
       byte[] before = read.get(i);
       Current now = current.get(changed.get(i));
-      if (before != null && now != null && !layout.changesKey(keysOf(now.key, before), keysOf(now.key, now.value), 0)) {
+      if (before != null
+          && now != null
+          && !layout.changesKey(keysOf(now.key, before), keysOf(now.key, now.value), 0)) {
         current.set(changed.get(i), new Current(now.key, now.value, true));
       } else if (before != null && !readCommitted) {
         throw concurrentUpdate();
@@ -136,7 +153,8 @@ final class StoredRowLocker implements RowLocker {
   }
 
   private Batch keysOf(byte[] key, byte[] value) {
-    return decoder.columns(layout.rows(), new Page(List.of(key), List.of(value), null), layout.keyColumns());
+    return decoder.columns(
+        layout.rows(), new Page(List.of(key), List.of(value), null), layout.keyColumns());
   }
 
   /// Locks a row where it has gone to; returns null if it is skipped, or was deleted since.
@@ -167,12 +185,16 @@ final class StoredRowLocker implements RowLocker {
   }
 
   private Locked compared(Batch rows, List<@Nullable Current> current) {
-    int[] places = IntStream.range(0, rows.size()).filter(row -> current.get(row) != null).toArray();
+    int[] places =
+        IntStream.range(0, rows.size()).filter(row -> current.get(row) != null).toArray();
     List<Batch> parts = new ArrayList<>();
     List<Current> present = current.stream().filter(Objects::nonNull).toList();
     List<Current> compared = Lists.filter(present, row -> !row.asRead);
     Batch left = places.length == rows.size() ? rows : rows.select(places, places.length);
-    Batch now = decoder.decoded(layout.rows(), new Page(Lists.map(compared, Current::key), Lists.map(compared, Current::value), lock));
+    Batch now =
+        decoder.decoded(
+            layout.rows(),
+            new Page(Lists.map(compared, Current::key), Lists.map(compared, Current::value), lock));
     BitSet changed = new BitSet();
     int[] slots = new int[places.length];
     for (int row = 0, slot = 0; row < places.length; row++) {
@@ -189,7 +211,10 @@ final class StoredRowLocker implements RowLocker {
     for (int row = 0; row < places.length; row++) {
       boolean own = detached && changed.get(row) && transaction.hasWritten(present.get(row).key);
       if (!own) {
-        parts.add(changed.get(row) ? now.between(slots[row], slots[row] + 1) : left.between(row, row + 1));
+        parts.add(
+            changed.get(row)
+                ? now.between(slots[row], slots[row] + 1)
+                : left.between(row, row + 1));
         changedKept.set(count, changed.get(row));
         places[count++] = places[row];
       }
@@ -198,11 +223,16 @@ final class StoredRowLocker implements RowLocker {
   }
 
   private boolean differs(Batch before, int row, Batch now, int slot) {
-    return Lists.any(needed, column -> !Objects.equals(before.columns().get(column).get(row), now.columns().get(column).get(slot)));
+    return Lists.any(
+        needed,
+        column ->
+            !Objects.equals(
+                before.columns().get(column).get(row), now.columns().get(column).get(slot)));
   }
 
   static SqlError concurrentUpdate() {
-    return new SqlError(SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent update")
+    return new SqlError(
+            SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent update")
         .withHint("The transaction might succeed if retried.");
   }
 }

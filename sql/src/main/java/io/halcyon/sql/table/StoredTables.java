@@ -1,14 +1,10 @@
 package io.halcyon.sql.table;
-import io.halcyon.sql.evaluate.Batches;
-import io.halcyon.sql.value.Vector;
-import io.halcyon.sql.value.Bytes;
-import io.halcyon.sql.access.RowLocker;
-import java.util.Objects;
 
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.AccessPath;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.access.Ranking;
+import io.halcyon.sql.access.RowLocker;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.access.Tables;
@@ -18,6 +14,7 @@ import io.halcyon.sql.bind.BoundTrees;
 import io.halcyon.sql.bind.OuterReferences;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.bind.SortKey;
+import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.evaluate.GroupStates;
 import io.halcyon.sql.statistics.KnownStatistics;
@@ -30,16 +27,18 @@ import io.halcyon.sql.table.EntryLayout.KeyPart;
 import io.halcyon.sql.table.EntrySource.Manner;
 import io.halcyon.sql.table.TableLayout.IndexLayout;
 import io.halcyon.sql.value.Batch;
+import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.DoublePredicate;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the tables of one transaction. Owned by the session's thread.
@@ -374,19 +373,29 @@ public final class StoredTables implements Tables {
     IndexLayout rows = layouts.apply(access.relation().id()).indexes().getFirst();
     IndexMatch match = match(rows, Comparison.among(access.conditions()));
     boolean several = Lists.any(match.equal(), each -> each.kind() == Comparison.Kind.IN);
-    return locks.locksOnRead(lock) && match.unique() && (!several || access.rowsMax() == Long.MAX_VALUE);
+    return locks.locksOnRead(lock)
+        && match.unique()
+        && (!several || access.rowsMax() == Long.MAX_VALUE);
   }
 
   @Override
   public RowLocker locker(TableAccess access, EvaluationContext context) {
     TableLayout layout = layouts.apply(access.relation().id());
-    return new StoredRowLocker(transaction, layout, access.locking(locks.ofFound(access.lock())), locks.readCommitted(), context);
+    return new StoredRowLocker(
+        transaction,
+        layout,
+        access.locking(locks.ofFound(access.lock())),
+        locks.readCommitted(),
+        context);
   }
 
   /// Returns a source of rows that locks them as an access says.
-  RowSource locking(EntryLayout index, EntrySource entries, TableAccess access, EvaluationContext context) {
+  RowSource locking(
+      EntryLayout index, EntrySource entries, TableAccess access, EvaluationContext context) {
     TableAccess taken = access.locking(locks.ofFound(access.lock()));
-    RowSource rows = new RowSource(transaction, layouts.apply(access.relation().id()), index, entries, taken, context);
+    RowSource rows =
+        new RowSource(
+            transaction, layouts.apply(access.relation().id()), index, entries, taken, context);
     return taken.lock() == null ? rows : rows.lockedBy(locker(access, context));
   }
 
@@ -425,48 +434,68 @@ public final class StoredTables implements Tables {
             : scan.rows(ranges, rowsMax, patience(scan, access, inAnyOrder), context);
     boolean deferred = asked != null && asked.deferred();
     // Some of the candidates may be skipped.
-    Manner manner = new Manner(path.reverse(), deferred ? Math.max(rowsMax, SPARE_ROWS) : rowsMax, rowsEach);
+    Manner manner =
+        new Manner(path.reverse(), deferred ? Math.max(rowsMax, SPARE_ROWS) : rowsMax, rowsEach);
     boolean atShards = inAnyOrder && (access.rowsMax() > SHARD_ROWS_MIN || !exact);
     if (asked != null && deferred) {
       // A key-share lock does not stand for a read of its row.
       boolean skips = asked.policy() == LockWait.SKIP && asked.strength() != LockStrength.KEY_SHARE;
       StorageTransaction apart = skips ? aside.apply(layout.table().id()) : null;
       StorageTransaction searching = apart == null ? transaction : apart;
-      EntrySource entries = byTerms == null ? new EntrySource(searching, inOrder, manner, null) : byTerms.apply(searching);
-      RowSource found = new RowSource(searching, layout, index.entries(), entries, access.locking(null), context).sieved(match);
+      EntrySource entries =
+          byTerms == null
+              ? new EntrySource(searching, inOrder, manner, null)
+              : byTerms.apply(searching);
+      RowSource found =
+          new RowSource(searching, layout, index.entries(), entries, access.locking(null), context)
+              .sieved(match);
       if (atShards && wanted == Long.MAX_VALUE) {
         found = found.withShards(ShardWork.NONE);
       }
       return apart == null ? found : found.onClose(apart::rollback);
     }
-    RowLock onRead = index.index().primary() && match.unique() && byTerms == null ? locks.ofPoints(asked, ranges.size()) : null;
+    RowLock onRead =
+        index.index().primary() && match.unique() && byTerms == null
+            ? locks.ofPoints(asked, ranges.size())
+            : null;
     if (onRead != null && !exact) {
       // The rows are few, and a plan alone must not read them.
       return BatchSource.ofAll(() -> {
-        EntrySource met = new EntrySource(transaction, meeting(layout, inOrder, access, context), manner, onRead);
-        return Gathered.from(locking(index.entries(), met, access, context), Long.MAX_VALUE, context.room());
+        EntrySource met =
+            new EntrySource(transaction, meeting(layout, inOrder, access, context), manner, onRead);
+        return Gathered.from(
+            locking(index.entries(), met, access, context), Long.MAX_VALUE, context.room());
       });
     }
 
-  EntrySource entries = byTerms == null ? new EntrySource(transaction, inOrder, manner, onRead) : byTerms.apply(transaction);
+    EntrySource entries =
+        byTerms == null
+            ? new EntrySource(transaction, inOrder, manner, onRead)
+            : byTerms.apply(transaction);
     RowSource rows = locking(index.entries(), entries, access, context).sieved(match);
     return atShards ? rows.withShards(work) : rows;
   }
 
   /// Returns those of some named rows that meet the conditions in the snapshot, and so are to be
   /// locked. Only the others count as read: a lock may yet move the snapshot up to a later version.
-  private List<KeyRange> meeting(TableLayout layout, List<KeyRange> points, TableAccess access, EvaluationContext context) {
+  private List<KeyRange> meeting(
+      TableLayout layout, List<KeyRange> points, TableAccess access, EvaluationContext context) {
     EntrySource entries = new EntrySource(transaction, points, Manner.ALL, null).peeking();
     List<Integer> key = Lists.map(layout.rows().parts(), KeyPart::ordinal);
-    TableAccess search = new TableAccess(access.relation(), key, access.conditions(), Long.MAX_VALUE, null);
+    TableAccess search =
+        new TableAccess(access.relation(), key, access.conditions(), Long.MAX_VALUE, null);
     Set<Bytes> met = new HashSet<>();
-    try (RowSource rows = new RowSource(transaction, layout, layout.rows(), entries, search, context)) {
+    try (RowSource rows =
+        new RowSource(transaction, layout, layout.rows(), entries, search, context)) {
       for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-        List<Vector> wide = new ArrayList<>(Batches.nulls(access.relation().outputs(), batch.size()).columns());
+        List<Vector> wide =
+            new ArrayList<>(Batches.nulls(access.relation().outputs(), batch.size()).columns());
         for (int i = 0; i < key.size(); i++) {
           wide.set(key.get(i), batch.columns().get(i));
         }
-        layout.primaryKeys(new Batch(batch.size(), wide)).forEach(found -> met.add(new Bytes(found)));
+        layout
+            .primaryKeys(new Batch(batch.size(), wide))
+            .forEach(found -> met.add(new Bytes(found)));
       }
     }
     List<KeyRange> others = Lists.filter(points, point -> !met.contains(new Bytes(point.start())));

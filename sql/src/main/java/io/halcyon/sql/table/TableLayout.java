@@ -1,5 +1,4 @@
 package io.halcyon.sql.table;
-import io.halcyon.sql.value.Batch;
 
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
@@ -17,6 +16,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.value.Batch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,7 +36,7 @@ public final class TableLayout {
   private final List<@Nullable BoundExpression> defaults;
   private final List<BoundExpression> checks;
   private final Set<Integer> loose;
- private final List<Integer> keyColumns;
+  private final List<Integer> keyColumns;
   private final boolean callsFunctions;
   // of columns of domains, by where they are
   private final Map<Integer, List<BoundExpression>> domains;
@@ -92,7 +92,8 @@ public final class TableLayout {
     this.loose = NamedRow.looseColumns(this);
     this.keyColumns =
         indexes.stream()
-            .filter(each -> each.index().unique() && each.predicate() == null && each.expressions().isEmpty())
+            .filter(each ->
+                each.index().unique() && each.predicate() == null && each.expressions().isEmpty())
             .flatMap(each -> each.index().parts().stream())
             .map(part -> table.ordinal(part.column()))
             .distinct()

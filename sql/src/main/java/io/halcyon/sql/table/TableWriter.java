@@ -167,7 +167,9 @@ final class TableWriter {
   ///
   /// @param before the rows as they are, with their stored values
   /// @param checked is run when the new rows are known to be valid, before anything is written
- void update(Batch before, Batch after, Runnable checked) { check(after); checked.run();
+  void update(Batch before, Batch after, Runnable checked) {
+    check(after);
+    checked.run();
     List<Keys> old = keys(before, true);
     List<Keys> now = keys(after, false);
     now.replaceAll(each -> staying(each, after, old));
@@ -217,7 +219,14 @@ final class TableWriter {
       byte[] value = index.value(after.row(row), stored);
       boolean same = old != null && Arrays.equals(key, old.keys().get(row));
       if (primary) {
-        index.apart().write(key, value, same ? stored : null, same && !layout.changesKey(before, after, row), writes);
+        index
+            .apart()
+            .write(
+                key,
+                value,
+                same ? stored : null,
+                same && !layout.changesKey(before, after, row),
+                writes);
       } else if (!same && index.index().unique()) {
         // Another row may be after the same new key.
         writes.put(key, value);

@@ -216,7 +216,8 @@ public final class ValuesApart {
   /// @param before what is stored under the same key; null for nothing
   /// @throws SqlError 55000 if it would have values apart while the cluster is at an earlier level
   /// @param keepsKeys whether it is an update that changes no key column
- void write(byte[] key, byte[] whole, byte @Nullable [] before, boolean keepsKeys, EntryWrites writes) {
+  void write(
+      byte[] key, byte[] whole, byte @Nullable [] before, boolean keepsKeys, EntryWrites writes) {
     Split now = split(key, whole);
     if (!now.apart().isEmpty() && !writes.mayHaveValuesApart()) {
       throw CatalogLevel.tooLow()
@@ -224,7 +225,11 @@ public final class ValuesApart {
               "A row of table \"%s\" has %d bytes; until then it may have %d."
                   .formatted(table.name(), whole.length, StoredKey.VALUE_BYTES_MAX));
     }
-    if (keepsKeys) { writes.putKeepingKeys(key, now.row()); } else { writes.put(key, now.row()); }
+    if (keepsKeys) {
+      writes.putKeepingKeys(key, now.row());
+    } else {
+      writes.put(key, now.row());
+    }
     List<Pointer> old = before == null ? List.of() : pointers(before);
     for (Pointer value : old) {
       if (!now.apart().containsKey(value)) {

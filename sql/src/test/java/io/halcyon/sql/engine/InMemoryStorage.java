@@ -373,12 +373,16 @@ final class InMemoryStorage implements Storage {
     }
 
     @Override
-    public boolean hasLockModes() { return true; }
+    public boolean hasLockModes() {
+      return true;
+    }
 
- @Override public void upgradeLocks(List<byte[]> keys) {}
+    @Override
+    public void upgradeLocks(List<byte[]> keys) {}
 
- @Override
- public LockedRows lock(List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
+    @Override
+    public LockedRows lock(
+        List<byte[]> keys, LockStrength strength, LockWait policy, boolean existingOnly) {
       if (!sees) {
         if (strength == LockStrength.UPDATE) {
           keptExclusively.incrementAndGet();

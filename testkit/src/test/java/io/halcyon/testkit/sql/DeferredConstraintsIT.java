@@ -8,7 +8,6 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

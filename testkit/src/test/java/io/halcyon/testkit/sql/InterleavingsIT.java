@@ -3,21 +3,17 @@ package io.halcyon.testkit.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import io.halcyon.testkit.sql.Rivals.Answered;
 import io.halcyon.testkit.sql.Rivals.Outcome;
 import io.halcyon.testkit.sql.Rivals.Step;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +51,9 @@ class InterleavingsIT {
     if (Boolean.getBoolean("halcyon.differential.record")) {
       List<String> digests = new ArrayList<>();
       for (int seed = 0; seed < RECORDED_SEEDS; seed++) {
-        digests.add(digest(Objects.requireNonNull(postgres).play(READ_COMMITTED, pair(seed)).bySession()));
-
-  }
+        digests.add(
+            digest(Objects.requireNonNull(postgres).play(READ_COMMITTED, pair(seed)).bySession()));
+      }
       Files.write(RECORDED, digests);
     }
   }
@@ -108,7 +104,9 @@ class InterleavingsIT {
           .as("%s", outcome)
           .isEqualTo(Files.readAllLines(RECORDED).get(seed));
     } else {
-      assertThat(outcome).as("seed %d", seed).isEqualTo(postgres.play(READ_COMMITTED, pair(seed)).bySession());
+      assertThat(outcome)
+          .as("seed %d", seed)
+          .isEqualTo(postgres.play(READ_COMMITTED, pair(seed)).bySession());
     }
   }
 

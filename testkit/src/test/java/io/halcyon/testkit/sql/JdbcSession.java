@@ -28,7 +28,9 @@ final class JdbcSession implements AutoCloseable {
   String run(String sql) {
     try (Statement statement = connection.createStatement()) {
       String last = "";
-      for (boolean rows = statement.execute(sql); rows || statement.getUpdateCount() >= 0; rows = statement.getMoreResults()) {
+      for (boolean rows = statement.execute(sql);
+          rows || statement.getUpdateCount() >= 0;
+          rows = statement.getMoreResults()) {
         last = rows ? text(statement.getResultSet()) : Integer.toString(statement.getUpdateCount());
       }
       return last;

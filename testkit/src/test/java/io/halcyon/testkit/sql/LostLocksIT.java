@@ -1,18 +1,13 @@
 package io.halcyon.testkit.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.halcyon.client.KeyLock;
-import io.halcyon.client.Transaction;
-import io.halcyon.client.TransactionOptions;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.ShardRecord;
 import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,15 +30,21 @@ class LostLocksIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = SteadyCluster.start(Halcyon.cluster(3).routerSettings(
-        config -> ConfigLoader.of("router", config).file("test", ROUTER).load().value()));
+    cluster =
+        SteadyCluster.start(
+            Halcyon.cluster(3)
+                .routerSettings(config ->
+                    ConfigLoader.of("router", config).file("test", ROUTER).load().value()));
     url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test";
-    cluster.client().sql().update(
-        """
-        CREATE TABLE stock (id int PRIMARY KEY, n int);
-        CREATE TABLE sale (stock int REFERENCES stock);
-        INSERT INTO stock SELECT i, 0 FROM generate_series(0, 20) i
-        """);
+    cluster
+        .client()
+        .sql()
+        .update(
+            """
+            CREATE TABLE stock (id int PRIMARY KEY, n int);
+            CREATE TABLE sale (stock int REFERENCES stock);
+            INSERT INTO stock SELECT i, 0 FROM generate_series(0, 20) i
+            """);
   }
 
   @AfterAll
@@ -58,10 +59,13 @@ class LostLocksIT {
         JdbcSession idle = new JdbcSession(url);
         JdbcSession limited = new JdbcSession(url)) {
       idle.ok("BEGIN; SELECT FROM stock WHERE id = 1 FOR UPDATE");
-      limited.ok("SET idle_in_transaction_session_timeout = 500; BEGIN; SELECT FROM stock WHERE id = 2 FOR UPDATE");
-      busy.ok("SET idle_in_transaction_session_timeout = 500; BEGIN; UPDATE stock SET n = 1 WHERE id = 0; SELECT pg_sleep(1.5); COMMIT");
+      limited.ok(
+          "SET idle_in_transaction_session_timeout = 500; BEGIN; SELECT FROM stock WHERE id = 2 FOR UPDATE");
+      busy.ok(
+          "SET idle_in_transaction_session_timeout = 500; BEGIN; UPDATE stock SET n = 1 WHERE id = 0; SELECT pg_sleep(1.5); COMMIT");
 
-      assertThat(busy.run("SELECT id FROM stock WHERE id IN (1, 2) FOR UPDATE SKIP LOCKED")).isEqualTo("2");
+      assertThat(busy.run("SELECT id FROM stock WHERE id IN (1, 2) FOR UPDATE SKIP LOCKED"))
+          .isEqualTo("2");
       assertThat(idle.run("SHOW idle_in_transaction_session_timeout")).isEqualTo("0");
       idle.ok("COMMIT");
       assertThat(limited.run("COMMIT")).startsWith("!");
@@ -81,7 +85,8 @@ class LostLocksIT {
               "UPDATE stock SET n = -1 WHERE id = %d",
               "INSERT INTO sale VALUES (%d)")) {
         JdbcSession session = new JdbcSession(url);
-        session.ok("BEGIN ISOLATION LEVEL " + isolation + "; " + locking.formatted(sessions.size() + 3));
+        session.ok(
+            "BEGIN ISOLATION LEVEL " + isolation + "; " + locking.formatted(sessions.size() + 3));
         sessions.add(session);
       }
     }
@@ -95,7 +100,12 @@ class LostLocksIT {
         assertThat(session.run("COMMIT")).isEqualTo("!40001");
       }
     }
-    assertThat(cluster.client().sql().query("SELECT FROM stock WHERE n < 0 UNION ALL SELECT FROM sale")).isEmpty();
+    assertThat(
+            cluster
+                .client()
+                .sql()
+                .query("SELECT FROM stock WHERE n < 0 UNION ALL SELECT FROM sale"))
+        .isEmpty();
   }
 
   private static void changeAllLeaders() {
@@ -103,8 +113,15 @@ class LostLocksIT {
     for (ShardRecord shard : before.getState().getShardsList()) {
       if (shard.getId() != 0) {
         long next = SteadyCluster.leader(before, shard) % 3 + 1;
-        var _ = cluster.admin().transfer(
-            TransferLeaderRequest.newBuilder().setShard(shard.getId()).setTargetNode(next).build(), Duration.ofSeconds(30));
+        var _ =
+            cluster
+                .admin()
+                .transfer(
+                    TransferLeaderRequest.newBuilder()
+                        .setShard(shard.getId())
+                        .setTargetNode(next)
+                        .build(),
+                    Duration.ofSeconds(30));
       }
     }
   }

@@ -12,7 +12,6 @@ import io.halcyon.client.SqlSession;
 import io.halcyon.proto.v1.ListTransactionsRequest;
 import io.halcyon.proto.v1.TransactionsGrpc;
 import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;

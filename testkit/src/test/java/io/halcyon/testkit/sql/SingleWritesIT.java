@@ -7,7 +7,6 @@ import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.testkit.EmbeddedCluster;
-import io.halcyon.testkit.Halcyon;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.halcyon.testkit.sql;
-import io.halcyon.testkit.ClusterBuilder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.ShardRecord;
+import io.halcyon.testkit.ClusterBuilder;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
 import java.io.IOException;
@@ -41,7 +41,8 @@ final class SteadyCluster {
   /// Returns the node that leads a shard; 0 if none does.
   static long leader(GetClusterResponse cluster, ShardRecord shard) {
     return cluster.getReplicasList().stream()
-        .filter(replica -> replica.getShard() == shard.getId() && replica.getRole().equals("LEADER"))
+        .filter(
+            replica -> replica.getShard() == shard.getId() && replica.getRole().equals("LEADER"))
         .mapToLong(replica -> replica.getNode())
         .findAny()
         .orElse(0);

@@ -37,7 +37,10 @@ class LostLocksTest {
         Session txn = cluster.begin(isolation);
         txn.say(lock(written.startsWith("a") ? "a2" : "b1", mode), Answer.Locked.class);
         txn.say(lock("b1", mode), Answer.Locked.class);
-        written.lines().flatMap(keys -> Arrays.stream(keys.split(" "))).forEach(key -> txn.say(put(key, "mine")));
+        written
+            .lines()
+            .flatMap(keys -> Arrays.stream(keys.split(" ")))
+            .forEach(key -> txn.say(put(key, "mine")));
 
         cluster.shardOf("b1").elect();
 

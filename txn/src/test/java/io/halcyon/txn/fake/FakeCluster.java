@@ -128,7 +128,7 @@ public final class FakeCluster implements Routing {
 
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
 
- private boolean lockModes;
+  private boolean lockModes;
 
   private record Place(ShardId shard, long call) {}
 

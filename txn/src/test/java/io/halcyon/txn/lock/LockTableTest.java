@@ -1,11 +1,11 @@
 package io.halcyon.txn.lock;
-import io.halcyon.txn.record.Owner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.testing.SeededTest;
 import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import java.util.HashMap;
