@@ -2,6 +2,7 @@ package io.halcyon.cli.feed;
 
 import io.halcyon.cli.connection.RouterOptions;
 import io.halcyon.cli.connection.Timestamps;
+import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
@@ -206,12 +207,14 @@ public final class FeedCommand implements Callable<Integer> {
         batch
             .events()
             .forEach(event -> {
-              terminal
-                  .out()
-                  .println(json ? Printer.json(FeedLines.json(event)) : FeedLines.text(event));
+              if (json) {
+                terminal.data().println(Printer.json(FeedLines.json(event)));
+              } else {
+                terminal.out().println(ControlCharacters.oneLine(FeedLines.text(event)));
+              }
             });
         if (json && batch.resolved().isPresent()) {
-          terminal.out().println(Printer.json(FeedLines.json(batch.resolved().get(), batch)));
+          terminal.data().println(Printer.json(FeedLines.json(batch.resolved().get(), batch)));
         }
         printer.end();
         if (isOver(batch, end.apply(feed))) {

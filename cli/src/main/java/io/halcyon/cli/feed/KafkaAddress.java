@@ -1,5 +1,6 @@
 package io.halcyon.cli.feed;
 
+import io.halcyon.cli.input.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ record KafkaAddress(String brokers, String topic) {
     long callMillis = Math.clamp(patience.toMillis(), CALL_MILLIS_MIN, CALL_MILLIS_MAX);
     settings.setProperty("max.block.ms", Long.toString(callMillis));
     if (config != null) {
-      try (var text = Files.newBufferedReader(config)) {
+      try (var text = new TextInput(Files.newInputStream(config))) {
         settings.load(text);
       }
     }
