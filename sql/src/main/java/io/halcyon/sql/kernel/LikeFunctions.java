@@ -6,7 +6,7 @@ import io.halcyon.sql.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// `LIKE` and `ILIKE`: PostgreSQL's `like_match.c`, with a loop instead of recursion.
+/// `LIKE` and `ILIKE` (PostgreSQL manual, 9.7.1): wildcard matching that returns to the last `%`.
 final class LikeFunctions {
   private LikeFunctions() {}
 
@@ -95,26 +95,15 @@ final class LikeFunctions {
     if (escape.equals("\\")) {
       return pattern;
     }
-    int escapeCharacter = escape.codePointAt(0);
     StringBuilder result = new StringBuilder();
-    boolean escaped = false;
-    for (int at = 0; at < pattern.length(); ) {
-      int c = pattern.codePointAt(at);
-      at += Character.charCount(c);
-      if (c == escapeCharacter && !escaped) {
-        result.append('\\');
-        escaped = true;
-      } else if (c == '\\') {
-        result.append('\\');
-        if (!escaped) {
-          result.append('\\');
-        }
-        escaped = false;
-      } else {
-        result.appendCodePoint(c);
-        escaped = false;
-      }
+    int at = 0;
+    for (int found = pattern.indexOf(escape); found >= 0; found = pattern.indexOf(escape, at)) {
+      int escaped = found + escape.length();
+      int end = escaped < pattern.length() ? pattern.offsetByCodePoints(escaped, 1) : escaped;
+      result.append(withBackslash(pattern.substring(at, found), ""));
+      result.append('\\').append(pattern, escaped, end);
+      at = end;
     }
-    return result.toString();
+    return result.append(withBackslash(pattern.substring(at), "")).toString();
   }
 }

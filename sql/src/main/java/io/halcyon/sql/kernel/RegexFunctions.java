@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Regular expressions: PostgreSQL's `regexp.c`.
+/// The operators and functions of regular expressions (PostgreSQL manual, 9.7.2 and 9.7.3).
 final class RegexFunctions {
   private static final RegexFlags IGNORE_CASE = Objects.requireNonNull(RegexFlags.NONE.with('i'));
 

@@ -85,6 +85,7 @@ final class RegexSearch {
     int[] text = string(a, 0).codePoints().toArray();
     Regex regex = Regex.of(string(a, 1), options.flags());
     Regex.@Nullable Match match = nth(text, regex, start, n);
+    group = orWhole(group, regex);
     if (match == null || group > regex.captures() || match.starts()[group] < 0) {
       return 0;
     }
@@ -104,6 +105,12 @@ final class RegexSearch {
     int[] text = string(a, 0).codePoints().toArray();
     Regex regex = Regex.of(string(a, 1), options.flags());
     Regex.@Nullable Match match = nth(text, regex, start, n);
+    group = orWhole(group, regex);
     return match == null || group > regex.captures() ? null : match.group(text, group);
+  }
+
+  /// The first subexpression of an expression without groups is the whole match.
+  private static int orWhole(int group, Regex regex) {
+    return group == 1 && regex.captures() == 0 ? 0 : group;
   }
 }

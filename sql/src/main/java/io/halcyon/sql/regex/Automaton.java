@@ -6,13 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A nondeterministic automaton (Thompson 1968). Built once, then immutable.
+/// A nondeterministic automaton (Thompson 1968). For a back reference it accepts whatever the group
+/// could match anywhere. Built once, then immutable.
 final class Automaton {
   private static final int STATES_MAX = 100_000;
 
   final List<State> states = new ArrayList<>();
   final int start;
   final int accepting;
+  final boolean backward;
+
+  /// For each part, the state that is reached when it has been read.
+  final int[] marks;
+
+  private int referenceDepth;
 
   /// A state: either it takes a character on, or it goes on without one.
   static final class State {
@@ -23,9 +30,26 @@ final class Automaton {
     final List<Integer> free = new ArrayList<>(2);
   }
 
-  Automaton(Node node) {
+  private Automaton(List<Node> parts, boolean backward) {
+    this.backward = backward;
     start = add();
-    accepting = build(node, start);
+    marks = new int[parts.size()];
+    int at = start;
+    for (int i = 0; i < marks.length; i++) {
+      int index = backward ? marks.length - 1 - i : i;
+      at = build(parts.get(index), at);
+      marks[index] = at;
+    }
+    accepting = at;
+  }
+
+  static Automaton forward(Node node) {
+    return new Automaton(List.of(node), false);
+  }
+
+  /// Returns an automaton that reads a sequence of parts from its last character to its first.
+  static Automaton backward(List<Node> parts) {
+    return new Automaton(parts, true);
   }
 
   private int add() {
@@ -45,7 +69,7 @@ final class Automaton {
   /// Builds a node behind state `from`, and returns the state behind it.
   private int build(Node node, int from) {
     return switch (node) {
-      case Node.Empty _ -> from;
+      case Node.Empty _ -> after(from);
       case Node.One(CharacterSet set) -> {
         int state = add();
         link(from, state);
@@ -56,7 +80,7 @@ final class Automaton {
       }
       case Node.Sequence(List<Node> parts) -> {
         int at = from;
-        for (Node part : parts) {
+        for (Node part : backward ? parts.reversed() : parts) {
           at = build(part, at);
         }
         yield at;
@@ -72,10 +96,24 @@ final class Automaton {
       }
       case Node.Repeat repeat -> repeat(repeat, from);
       case Node.Capture(Node body, _) -> build(body, from);
+      case Node.Boundary _, Node.Look _ when referenceDepth > 0 -> after(from);
       case Node.Boundary _ -> condition(node, null, from);
-      case Node.Look(Node body, _, _) -> condition(node, new Automaton(body), from);
-      case Node.BackReference _ -> throw new IllegalStateException("no automaton");
+      case Node.Look(Node body, boolean ahead, _) ->
+          condition(node, new Automaton(List.of(body), !ahead), from);
+      case Node.BackReference(_, Node group) -> {
+        referenceDepth++;
+        int end = build(group, after(from));
+        referenceDepth--;
+        yield end;
+      }
     };
+  }
+
+  /// Adds a state that reads nothing, so that the limit on states also bounds the time to build.
+  private int after(int from) {
+    int state = add();
+    link(from, state);
+    return state;
   }
 
   private int condition(Node node, @Nullable Automaton look, int from) {

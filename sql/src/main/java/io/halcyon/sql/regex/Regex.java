@@ -19,10 +19,11 @@ public final class Regex {
             }
           });
 
-  private final Node root;
+  private final CapturePlan plan;
   private final int captures;
-  private final @Nullable Automaton automaton;
-  private final boolean shortest;
+  private final boolean ignoreCase;
+  private final Automaton automaton;
+  private final PartAutomata parts = new PartAutomata();
 
   /// What a compiled expression is kept by.
   private record Key(String expression, RegexFlags flags) {}
@@ -30,10 +31,11 @@ public final class Regex {
   private Regex(String expression, RegexFlags flags) {
     ValueLimit.requireParts(expression.length());
     RegexParser parser = new RegexParser(expression, flags);
-    root = parser.parse();
+    Node root = parser.parse();
     captures = parser.captures();
-    automaton = parser.hasBackReferences() ? null : new Automaton(root);
-    shortest = root.prefersShort();
+    ignoreCase = parser.flags().ignoreCase();
+    automaton = Automaton.forward(root);
+    plan = CapturePlan.of(root);
   }
 
   /// Returns the compiled form of an expression, one compiled before if it can be had.
@@ -73,7 +75,7 @@ public final class Regex {
   /// Returns whether there is a match anywhere.
   public boolean isIn(String text) {
     int[] characters = text.codePoints().toArray();
-    return automaton == null
+    return plan.references()
         ? find(characters, 0) != null
         : new Simulation(automaton, characters, new StepBudget()).findsAny(0);
   }
@@ -81,44 +83,22 @@ public final class Regex {
   /// Returns the first match from a character on, or null.
   public @Nullable Match find(int[] text, int from) {
     StepBudget budget = new StepBudget();
+    Simulation simulation = new Simulation(automaton, text, budget);
+    Captures groups = new Captures(parts, captures, text, ignoreCase, budget);
     for (int start = from; start <= text.length; start++) {
-      @Nullable Match match =
-          automaton == null ? slow(text, start, budget) : at(text, start, budget);
-      if (match != null) {
-        return match;
-      }
-    }
-    return null;
-  }
-
-  private @Nullable Match at(int[] text, int start, StepBudget budget) {
-    Automaton known = java.util.Objects.requireNonNull(automaton);
-    int end = new Simulation(known, text, budget).end(start, text.length, shortest);
-    return end < 0 ? null : dissected(text, start, end, budget, false);
-  }
-
-  private @Nullable Match dissected(
-      int[] text, int start, int end, StepBudget budget, boolean backReferences) {
-    Dissection dissection = new Dissection(text, captures, backReferences, budget);
-    if (captures > 0 || backReferences) {
-      if (!dissection.matches(root, start, end)) {
-        return null;
-      }
-    }
-    int[] starts = dissection.starts();
-    int[] ends = dissection.ends();
-    starts[0] = start;
-    ends[0] = end;
-    return new Match(starts, ends);
-  }
-
-  /// With back references each end is tried.
-  private @Nullable Match slow(int[] text, int start, StepBudget budget) {
-    for (int i = 0; i <= text.length - start; i++) {
-      int end = shortest ? start + i : text.length - i;
-      @Nullable Match match = dissected(text, start, end, budget, true);
-      if (match != null) {
-        return match;
+      if (plan.references()) {
+        Candidates ends =
+            new Candidates(0, start, simulation.lengths(start, text.length), plan.greed());
+        for (int end = ends.next(); end >= 0; end = ends.next()) {
+          if (groups.assign(plan, start, end)) {
+            return groups.match(start, end);
+          }
+        }
+      } else {
+        int end = simulation.end(start, text.length, plan.greed() == Greed.SHORTEST);
+        if (end >= 0 && groups.assign(plan, start, end)) {
+          return groups.match(start, end);
+        }
       }
     }
     return null;

@@ -3,10 +3,12 @@ package io.halcyon.sql.regex;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads advanced regular expressions: PostgreSQL's `regcomp.c` and `regc_lex.c`. Used once.
+/// Parses advanced regular expressions by recursive descent (PostgreSQL manual, 9.7.3). Used once.
 final class RegexParser {
   static final int REPEAT_MAX = 255;
   private static final int DEPTH_MAX = 500;
@@ -17,7 +19,10 @@ final class RegexParser {
   private int at;
   private int captures;
   private int depth;
-  private boolean backReferences;
+  private int lookDepth;
+
+  /// The bodies of the groups that are closed, which back references may name.
+  private final Map<Integer, Node> groups = new HashMap<>();
 
   RegexParser(String expression, RegexFlags flags) {
     this.text = expression.codePoints().toArray();
@@ -32,10 +37,6 @@ final class RegexParser {
 
   int captures() {
     return captures;
-  }
-
-  boolean hasBackReferences() {
-    return backReferences;
   }
 
   RegexFlags flags() {
@@ -159,7 +160,7 @@ final class RegexParser {
     List<Node> parts = new ArrayList<>();
     skipSpace();
     while (at < text.length && text[at] != '|' && text[at] != ')') {
-      parts.add(quantified());
+      parts.add(quantified(atom()));
       skipSpace();
     }
     if (peek() == ')' && depth == 1) {
@@ -176,11 +177,11 @@ final class RegexParser {
     };
   }
 
-  private Node quantified() {
-    Node atom = atom();
+  private Node quantified(Node atom) {
     skipSpace();
     int min;
     int max;
+    boolean exact = false;
     switch (peek()) {
       case '*' -> {
         min = 0;
@@ -204,7 +205,8 @@ final class RegexParser {
         at++;
         min = count();
         max = min;
-        if (peek() == ',') {
+        exact = peek() != ',';
+        if (!exact) {
           at++;
           max = peek() == '}' ? -1 : count();
         }
@@ -232,7 +234,8 @@ final class RegexParser {
     if (after == '*' || after == '+' || after == '?') {
       throw invalid("quantifier operand invalid");
     }
-    return new Node.Repeat(atom, min, max, greedy);
+    Greed greed = greedy ? Greed.LONGEST : Greed.SHORTEST;
+    return new Node.Repeat(atom, min, max, exact ? Greed.NONE : greed);
   }
 
   private int count() {
@@ -284,19 +287,19 @@ final class RegexParser {
 
   private Node group() {
     if (peek() != '?') {
+      if (lookDepth > 0) {
+        return uncaptured();
+      }
       int number = ++captures;
       Node body = choice();
       close();
+      groups.put(number, body);
       return new Node.Capture(body, number);
     }
     at++;
     int c = next();
     return switch (c) {
-      case ':' -> {
-        Node body = choice();
-        close();
-        yield body instanceof Node.Choice ? new Node.Repeat(body, 1, 1, true) : body;
-      }
+      case ':' -> uncaptured();
       case '=', '!' -> look(true, c == '!');
       case '<' -> {
         int direction = next();
@@ -309,11 +312,17 @@ final class RegexParser {
     };
   }
 
-  private Node look(boolean ahead, boolean negated) {
-    int before = captures;
+  private Node uncaptured() {
     Node body = choice();
     close();
-    captures = before;
+    return new Node.Repeat(body, 1, 1, Greed.NONE);
+  }
+
+  private Node look(boolean ahead, boolean negated) {
+    lookDepth++;
+    Node body = choice();
+    close();
+    lookDepth--;
     return new Node.Look(body, ahead, negated);
   }
 
@@ -350,7 +359,11 @@ final class RegexParser {
     if (c >= '1' && c <= '9') {
       int number = backReference();
       if (number > 0) {
-        return new Node.BackReference(number);
+        Node group = groups.get(number);
+        if (group == null || lookDepth > 0) {
+          throw invalid("invalid backreference number");
+        }
+        return new Node.BackReference(number, group);
       }
     }
     return one(RegexEscapes.character(this));
@@ -365,10 +378,6 @@ final class RegexParser {
     }
     boolean single = at - start == 1;
     if (single || number <= captures) {
-      if (number > captures) {
-        throw invalid("invalid backreference number");
-      }
-      backReferences = true;
       return number;
     }
     at = start;

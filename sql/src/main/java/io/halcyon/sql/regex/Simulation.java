@@ -1,5 +1,7 @@
 package io.halcyon.sql.regex;
 
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Objects;
 
 /// Runs an automaton over a text, all its states at once. Not thread-safe.
@@ -10,13 +12,15 @@ final class Simulation {
   private int[] current;
   private int[] following;
   private int currentCount;
-  private int followingCount;
   private final int[] seenAt;
+  private final int step;
+  private int[] stack = new int[16];
   private int generation;
 
   Simulation(Automaton automaton, int[] text, StepBudget budget) {
     this.automaton = automaton;
     this.text = text;
+    this.step = automaton.backward ? -1 : 1;
     this.budget = budget;
     this.current = new int[automaton.states.size()];
     this.following = new int[automaton.states.size()];
@@ -44,9 +48,7 @@ final class Simulation {
   ///
   /// @param limit where the match must end at the latest
   int end(int from, int limit, boolean shortest) {
-    currentCount = 0;
-    generation++;
-    int end = enter(automaton.start, from) ? from : -1;
+    int end = begin(from) ? from : -1;
     for (int at = from; at < limit && currentCount > 0; at++) {
       if (shortest && end >= 0) {
         return end;
@@ -58,12 +60,61 @@ final class Simulation {
     return end;
   }
 
-  /// Takes in the character at `at`; returns whether what is read up to behind it is a match.
+  /// Returns the lengths of all matches that begin at `from` and end at `limit` at the latest.
+  BitSet lengths(int from, int limit) {
+    BitSet lengths = new BitSet();
+    lengths.set(0, begin(from));
+    for (int at = from; at < limit && currentCount > 0; at++) {
+      if (advance(at)) {
+        lengths.set(at + 1 - from);
+      }
+    }
+    return lengths;
+  }
+
+  /// Runs a backward automaton from `to` down to `from`. Returns, for each of its parts, the
+  /// lengths of the texts ending at `to` that match this part and those after it.
+  BitSet[] suffixLengths(int from, int to) {
+    int[] marks = automaton.marks;
+    BitSet[] lengths = new BitSet[marks.length];
+    Arrays.setAll(lengths, _ -> new BitSet());
+    var _ = begin(to);
+    for (int at = to; ; at--) {
+      budget.spend(marks.length);
+      for (int i = 0; i < marks.length; i++) {
+        if (seenAt[marks[i]] == generation) {
+          lengths[i].set(to - at);
+        }
+      }
+      if (at == from || currentCount == 0) {
+        return lengths;
+      }
+      var _ = advance(at);
+    }
+  }
+
+  /// Returns whether a match begins at a position, in the automaton's direction.
+  private boolean matchesFrom(int from) {
+    int limit = automaton.backward ? 0 : text.length;
+    boolean found = begin(from);
+    for (int at = from; !found && at != limit && currentCount > 0; at += step) {
+      found = advance(at);
+    }
+    return found;
+  }
+
+  /// Starts over at a position; returns whether the empty text is a match there.
+  private boolean begin(int at) {
+    currentCount = 0;
+    generation++;
+    return enter(automaton.start, at);
+  }
+
+  /// Reads the next character from position `at`; returns whether that completes a match.
   private boolean advance(int at) {
-    followingCount = 0;
     int[] states = current;
     int count = currentCount;
-    int c = text[at];
+    int c = text[automaton.backward ? at - 1 : at];
     generation++;
     current = following;
     currentCount = 0;
@@ -73,7 +124,7 @@ final class Simulation {
     for (int i = 0; i < count; i++) {
       Automaton.State state = automaton.states.get(states[i]);
       if (state.set != null && state.set.contains(c)) {
-        accepts |= enter(state.next, at + 1);
+        accepts |= enter(state.next, at + step);
       }
     }
     return accepts;
@@ -84,7 +135,6 @@ final class Simulation {
     if (seenAt[first] == generation) {
       return false;
     }
-    int[] stack = new int[16];
     int depth = 0;
     stack[depth++] = first;
     seenAt[first] = generation;
@@ -102,7 +152,7 @@ final class Simulation {
         if (seenAt[next] != generation) {
           seenAt[next] = generation;
           if (depth == stack.length) {
-            stack = java.util.Arrays.copyOf(stack, depth * 2);
+            stack = Arrays.copyOf(stack, depth * 2);
           }
           stack[depth++] = next;
         }
@@ -117,23 +167,10 @@ final class Simulation {
       case Node.Boundary(Node.Boundary.Kind kind) -> Boundaries.holds(kind, text, at);
       case Node.Look look -> {
         Automaton inner = Objects.requireNonNull(state.look);
-        boolean found = look.ahead() ? ahead(inner, at) : behind(inner, at);
+        boolean found = new Simulation(inner, text, budget).matchesFrom(at);
         yield found != look.negated();
       }
       default -> throw new IllegalStateException("no condition");
     };
-  }
-
-  private boolean ahead(Automaton inner, int at) {
-    return new Simulation(inner, text, budget).end(at, text.length, true) >= 0;
-  }
-
-  private boolean behind(Automaton inner, int at) {
-    for (int from = at; from >= 0; from--) {
-      if (new Simulation(inner, text, budget).end(from, at, false) == at) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -3,8 +3,8 @@
 /// in proportion to the text, whoever wrote the expression.
 ///
 /// An expression is parsed to a tree, and the tree is made an automaton whose states are followed
-/// all at once (Thompson 1968). Where the parts of a match are asked for, it is taken apart by the
-/// tree, as Henry Spencer's `regexec.c` does. Start with `Regex`.
+/// all at once (Thompson 1968). Where the parts of a match are asked for, `Captures` divides it by
+/// running the automata of the parts forward and backward. Start with `Regex`.
 @NullMarked
 package io.halcyon.sql.regex;
 

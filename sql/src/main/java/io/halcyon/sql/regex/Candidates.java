@@ -1,0 +1,30 @@
+package io.halcyon.sql.regex;
+
+import java.util.BitSet;
+
+/// The positions at which a part may end, in the order that it prefers. Not thread-safe.
+final class Candidates {
+  /// Which part of a concatenation, or which iteration of a loop, this is.
+  final int index;
+
+  final int from;
+  private final BitSet lengths;
+  private final Greed greed;
+
+  Candidates(int index, int from, BitSet lengths, Greed greed) {
+    this.index = index;
+    this.from = from;
+    this.lengths = lengths;
+    this.greed = greed;
+  }
+
+  /// Returns the best position not yet returned; -1 if none is left.
+  int next() {
+    if (lengths.isEmpty()) {
+      return -1;
+    }
+    int length = greed == Greed.SHORTEST ? lengths.nextSetBit(0) : lengths.length() - 1;
+    lengths.clear(length);
+    return from + length;
+  }
+}

@@ -1,0 +1,162 @@
+package io.halcyon.sql.regex;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/// An expression as the parts among which a match is divided. Only groups and back references need
+/// their own bounds; what lies between them is matched as a whole.
+///
+/// @param node what the part matches
+/// @param greed which length it prefers
+/// @param greeds all preferences that occur in it
+/// @param firstGroup the lowest number of a group in it; above `lastGroup` if there is none
+/// @param references whether it has back references, so that its automaton accepts too much
+record CapturePlan(
+    Node node,
+    Shape shape,
+    Greed greed,
+    Set<Greed> greeds,
+    int firstGroup,
+    int lastGroup,
+    boolean references) {
+
+  /// How a part's text is divided further.
+  sealed interface Shape {}
+
+  /// Not at all.
+  record Whole() implements Shape {}
+
+  record Group(int number, CapturePlan body) implements Shape {}
+
+  record Concatenation(List<CapturePlan> parts) implements Shape {}
+
+  record Alternatives(List<CapturePlan> branches) implements Shape {}
+
+  /// @param max -1 for no bound
+  record Loop(CapturePlan body, int min, int max) implements Shape {}
+
+  /// Some copies of a group's text.
+  ///
+  /// @param max -1 for no bound
+  record Copies(int number, int min, int max) implements Shape {}
+
+  static CapturePlan of(Node node) {
+    return of(node, true);
+  }
+
+  /// @param last whether nothing follows the node in its branch
+  private static CapturePlan of(Node node, boolean last) {
+    return switch (node) {
+      case Node.Empty _, Node.One _, Node.Boundary _, Node.Look _ -> whole(node, Greed.NONE);
+      case Node.BackReference reference -> copies(node, reference, 1, 1, Greed.NONE);
+      case Node.Capture(Node inner, int number) -> {
+        CapturePlan body = of(inner);
+        yield new CapturePlan(
+            node,
+            new Group(number, body),
+            body.greed,
+            body.greeds,
+            number,
+            Math.max(number, body.lastGroup),
+            body.references);
+      }
+      case Node.Choice(List<Node> nodes) -> {
+        List<CapturePlan> branches = nodes.stream().map(CapturePlan::of).toList();
+        yield over(node, new Alternatives(branches), Greed.LONGEST, branches);
+      }
+      case Node.Sequence(List<Node> nodes) -> {
+        List<CapturePlan> each = new ArrayList<>();
+        nodes.forEach(part -> each.add(of(part, each.size() == nodes.size() - 1)));
+        List<CapturePlan> parts = merged(each);
+        yield over(node, new Concatenation(parts), Greed.NONE, parts);
+      }
+      case Node.Repeat repeat -> repeated(repeat, last);
+    };
+  }
+
+  private boolean isPlain() {
+    return firstGroup > lastGroup && !references;
+  }
+
+  private static CapturePlan repeated(Node.Repeat repeat, boolean last) {
+    if (repeat.max() == 0) {
+      return whole(repeat, Greed.NONE);
+    }
+    if (repeat.body() instanceof Node.BackReference reference) {
+      return copies(repeat, reference, repeat.min(), repeat.max(), repeat.greed());
+    }
+    CapturePlan body = of(repeat.body());
+    if (repeat.min() == 1 && repeat.max() == 1) {
+      // In PostgreSQL {1,1} gives no preference to a branch's last group that has none itself.
+      boolean ignored = last && !body.isPlain() && body.greed == Greed.NONE;
+      return over(repeat, body.shape, ignored ? Greed.NONE : repeat.greed(), List.of(body));
+    }
+    if (repeat.min() == 0 || body.references) {
+      Loop loop = new Loop(body, repeat.min(), repeat.max());
+      return over(repeat, loop, repeat.greed(), List.of(body));
+    }
+    // Groups keep the last iteration only, and the earlier ones choose their length together.
+    int earlierMax = repeat.max() < 0 ? -1 : repeat.max() - 1;
+    Node earlier = new Node.Repeat(repeat.body(), repeat.min() - 1, earlierMax, repeat.greed());
+    List<CapturePlan> parts = List.of(whole(earlier, repeat.greed().or(body.greed)), body);
+    return over(repeat, new Concatenation(parts), repeat.greed(), parts);
+  }
+
+  /// Joins neighbours without groups whose preferences agree. The part that ends such a run stands
+  /// alone.
+  private static List<CapturePlan> merged(List<CapturePlan> parts) {
+    List<CapturePlan> merged = new ArrayList<>();
+    List<CapturePlan> run = new ArrayList<>();
+    Set<Greed> greeds = EnumSet.noneOf(Greed.class);
+    for (CapturePlan part : parts) {
+      greeds.addAll(part.greeds);
+      if (part.isPlain() && !(greeds.contains(Greed.LONGEST) && greeds.contains(Greed.SHORTEST))) {
+        run.add(part);
+      } else {
+        endRun(run, merged);
+        merged.add(part);
+        greeds.clear();
+      }
+    }
+    endRun(run, merged);
+    return List.copyOf(merged);
+  }
+
+  private static void endRun(List<CapturePlan> run, List<CapturePlan> merged) {
+    if (!run.isEmpty()) {
+      Node all = new Node.Sequence(run.stream().map(CapturePlan::node).toList());
+      merged.add(over(all, new Whole(), Greed.NONE, run));
+      run.clear();
+    }
+  }
+
+  private static CapturePlan whole(Node node, Greed greed) {
+    return over(node, new Whole(), greed, List.of());
+  }
+
+  private static CapturePlan copies(
+      Node node, Node.BackReference reference, int min, int max, Greed greed) {
+    Copies copies = new Copies(reference.number(), min, max);
+    return new CapturePlan(node, copies, greed, EnumSet.of(greed), Integer.MAX_VALUE, 0, true);
+  }
+
+  /// @param own the part's preference; if none, that of the first inner part that has one
+  private static CapturePlan over(Node node, Shape shape, Greed own, List<CapturePlan> inner) {
+    Greed greed = own;
+    Set<Greed> greeds = EnumSet.of(own);
+    int first = Integer.MAX_VALUE;
+    int last = 0;
+    boolean references = false;
+    for (CapturePlan part : inner) {
+      greed = greed.or(part.greed);
+      greeds.addAll(part.greeds);
+      first = Math.min(first, part.firstGroup);
+      last = Math.max(last, part.lastGroup);
+      references |= part.references;
+    }
+    Shape needed = first > last && !references ? new Whole() : shape;
+    return new CapturePlan(node, needed, greed, greeds, first, last, references);
+  }
+}
