@@ -4,22 +4,18 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
 import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.text.TimeZones;
+import io.halcyon.sql.text.ZoneAbbreviations;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.SqlArray;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Locale;
 
 /// The views of `pg_catalog` about the session that reads them, and the time zones as of its
 /// transaction. Stateless.
 final class PgSession {
-  private static final DateTimeFormatter ABBREVIATION =
-      DateTimeFormatter.ofPattern("zzz", Locale.ENGLISH);
-
   private PgSession() {}
 
   static List<SystemTable> tables() {
@@ -65,7 +61,7 @@ final class PgSession {
       var _ =
           rows.next()
               .set("name", zone.getId())
-              .set("abbrev", ABBREVIATION.format(now.atZone(zone)))
+              .set("abbrev", ZoneAbbreviations.of(zone, session.transactionMicros()))
               .set("utc_offset", new Interval(0, 0, seconds * Calendar.MICROS_PER_SECOND))
               .set("is_dst", zone.getRules().isDaylightSavings(now));
     }
