@@ -19,15 +19,20 @@ final class RandomQueries {
   private final RandomGenerator random;
   private final RandomExpressions expressions;
   private final RandomSources sources;
+  private final RandomRows rows;
 
   RandomQueries(RandomTables tables, long seed, boolean edges) {
     this.random = Randomness.seeded(seed);
     this.expressions = new RandomExpressions(random, this::subquery, edges);
+    this.rows = new RandomRows(tables, expressions);
     this.sources = new RandomSources(tables.tables(), expressions, this::select);
   }
 
   /// Returns the next statement.
   RandomQuery next() {
+    if (expressions.oneIn(6)) {
+      return new RandomQuery(rows.next(), false);
+    }
     sources.restart();
     List<String> types = sources.types();
     return switch (random.nextInt(14)) {
