@@ -180,7 +180,7 @@ public final class ChangeBinder {
       joined =
           from.isEmpty()
               ? null
-              : new FromBinder(context, queries, scope, List.of()).bind(own(true), from);
+              : new FromBinder(context, queries, scope, null).bind(own(true), from);
       condition = where == null ? null : expressions(scope, Clause.WHERE).condition(where, "WHERE");
     }
 
@@ -225,7 +225,7 @@ public final class ChangeBinder {
   /// @param first where the target's columns begin in the scope
   SortedMap<Integer, BoundExpression> assignments(
       List<DataStatement.Assignment> assignments, Aim aim, Scope scope, int first) {
-    return new SetClause(this, context, aim, scope, first).bind(assignments);
+    return new SetClause(this, aim, scope, first).bind(assignments);
   }
 
   static BoundExpression orNull(
@@ -252,5 +252,9 @@ public final class ChangeBinder {
     SelectList list = SelectList.of(items, expressions(scope, Clause.RETURNING), scope, context);
     list.resolveUnknowns((_, unknown) -> text(unknown));
     return new Returning(true, list.columns(), list.expressions());
+  }
+
+  PartAssignment parts(Scope scope, Clause clause) {
+    return new PartAssignment(context, expressions(scope, clause));
   }
 }

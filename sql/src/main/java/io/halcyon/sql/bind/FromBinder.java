@@ -2,6 +2,7 @@ package io.halcyon.sql.bind;
 
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.ast.Expression;
+import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.ast.TableRef;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
@@ -25,6 +26,8 @@ final class FromBinder {
   private final LockingClauses locking;
   // Of the items before the join that this one binds the sides of; null if there are none.
   private final @Nullable FromBinder preceding;
+  private final RowMarks marks;
+  private final boolean inOuterJoin;
 
   /// A bound item.
   ///
@@ -39,9 +42,16 @@ final class FromBinder {
     }
   }
 
-  /// @param locking clauses of the query, for the tables that are among the items
-  FromBinder(BindContext context, QueryBinder queries, Scope scope, List<Query.Locking> locking) {
-    this(context, queries, scope, new LockingClauses(locking), null);
+  /// @param query whose `FROM` it is; null for that of a change
+  FromBinder(BindContext context, QueryBinder queries, Scope scope, @Nullable Query query) {
+    this(
+        context,
+        queries,
+        scope,
+        new LockingClauses(query == null ? List.of() : query.locking()),
+        null,
+        new RowMarks(query),
+        false);
   }
 
   private FromBinder(
@@ -49,7 +59,11 @@ final class FromBinder {
       QueryBinder queries,
       Scope scope,
       LockingClauses locking,
-      @Nullable FromBinder preceding) {
+      @Nullable FromBinder preceding,
+      RowMarks marks,
+      boolean inOuterJoin) {
+    this.marks = marks;
+    this.inOuterJoin = inOuterJoin;
     this.context = context;
     this.queries = queries;
     this.scope = scope;
@@ -79,6 +93,19 @@ final class FromBinder {
   }
 
   Item bind(TableRef item) {
+    Item bound = unmarked(item);
+    boolean single = !(item instanceof TableRef.Join join) || aliasName(join.alias()) != null;
+    if (!inOuterJoin
+        || !single
+        || bound.rows() instanceof BoundQuery.Scan
+        || !marks.isUsedAsValue(scope.lastName())) {
+      return bound;
+    }
+    scope.markLast();
+    return new Item(RowMarks.marked(bound.rows(), new Position(0)), bound.lateral());
+  }
+
+  private Item unmarked(TableRef item) {
     return switch (item) {
       case TableRef.Relation relation -> new Item(relation(relation), false);
       case TableRef.Subquery subquery when subquery.lateral() ->
@@ -99,7 +126,13 @@ final class FromBinder {
   private Item join(TableRef.Join join) {
     boolean lateral = !scope.isEmpty() && mayBeLateral(join);
     Scope inner = new Scope(lateral ? scope : scope.outer());
-    FromBinder sides = new FromBinder(context, queries, inner, locking, lateral ? this : preceding);
+    boolean outer =
+        switch (join.kind()) {
+          case LEFT, RIGHT, FULL -> true;
+          case CROSS, INNER -> inOuterJoin;
+        };
+    FromBinder sides =
+        new FromBinder(context, queries, inner, locking, lateral ? this : preceding, marks, outer);
     JoinBinder joins = new JoinBinder(context, queries, sides, inner, join);
     Item item =
         lateral

@@ -30,7 +30,8 @@ final class InsertBinder {
   BoundChange bind(DataStatement.Insert insert) {
     Aim aim = changes.aim(insert.table(), Command.INSERT);
     Target target = aim.target();
-    InsertedColumns ordinals = InsertedColumns.of(insert.columns(), aim.named());
+    InsertedColumns ordinals =
+        InsertedColumns.of(InsertedParts.wholes(insert.columns()), aim.named());
     BoundQuery source = source(insert, aim, ordinals);
     if (source.columns().size() > ordinals.size()) {
       throw new SqlError(
@@ -44,6 +45,7 @@ final class InsertBinder {
     }
     List<@Nullable BoundExpression> values = values(insert, aim, ordinals, source);
     if (isPlain(insert.source())
+        && !InsertedParts.areIn(insert)
         && source instanceof BoundQuery.Rows one
         && one.rows().size() == 1) {
       List<@Nullable BoundExpression> ordered = new ArrayList<>(values);
@@ -99,6 +101,10 @@ final class InsertBinder {
     Query query = insert.source();
     if (query == null) {
       return new BoundQuery.SingleRow();
+    }
+    if (InsertedParts.areIn(insert)) {
+      PartAssignment parts = changes.parts(new Scope(null), Clause.VALUES);
+      return new InsertedParts(insert.columns(), aim.named(), parts).assembled(query, queries);
     }
     return isPlain(query)
         ? rows((Query.Values) query.body(), insert, aim, ordinals)
@@ -227,7 +233,7 @@ final class InsertBinder {
     int width = target.relation().columns().size();
     List<@Nullable BoundExpression> values = new ArrayList<>(width);
     boolean user = insert.overriding() == DataStatement.Overriding.USER;
-    boolean bound = isPlain(insert.source());
+    boolean bound = isPlain(insert.source()) && !InsertedParts.areIn(insert);
     for (int ordinal = 0; ordinal < width; ordinal++) {
       int at = ordinals.indexOf(ordinal);
       boolean given = at >= 0;
@@ -306,7 +312,7 @@ final class InsertBinder {
   }
 
   /// Returns whether a source is a list of rows whose values are bound for their columns.
-  private static boolean isPlain(@Nullable Query query) {
+  static boolean isPlain(@Nullable Query query) {
     return query != null
         && query.body() instanceof Query.Values
         && query.with() == null

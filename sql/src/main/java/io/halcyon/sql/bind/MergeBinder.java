@@ -44,7 +44,7 @@ final class MergeBinder {
     // What is not matched knows the source only, whose columns are the first of the join's.
     Scope sourceScope = new Scope(null);
     BoundQuery source =
-        new FromBinder(context, queries, sourceScope, List.of()).bind(List.of(merge.source()));
+        new FromBinder(context, queries, sourceScope, null).bind(List.of(merge.source()));
     String name =
         merge.table().alias() == null || merge.table().alias().name() == null
             ? target.relation().name()

@@ -28,7 +28,7 @@ public record PartAssignment(BindContext context, ExpressionBinder expressions) 
 
   /// Binds what is assigned to a part.
   BoundExpression value(DataStatement.Target column, Expression value) {
-    if (value instanceof Expression.Default) {
+    if (value instanceof Expression.Default && !column.path().isEmpty()) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED, "cannot set an array element to DEFAULT", column.at());
     }

@@ -159,6 +159,35 @@ public final class Scope {
             row));
   }
 
+  /// Returns the name of the item added last.
+  String lastName() {
+    return sources.getLast().name();
+  }
+
+  /// Gives the item added last one more column: see {@link RowMarks}.
+  void markLast() {
+    Source last = sources.removeLast();
+    List<OutputColumn> columns = new ArrayList<>(last.columns());
+    List<BoundExpression> computed =
+        last.computed() == null ? null : new ArrayList<>(last.computed());
+    columns.add(RowMarks.MARK);
+    if (computed != null) {
+      computed.add(
+          new BoundExpression.Column(NOWHERE, Types.BOOL, -1, 0, width - last.first(), "", ""));
+    }
+    sources.add(
+        new Source(
+            last.name(),
+            last.schema(),
+            columns,
+            last.first(),
+            last.shape(),
+            last.table(),
+            computed,
+            last.row()));
+    width++;
+  }
+
   /// Adds an item whose columns are expressions over `added` columns that have no names.
   void addComputed(
       String name,

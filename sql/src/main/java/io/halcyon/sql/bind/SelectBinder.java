@@ -52,7 +52,7 @@ final class SelectBinder {
 
   BoundQuery bind(Query query, Query.Select select) {
     refuse(select);
-    BoundQuery from = new FromBinder(context, queries, scope, query.locking()).bind(select.from());
+    BoundQuery from = new FromBinder(context, queries, scope, query).bind(select.from());
     SelectList list = SelectList.of(select.items(), expressions(Clause.SELECT), scope, context);
     BoundQuery input = from;
     if (select.where() != null) {

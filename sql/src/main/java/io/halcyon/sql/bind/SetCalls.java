@@ -3,7 +3,7 @@ package io.halcyon.sql.bind;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.type.TypeDetails;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Set-returning functions in a select list: each row of the input with the rows that these give
 /// for it, side by side, the shorter ones filled up with NULLs; with none if all are empty. Calls
-/// whose arguments have such calls come in a later round, over the rows of these
-/// (`split_pathtarget_at_srfs` of PostgreSQL's `tlist.c`).
+/// whose arguments have such calls come in a later round, over the rows of these.
 final class SetCalls {
   // What stands for each call that has been made.
   private final Map<BoundExpression, BoundExpression> results = new HashMap<>();
@@ -96,33 +95,21 @@ final class SetCalls {
     List<OutputColumn> sets = new ArrayList<>();
     List<BoundExpression> raised = new ArrayList<>();
     for (BoundExpression.Call call : calls) {
-      results.put(call, result(call, rows.columns().size() + sets.size()));
-      sets.addAll(columnsOf(call));
-      raised.add(BoundTrees.raise(call, 1));
+      int index = rows.columns().size() + sets.size();
+      results.put(
+          call,
+          new BoundExpression.Column(call.at(), call.type(), call.modifier(), 0, index, "", ""));
+      sets.add(new OutputColumn(call.function().name(), call.type(), call.modifier()));
+      // As a record without fields a row stays one value, and so may be NULL.
+      BoundExpression whole =
+          call.type().fields().isEmpty()
+              ? call
+              : new BoundExpression.Relabel(call.at(), Types.RECORD, -1, call);
+      raised.add(BoundTrees.raise(whole, 1));
     }
     BoundQuery functions =
         new BoundQuery.FunctionScan(List.copyOf(sets), List.copyOf(raised), false);
     rows = BoundQuery.Join.of(BoundQuery.Join.Kind.INNER, rows, functions, null, true);
-  }
-
-  private static List<OutputColumn> columnsOf(BoundExpression.Call call) {
-    return call.type().details() instanceof TypeDetails.Fields
-        ? OutputColumn.fieldsOf(call.type())
-        : List.of(new OutputColumn(call.function().name(), call.type(), call.modifier()));
-  }
-
-  /// Returns what stands for a call: a column, or several as a row.
-  private static BoundExpression result(BoundExpression.Call call, int first) {
-    if (!(call.type().details() instanceof TypeDetails.Fields(var fields))) {
-      return new BoundExpression.Column(call.at(), call.type(), call.modifier(), 0, first, "", "");
-    }
-    List<BoundExpression> values = new ArrayList<>();
-    for (TypeDetails.Field field : fields) {
-      int index = first + values.size();
-      values.add(new BoundExpression.Column(call.at(), field.type(), -1, 0, index, "", ""));
-    }
-    List<String> names = fields.stream().map(TypeDetails.Field::name).toList();
-    return new BoundExpression.RowConstructor(call.at(), call.type(), -1, values, names);
   }
 
   /// @throws SqlError with a message, if a set-returning function is called in an expression

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /// Binds one `SET` of an `UPDATE`, an upsert or a `MERGE`. Not thread-safe.
 final class SetClause {
   private final ChangeBinder changes;
-  private final BindContext context;
+
   private final Aim aim;
   private final Target target;
   private final Scope scope;
@@ -25,9 +25,9 @@ final class SetClause {
   private final SortedMap<Integer, BoundExpression> bound = new TreeMap<>();
 
   /// @param first where the target's columns begin in the scope
-  SetClause(ChangeBinder changes, BindContext context, Aim aim, Scope scope, int first) {
+  SetClause(ChangeBinder changes, Aim aim, Scope scope, int first) {
     this.changes = changes;
-    this.context = context;
+
     this.aim = aim;
     this.target = aim.target();
     this.scope = scope;
@@ -111,7 +111,7 @@ final class SetClause {
   }
 
   private PartAssignment parts() {
-    return new PartAssignment(context, changes.expressions(scope, Clause.UPDATE));
+    return changes.parts(scope, Clause.UPDATE);
   }
 
   /// Only parts of a column may be assigned to more than once.

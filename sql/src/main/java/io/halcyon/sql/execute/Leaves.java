@@ -114,7 +114,9 @@ final class Leaves {
 
   private static Iterator<@Nullable Object[]> set(
       BoundExpression expression, EvaluationContext context) {
-    if (!(expression instanceof BoundExpression.Call call) || !call.function().returnsSet()) {
+    BoundExpression called =
+        expression instanceof BoundExpression.Relabel whole ? whole.operand() : expression;
+    if (!(called instanceof BoundExpression.Call call) || !call.function().returnsSet()) {
       return List.<@Nullable Object[]>of(
               spread(expression, CompiledExpression.value(expression, context)))
           .iterator();
@@ -143,7 +145,10 @@ final class Leaves {
 
       @Override
       public @Nullable Object[] next() {
-        return spread(call, rows.next());
+        Object value = rows.next();
+        return expression.type().fields().isEmpty() && value instanceof Object[] fields
+            ? new Object[] {Row.of(call.type(), fields)}
+            : spread(expression, value);
       }
     };
   }

@@ -67,7 +67,12 @@ public sealed interface Step {
   /// `variable[subscripts] := expression`.
   ///
   /// @param subscripts none for the whole
-  record Assign(List<String> target, List<String> subscripts, String expression) implements Step {}
+  record Assign(List<String> target, List<Subscript> subscripts, String expression)
+      implements Step {}
+
+  /// `[upper]`, which among slices begins at 1, or `[lower:upper]`; a bound that is left out is
+  /// null.
+  record Subscript(boolean slice, @Nullable String lower, @Nullable String upper) {}
 
   /// `OPEN cursor FOR …`.
   record Open(String cursor, boolean scrolls, Source source) implements Step {}
@@ -127,8 +132,8 @@ public sealed interface Step {
   /// `FOR name IN cursor (arguments)`.
   record OverCursor(String name, OpenBound open) implements Rounds {}
 
-  /// `FOREACH target IN ARRAY expression`.
-  record OverElements(List<String> target, String array) implements Rounds {}
+  /// `FOREACH target [SLICE dimensions] IN ARRAY expression`.
+  record OverElements(List<String> target, int dimensions, String array) implements Rounds {}
 
   /// `RETURN`.
   ///

@@ -107,11 +107,14 @@ record StepReader(Words words) {
 
   private Step assignment() {
     List<String> target = words.path();
-    List<String> subscripts = new ArrayList<>();
+    List<Step.Subscript> subscripts = new ArrayList<>();
     while (words.accept("[")) {
-      subscripts.add(words.upTo("]", ":"));
-      if (words.is(":") || words.isAhead(1, ".")) {
-        throw SqlError.unsupported("assigning to a slice, or to a field of an element,");
+      String first = words.is(":") ? null : words.upTo("]", ":");
+      boolean slice = words.accept(":");
+      String last = !slice ? first : words.is("]") ? null : words.upTo("]");
+      subscripts.add(new Step.Subscript(slice, slice ? first : "1", last));
+      if (words.isAhead(1, ".")) {
+        throw SqlError.unsupported("assigning to a field of an element");
       }
       words.expect("]");
     }

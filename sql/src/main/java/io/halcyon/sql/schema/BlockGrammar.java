@@ -37,7 +37,10 @@ final class BlockGrammar {
         expression(message);
       }
       case Step.Assign assign -> {
-        assign.subscripts().forEach(BlockGrammar::expression);
+        for (Step.Subscript subscript : assign.subscripts()) {
+          expression(subscript.lower());
+          expression(subscript.upper());
+        }
         expression(assign.expression());
       }
       case Step.Open open -> check(open.source());

@@ -70,6 +70,18 @@ interface BlockRounds extends AutoCloseable {
     // Nobody can name it, but it takes memory.
     var _ = variables.declare("", given.type(), array);
     Variables.Variable target = variables.target(over.target());
+    if (over.dimensions() > array.dimensions()) {
+      throw new SqlError(
+          SqlState.ARRAY_SUBSCRIPT_ERROR,
+          "slice dimension (%d) is out of the valid range 0..%d"
+              .formatted(over.dimensions(), array.dimensions()));
+    }
+    if (over.dimensions() > 0) {
+      return each(
+          array.slices(over.dimensions()).iterator(),
+          slice ->
+              queries.assign(target, new BlockQueries.Typed(given.type().declaredAs(null), slice)));
+    }
     return each(
         IntStream.range(0, array.elements().length).iterator(),
         at ->

@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.RoutineStatement;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
@@ -16,6 +17,7 @@ import io.halcyon.sql.session.BlockQueries.Typed;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -196,13 +198,28 @@ final class BlockRunner {
     SqlType type = whole.type().declaredAs(null);
     SqlType part = PartAssignment.partOf(type, new Position(0));
     List<@Nullable Object> arguments = new ArrayList<>();
-    for (String subscript : assign.subscripts()) {
-      Typed given = queries.value(subscript);
-      arguments.add(queries.converted(given, PartAssignment.subscriptOf(type, given.type()), -1));
+    boolean slice = Lists.any(assign.subscripts(), Step.Subscript::slice);
+    if (slice && !type.isArray()) {
+      throw new SqlError(SqlState.DATATYPE_MISMATCH, "jsonb subscript does not support slices");
     }
-    arguments.addFirst(queries.value(assign.expression(), part));
+    for (Step.Subscript subscript : assign.subscripts()) {
+      if (slice) {
+        for (String bound : Arrays.asList(subscript.lower(), subscript.upper())) {
+          arguments.add(bound != null);
+          arguments.add(bound == null ? null : queries.value(bound, Types.INT4));
+        }
+      } else {
+        Typed given = queries.value(Objects.requireNonNull(subscript.upper()));
+        arguments.add(queries.converted(given, PartAssignment.subscriptOf(type, given.type()), -1));
+      }
+    }
+    arguments.addFirst(queries.value(assign.expression(), slice ? type : part));
     arguments.addFirst(whole.value());
-    queries.assign(target, new Typed(type, PartFunctions.withPart(type, arguments.toArray())));
+    @Nullable Object[] all = arguments.toArray();
+    queries.assign(
+        target,
+        new Typed(
+            type, slice ? PartFunctions.withSlice(type, all) : PartFunctions.withPart(type, all)));
   }
 
   private Typed diagnostic(Step.Diagnostics.Item item) {

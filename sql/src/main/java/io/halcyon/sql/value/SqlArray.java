@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A value of an array type: none, one or more dimensions, each with its lower bound.
@@ -141,6 +142,20 @@ public record SqlArray(
       list.add(element);
     }
     return Collections.unmodifiableList(list);
+  }
+
+  /// Returns the arrays that its last so many dimensions make, from 1 to all of them.
+  public Stream<SqlArray> slices(int count) {
+    int[] inner = Arrays.copyOfRange(lengths, dimensions() - count, dimensions());
+    int[] bounds = Arrays.copyOfRange(lowerBounds, dimensions() - count, dimensions());
+    int size = Arrays.stream(inner).reduce(1, (a, b) -> a * b);
+    return IntStream.range(0, size() / size)
+        .mapToObj(i ->
+            new SqlArray(
+                elementType,
+                inner,
+                bounds,
+                Arrays.copyOfRange(elements, i * size, (i + 1) * size)));
   }
 
   /// Returns the last index of a dimension, counted from 0.
