@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,44 @@ class DumpIT {
     System.out.println("covered: " + version.output().strip() + ": a dump and its restore");
   }
 
+  @Test
+  @Tag("environment")
+  void aDumpRestoresIntoPostgresqlAndMeansTheSameThere(@TempDir Path directory, @TempDir Path data)
+      throws IOException {
+    try (EmbeddedCluster cluster = start();
+        LocalPostgres postgres = LocalPostgres.start(data)) {
+      String source = cluster.routerPostgresAddress();
+      String target = postgres.address();
+      run(target, "createdb", "--maintenance-db=postgres", "halcyon");
+      script(source, SCHEMA.resolveSibling("leaving.sql"));
+      Path dump = Files.writeString(directory.resolve("leaving"), run(source, "pg_dump"));
+      script(target, dump);
+      run(source, "createdb", "back");
+      run(source, "psql", "-X", "--set=ON_ERROR_STOP=1", "--dbname=back", "--file=" + dump);
+      assertThat(unguarded(run(source, "pg_dump", "back")))
+          .isEqualTo(unguarded(Files.readString(dump)));
+
+      Path questions = SCHEMA.resolveSibling("left.sql");
+      assertThat(script(target, questions))
+          .isEqualTo(script(source, questions))
+          .contains("btree_gin|public", "btree_gist|public", "pg_trgm|public", "uuid-ossp|ext");
+
+      run(source, "createdb", "other");
+      run(target, "createdb", "other");
+      run(source, "psql", "-X", "--set=ON_ERROR_STOP=1", "--dbname=other", "--file=" + SCHEMA);
+      run(target, "psql", "-X", "--command=create role dump_owner; create role \"dump reader\"");
+      String archive = directory.resolve("other").toString();
+      run(source, "pg_dump", "--format=custom", "--file=" + archive, "other");
+      run(target, "pg_restore", "--exit-on-error", "--dbname=other", archive);
+      assertThat(run(target, "psql", "-X", "--dbname=other", "--command=" + VIEWS))
+          .isEqualTo(run(source, "psql", "-X", "--dbname=other", "--command=" + VIEWS));
+    }
+  }
+
+  private static String script(String address, Path file) {
+    return run(address, "psql", "-X", "--no-align", "--set=ON_ERROR_STOP=1", "--file=" + file);
+  }
+
   private static EmbeddedCluster start() throws IOException {
     return Halcyon.cluster(1).shards(2).readyWithin(Duration.ofMinutes(5)).start();
   }
@@ -105,7 +144,10 @@ class DumpIT {
   }
 
   private static String run(EmbeddedCluster cluster, String... command) {
-    String address = cluster.routerPostgresAddress();
+    return run(cluster.routerPostgresAddress(), command);
+  }
+
+  private static String run(String address, String... command) {
     int colon = address.lastIndexOf(':');
     Map<String, String> environment =
         Map.of(

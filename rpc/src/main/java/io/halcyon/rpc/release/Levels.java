@@ -63,8 +63,9 @@ public record Levels(int oldest, int newest) {
   /// From this level on a remembered outcome names the role and the request that it belongs to.
   public static final int BOUND_REQUEST_IDS = 11;
 
-  /// From this level on the catalog may have columns of composite types and of their arrays.
-  public static final int COMPOSITE_COLUMNS = 11;
+  /// From this level on the catalog may have arrays of domains, composite types with fields of
+  /// domains or of rows, functions with rows among their results, and schemas that list extensions.
+  public static final int NESTED_TYPES = 11;
 
   /// What this build can.
   public static final Levels BUILD = new Levels(1, ROW_LOCK_MODES);

@@ -28,6 +28,8 @@ final class BindContext {
 
   // The id of the view whose query is being bound; 0 for none.
   long view;
+  // Is told what calls and operators mean; null if nobody asks.
+  @Nullable Resolutions resolutions;
 
   /// For what changes no rows.
   ///
@@ -61,7 +63,7 @@ final class BindContext {
     this.session = session;
     this.parameters = parameters;
     this.coercion = new Coercion(catalog, session, parameters);
-    this.operators = new OperatorBinder(catalog, coercion);
+    this.operators = new OperatorBinder(catalog, coercion, this::resolved);
     this.types = new TypeBinder(catalog);
   }
 
@@ -69,6 +71,13 @@ final class BindContext {
   /// variables: not that of a view, a default or a check.
   @Nullable BoundExpression variable(List<String> name, boolean required, Position at) {
     return targets == null || view != 0 ? null : session.services().variable(name, required, at);
+  }
+
+  /// Notes which function a call or an operator means.
+  void resolved(io.halcyon.sql.function.Function function, Position at) {
+    if (resolutions != null && view == 0) {
+      resolutions.add(function, at);
+    }
   }
 
   /// Returns whether what is being bound is a statement's own text, and none that a catalog keeps.

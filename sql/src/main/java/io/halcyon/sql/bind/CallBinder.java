@@ -210,6 +210,7 @@ final class CallBinder {
   private Choice choose(
       String kind, QualifiedName name, Given given, Position at, Expression.@Nullable Call call) {
     Choice choice = best(kind, name, given, at, call);
+    context.resolved(choice.function(), at);
     if (context.view == 0 && choice.function().isOfUsers()) {
       catalog.chosen(choice.function(), name.at());
     }

@@ -1,11 +1,13 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.OperatorName;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.function.CandidateChoice;
 import io.halcyon.sql.function.CandidateChoice.Candidate;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.function.Operator;
@@ -14,6 +16,7 @@ import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds operators and makes calls of them: `oper`, `make_op` and `make_scalar_array_op` of
@@ -21,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class OperatorBinder {
   private final Catalog catalog;
   private final Coercion coercion;
+  private final BiConsumer<Function, Position> listener;
 
-  OperatorBinder(Catalog catalog, Coercion coercion) {
+  /// @param listener is told which function each operator calls
+  OperatorBinder(Catalog catalog, Coercion coercion, BiConsumer<Function, Position> listener) {
+    this.listener = listener;
     this.catalog = catalog;
     this.coercion = coercion;
   }
@@ -57,6 +63,7 @@ final class OperatorBinder {
     if (function == null) {
       throw SqlError.unsupported("operator " + described(name.symbol(), types), at);
     }
+    listener.accept(function, at);
     return switch (Polymorphism.solve(types, declared, operator.result())) {
       case Polymorphism.Solution(List<SqlType> arguments, SqlType result) ->
           new Resolved(operator, function, arguments, result);
@@ -67,7 +74,9 @@ final class OperatorBinder {
 
   private Operator find(OperatorName name, List<SqlType> types, Position at) {
     boolean prefix = types.size() == 1;
-    if (!name.schema().isEmpty() && !catalog.hasSchema(name.schema().getFirst())) {
+    // A stored text may name the schema that an extension was in when it was written.
+    boolean ofExtension = Lists.any(types, Extension::has) || name.symbol().matches("%|<->");
+    if (!name.schema().isEmpty() && !catalog.hasSchema(name.schema().getFirst()) && !ofExtension) {
       throw new SqlError(
           SqlState.INVALID_SCHEMA_NAME,
           "schema \"" + name.schema().getFirst() + "\" does not exist",

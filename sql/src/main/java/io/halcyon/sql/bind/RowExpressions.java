@@ -87,6 +87,11 @@ public final class RowExpressions {
     context.coercion.onLiteral(listener);
   }
 
+  /// Returns what the calls and operators of an expression mean.
+  public Resolutions resolutions(Expression expression) {
+    return Resolutions.of(context, () -> bind(expression));
+  }
+
   /// Binds an expression.
   public BoundExpression bind(Expression expression) {
     BoundExpression bound = new ExpressionBinder(context, scope, clause, queries).bind(expression);
@@ -113,6 +118,9 @@ public final class RowExpressions {
 
   static List<BoundExpression> conditions(SqlType type, Catalog catalog, SessionContext session) {
     Domain domain = type.domain();
+    if (domain != null && domain.element() != null) {
+      return conditions(Types.elementOf(type).declaredAs(domain.element()), catalog, session);
+    }
     if (domain == null || domain.checks().isEmpty()) {
       return List.of();
     }

@@ -3,6 +3,7 @@ package io.halcyon.sql.bind;
 import io.halcyon.sql.ast.Expression;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.ast.TypeName;
+import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Domain;
@@ -14,8 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up the types that a statement names: `typenameTypeIdAndMod` of PostgreSQL's
-/// `parse_type.c`, and the `typmodin` functions. Immutable.
+/// Looks up the types that a statement names, with their modifiers. Immutable.
 public final class TypeBinder {
   private static final int SECONDS_DIGITS_MAX = 6;
   private static final int CHARACTERS_MAX = 10_485_760;
@@ -45,12 +45,14 @@ public final class TypeBinder {
           name.at());
     }
     Domain domain = type.domain();
-    if (domain != null && !name.arrayBounds().isEmpty()) {
-      throw SqlError.unsupported("an array of domain \"" + domain.name() + "\"", name.at());
+    if (domain != null && type.isArray() && !name.arrayBounds().isEmpty()) {
+      throw SqlError.unsupported(
+          "an array of domain \"%s\", which is over an array,".formatted(domain.name()), name.at());
     }
     int modifier = domain == null ? modifier(type, name) : modifier(domain, name);
     if (!name.arrayBounds().isEmpty()) {
-      @Nullable SqlType array = Types.arrayOf(type);
+      @Nullable SqlType array =
+          domain == null ? Types.arrayOf(type) : DomainDescriptor.arrayOf(type);
       if (array == null) {
         throw new SqlError(
             SqlState.UNDEFINED_OBJECT, "type \"%s[]\" does not exist".formatted(type), name.at());

@@ -19,6 +19,9 @@ public final class CatalogLevel {
   /// The newest level that has brought anything to descriptors.
   static final int NEWEST = 11;
 
+  private static final int NESTED_TYPES = 11;
+  private static final int EXTENSIONS = 11;
+
   /// From this level on users' functions overload built-in ones in the bodies of others, too.
   public static final int OVERLOADS = 11;
 
@@ -71,6 +74,20 @@ public final class CatalogLevel {
     }
   }
 
+  /// Returns whether all routers know that schemas list extensions.
+  public static boolean hasExtensions(Storage storage) {
+    return storage.level() >= EXTENSIONS;
+  }
+
+  /// Requires that all routers can call a function that has rows among its results.
+  ///
+  /// @throws SqlError 55000
+  public static void requireRowResults(Storage storage) {
+    if (storage.level() < NESTED_TYPES) {
+      throw tooLow();
+    }
+  }
+
   private static int highest(Collection<Descriptor> objects) {
     return objects.stream().mapToInt(CatalogLevel::of).max().orElse(0);
   }
@@ -96,6 +113,8 @@ public final class CatalogLevel {
   /// Returns the level that an object is stored with a mark of; 0 if it needs none.
   static int of(Descriptor object) {
     return switch (object) {
+      case SchemaDescriptor schema when !schema.extensions().isEmpty() -> EXTENSIONS;
+      case Descriptor _ when nestsTypes(object) -> NESTED_TYPES;
       case FunctionDescriptor function when function.overloads() -> OVERLOADS;
       case Descriptor _ when Lists.any(Dependencies.texts(object), Parser::hasLongChain) ->
           LONG_CHAINS;
@@ -151,6 +170,21 @@ public final class CatalogLevel {
           when function.procedure() || function.definer() || function.restricted() ->
           INVERTED;
       default -> 0;
+    };
+  }
+
+  /// Returns whether an object has arrays of a domain, or rows with fields of domains or of rows.
+  private static boolean nestsTypes(Descriptor object) {
+    return switch (object) {
+      case TableDescriptor table ->
+          Lists.any(table.columns(), column -> DomainDescriptor.isArray(column.domain()));
+      case ViewDescriptor view -> Lists.any(view.types(), DomainDescriptor::isArray);
+      case CompositeDescriptor type ->
+          Lists.any(type.attributes(), CompositeDescriptor.Attribute::nested);
+      case FunctionDescriptor function ->
+          DomainDescriptor.isArray(function.result())
+              || Lists.any(function.parameters(), each -> DomainDescriptor.isArray(each.type()));
+      default -> false;
     };
   }
 

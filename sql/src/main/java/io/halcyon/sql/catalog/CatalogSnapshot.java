@@ -89,7 +89,8 @@ public final class CatalogSnapshot {
       byId.values().removeIf(object -> !isSeenIn(scope, object));
     }
     byId.values().forEach(this::fileEnum);
-    byId.values().forEach(this::fileOverEnums);
+    byId.values().forEach(this::fileDomain);
+    byId.values().forEach(this::fileComposite);
     byId.replaceAll((_, descriptor) -> resolved(descriptor));
     byId.values().forEach(names::add);
     byId.values().forEach(this::file);
@@ -236,13 +237,29 @@ public final class CatalogSnapshot {
     }
   }
 
-  private void fileOverEnums(Descriptor descriptor) {
-    if (descriptor instanceof CompositeDescriptor composite) {
-      file(composite, composite.type(this::type));
-    }
+  private void fileDomain(Descriptor descriptor) {
     if (descriptor instanceof DomainDescriptor domain) {
       types.put(new Name(domain.schema(), domain.name()), domain);
-      ownTypes.put(domain.id(), domain.type(type(domain.type()), schemaName(domain.schema())));
+      SqlType type = domain.type(type(domain.type()), schemaName(domain.schema()));
+      ownTypes.put(domain.id(), type);
+      SqlType array = DomainDescriptor.arrayOf(type);
+      if (array != null) {
+        ownTypes.put(array.declaredOid(), array);
+      }
+    }
+  }
+
+  /// Files the types of its fields first, which may have been made later.
+  private void fileComposite(@Nullable Descriptor descriptor) {
+    if (descriptor instanceof CompositeDescriptor composite
+        && !ownTypes.containsKey(composite.id())) {
+      for (CompositeDescriptor.Attribute attribute : composite.attributes()) {
+        if (findType(attribute.type()) == null) {
+          // That of an array follows that of its elements.
+          fileComposite(byId.getOrDefault(attribute.type(), byId.get(attribute.type() - 1)));
+        }
+      }
+      file(composite, composite.type(this::type));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.ast.TableStatement.CheckOption;
 import io.halcyon.sql.bind.Catalog;
 import io.halcyon.sql.bind.Policies.Command;
@@ -243,7 +244,9 @@ public final class CatalogView implements Catalog {
     element.set(name.size() - 1, name.getLast().substring(1));
     boolean array = name.getLast().startsWith("_") && !element.getLast().isEmpty();
     SqlType of = array ? type(element) : null;
-    return of == null || of.domain() != null ? null : Types.arrayOf(of);
+    return of == null
+        ? null
+        : of.domain() == null ? Types.arrayOf(of) : DomainDescriptor.arrayOf(of);
   }
 
   /// Returns the type of a name that users have made; null if there is none.
@@ -261,9 +264,12 @@ public final class CatalogView implements Catalog {
   @Override
   public List<Function> functions(List<String> name) {
     List<FunctionDescriptor> own = ownFunctions(name);
-    return own.isEmpty()
-        ? Catalog.BUILT_IN.functions(name)
-        : own.stream().map(each -> snapshot.routines().of(each.id()).signature()).toList();
+    if (!own.isEmpty()) {
+      return Lists.map(own, each -> snapshot.routines().of(each.id()).signature());
+    }
+    List<Function> builtIn = Catalog.BUILT_IN.functions(name);
+    // Dumps name what an extension adds to a built-in function with the extension's schema.
+    return builtIn.isEmpty() ? Extension.overloads(name.getLast()) : builtIn;
   }
 
   @Override

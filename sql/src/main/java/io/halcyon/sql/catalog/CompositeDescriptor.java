@@ -1,5 +1,6 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeDetails;
@@ -16,8 +17,13 @@ public record CompositeDescriptor(
     implements OwnType {
   public static final int IDS = 3;
 
-  /// @param type OID of one that is neither a domain nor made of rows
-  public record Attribute(String name, int type, int modifier) {}
+  /// @param type OID
+  /// @param nested whether that is a domain or a composite type, or an array of one
+  public record Attribute(
+      String name,
+      int type,
+      int modifier,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean nested) {}
 
   public CompositeDescriptor {
     attributes = List.copyOf(attributes);

@@ -2,7 +2,9 @@ package io.halcyon.sql.catalog;
 
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A domain.
@@ -22,8 +24,44 @@ public record DomainDescriptor(
     List<CheckDescriptor> checks,
     @Nullable String comment)
     implements OwnType {
+  /// What is added to a domain's id for the OID of its arrays. Nothing of these is stored.
+  private static final int ARRAYS_FROM = 1 << 28;
+
   public DomainDescriptor {
     checks = List.copyOf(checks);
+  }
+
+  /// Returns the OID of the type of arrays of a domain.
+  public static int arrayOf(int id) {
+    return ARRAYS_FROM + id;
+  }
+
+  public static boolean isArray(int oid) {
+    return oid / ARRAYS_FROM == 1;
+  }
+
+  /// Returns the id of the domain that an OID means, or arrays of which it means.
+  public static int idOf(int oid) {
+    return isArray(oid) ? oid - ARRAYS_FROM : oid;
+  }
+
+  /// Returns the type of arrays of a domain: those of what it is over, with each element checked.
+  /// Null if it is over an array itself.
+  public static @Nullable SqlType arrayOf(SqlType declared) {
+    Domain domain = Objects.requireNonNull(declared.domain());
+    SqlType array = declared.isArray() ? null : Types.arrayOf(declared.declaredAs(null));
+    return array == null
+        ? null
+        : array.declaredAs(
+            new Domain(
+                arrayOf(domain.oid()),
+                domain.schema(),
+                "_" + domain.name(),
+                domain.modifier(),
+                false,
+                null,
+                List.of(),
+                domain));
   }
 
   /// Returns the type itself.
@@ -34,12 +72,12 @@ public record DomainDescriptor(
     List<Domain.Check> conditions =
         checks.stream().map(check -> new Domain.Check(check.name(), check.condition())).toList();
     return over.declaredAs(
-        new Domain(id, schemaName, name, modifier, notNull, defaultText, conditions));
+        new Domain(id, schemaName, name, modifier, notNull, defaultText, conditions, null));
   }
 
   @Override
   public boolean is(int oid) {
-    return oid == id;
+    return idOf(oid) == id;
   }
 
   @Override

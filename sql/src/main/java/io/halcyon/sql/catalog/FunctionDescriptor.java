@@ -113,7 +113,8 @@ public record FunctionDescriptor(
   /// Returns the ids of the relations whose rows it takes or returns.
   public List<Integer> relations() {
     return Stream.concat(
-            Stream.of(rowsOf), parameters.stream().map(each -> RowTypes.relation(each.type())))
+            Stream.of(rowsOf, RowTypes.relation(result)),
+            parameters.stream().map(each -> RowTypes.relation(each.type())))
         .filter(id -> id != 0)
         .distinct()
         .toList();

@@ -1,11 +1,20 @@
 package io.halcyon.sql.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A schema.
 ///
 /// @param database id of the one that it is in
-public record SchemaDescriptor(int id, int database, String name, @Nullable String comment)
+/// @param extensions names of those that `CREATE EXTENSION` has put into it
+public record SchemaDescriptor(
+    int id,
+    int database,
+    String name,
+    @Nullable String comment,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> extensions)
     implements Descriptor {
   /// The schema that a database begins with.
   public static final String PUBLIC_NAME = "public";
@@ -20,6 +29,15 @@ public record SchemaDescriptor(int id, int database, String name, @Nullable Stri
   public SchemaDescriptor {
     // Schemas that were stored before there were databases name none.
     database = database == 0 ? DatabaseDescriptor.FIRST_ID : database;
+    extensions = List.copyOf(Objects.requireNonNullElse(extensions, List.of()));
+  }
+
+  public SchemaDescriptor(int id, int database, String name, @Nullable String comment) {
+    this(id, database, name, comment, List.of());
+  }
+
+  public SchemaDescriptor withExtensions(List<String> others) {
+    return new SchemaDescriptor(id, database, name, comment, others);
   }
 
   /// Returns the schema that a database begins with.
@@ -29,7 +47,7 @@ public record SchemaDescriptor(int id, int database, String name, @Nullable Stri
 
   /// Returns the same in another database.
   public SchemaDescriptor in(int other) {
-    return new SchemaDescriptor(id, other, name, comment);
+    return new SchemaDescriptor(id, other, name, comment, extensions);
   }
 
   /// Returns whether an object is of one session alone.

@@ -12,11 +12,13 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.session.Scripts;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.session.SessionServices;
+import io.halcyon.sql.system.InstalledExtensions;
 import io.halcyon.sql.system.PgTriggers;
 import io.halcyon.sql.system.Rights;
 import io.halcyon.sql.system.SystemTables;
@@ -89,7 +91,9 @@ abstract class CatalogServices implements SessionServices {
   public @Nullable String typeName(long oid, int modifier) {
     CatalogView seen = seen();
     SqlType type = seen == null ? null : seen.snapshot().findType((int) oid);
-    if (seen == null || type == null || oid < CatalogSnapshot.FIRST_USER_ID) {
+    if (seen == null
+        || type == null
+        || (oid < CatalogSnapshot.FIRST_USER_ID && !Extension.has(type))) {
       return SessionServices.super.typeName(oid, modifier);
     }
     return SystemTexts.typeName(type, seen.searchPath(), seen.snapshot());
@@ -115,6 +119,9 @@ abstract class CatalogServices implements SessionServices {
   @Override
   public @Nullable Boolean typeVisible(long oid) {
     SqlType type = view().snapshot().findType((int) oid);
+    if (type != null && oid < CatalogSnapshot.FIRST_USER_ID && Extension.has(type)) {
+      return InstalledExtensions.of(view().snapshot()).isOn(Extension.CITEXT, view().searchPath());
+    }
     if (type == null || oid < CatalogSnapshot.FIRST_USER_ID) {
       return SessionServices.super.typeVisible(oid);
     }

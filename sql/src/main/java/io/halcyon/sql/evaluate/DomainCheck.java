@@ -6,25 +6,44 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
+import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
+import io.halcyon.sql.value.VectorBuilder;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that values are those of a domain: not NULL if none may be, and no condition is false for
 /// them. Serves one statement.
 public final class DomainCheck {
   private final Domain domain;
+  private final boolean ofElements;
   private final List<CompiledExpression> conditions;
 
   /// @param conditions of the domain, in its order, over rows that are nothing but the value
   public DomainCheck(Domain domain, List<BoundExpression> conditions) {
-    this.domain = domain;
+    this.domain = Objects.requireNonNullElse(domain.element(), domain);
+    this.ofElements = domain.element() != null;
     this.conditions =
         conditions.stream().map(condition -> CompiledExpression.of(condition, 1)).toList();
   }
 
   /// @throws SqlError 23502 or 23514 if one is not
   public void require(Vector values, int size, EvaluationContext context) {
+    if (!ofElements) {
+      requireEach(values, size, context);
+      return;
+    }
+    for (int row = 0; row < size; row++) {
+      if (values.get(row) instanceof SqlArray array) {
+        VectorBuilder elements = new VectorBuilder(array.elementType().carrier(), array.size());
+        array.list().forEach(elements::add);
+        requireEach(elements.build(), array.size(), context);
+      }
+    }
+  }
+
+  private void requireEach(Vector values, int size, EvaluationContext context) {
     if (domain.notNull()) {
       for (int row = 0; row < size; row++) {
         if (values.isNull(row)) {

@@ -1,13 +1,19 @@
 package io.halcyon.sql.function;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.type.CatalogResource;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The extensions of PostgreSQL that are built in: always there, in whichever schema they are
 /// looked for (ADR 58). What they add to the catalogs is in `extension-….tsv`.
@@ -21,8 +27,12 @@ public enum Extension {
   CITEXT("citext", "1.6", "data type for case-insensitive character strings"),
   BTREE_GIST("btree_gist", "1.7", "support for indexing common datatypes in GiST");
 
-  /// Below the first OID of what users make, so that `pg_dump` takes them for the system's.
+  /// The OIDs of their types, functions and operators lie between those of PostgreSQL's own objects
+  /// and those of users'.
   private static final int OIDS_FROM = 15_000;
+
+  /// Their own OIDs are high ones: `pg_dump` leaves out what has one of the system's.
+  private static final int OWN_OIDS_FROM = 2_000_000_000;
 
   // PostgreSQL has gen_random_uuid both by itself and in pgcrypto.
   private static final Set<String> FUNCTIONS =
@@ -33,6 +43,13 @@ public enum Extension {
                   .map(row -> row[1]),
               Stream.of("gen_random_uuid"))
           .collect(Collectors.toUnmodifiableSet());
+
+  /// Each has a run of the OIDs in `extension-functions.tsv`.
+  private static final NavigableMap<Integer, Extension> BY_FIRST_FUNCTION =
+      new TreeMap<>(
+          Map.of(
+              16_000, AMCHECK, 16_001, UUID_OSSP, 16_011, PGCRYPTO, 16_019, PG_TRGM, 16_200,
+              CITEXT));
 
   private final String sqlName;
   private final String version;
@@ -53,6 +70,23 @@ public enum Extension {
     return FUNCTIONS.contains(name);
   }
 
+  /// Returns the one that has a function; null for PostgreSQL's own, and for users'.
+  public static @Nullable Extension of(Function function) {
+    Map.Entry<Integer, Extension> first = BY_FIRST_FUNCTION.floorEntry(function.id());
+    return first == null || function.isOfUsers() ? null : first.getValue();
+  }
+
+  /// Returns the one that has all built-in functions of a name; null if there is none.
+  public static @Nullable Extension ofFunctions(String name) {
+    List<Function> all = Functions.named(name);
+    return all.isEmpty() || Lists.any(all, each -> of(each) == null) ? null : of(all.getFirst());
+  }
+
+  /// Returns those of their functions that have a name.
+  public static List<Function> overloads(String name) {
+    return Lists.filter(Functions.named(name), each -> of(each) != null);
+  }
+
   /// Returns whether an operator is of one of them.
   public static boolean has(Operator operator) {
     return operator.id() >= OIDS_FROM;
@@ -60,12 +94,12 @@ public enum Extension {
 
   /// Returns whether a built-in type is of one of them.
   public static boolean has(SqlType type) {
-    return type.oid() >= OIDS_FROM;
+    return type.equals(Types.CITEXT) || type.oid() == Types.CITEXT.arrayOid();
   }
 
   @SuppressWarnings("EnumOrdinal") // nothing that is stored names it
   public int oid() {
-    return OIDS_FROM + ordinal();
+    return (this == PLPGSQL ? OIDS_FROM : OWN_OIDS_FROM) + ordinal();
   }
 
   public String sqlName() {

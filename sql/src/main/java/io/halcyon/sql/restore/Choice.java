@@ -83,7 +83,7 @@ final class Choice {
     requireFree(table.schema(), table.name());
     table.indexes().forEach(index -> requireFree(table.schema(), index.name()));
     table.columns().forEach(column -> type(column.type()));
-    table.columns().forEach(column -> domain(column.domain()));
+    table.columns().forEach(column -> domain(DomainDescriptor.idOf(column.domain())));
     table.indexes().stream()
         .flatMap(index -> index.parts().stream())
         .forEach(part -> type(part.type()));

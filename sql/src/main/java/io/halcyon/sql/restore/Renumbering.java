@@ -38,7 +38,9 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
   }
 
   private int id(int old) {
-    return ids.getOrDefault(old, old);
+    return DomainDescriptor.isArray(old)
+        ? DomainDescriptor.arrayOf(id(DomainDescriptor.idOf(old)))
+        : ids.getOrDefault(old, old);
   }
 
   private int number(int old) {
@@ -49,7 +51,11 @@ record Renumbering(Map<Integer, Integer> ids, Map<Integer, Integer> numbers) {
     return switch (object) {
       case SchemaDescriptor schema ->
           new SchemaDescriptor(
-              id(schema.id()), id(schema.database()), schema.name(), schema.comment());
+              id(schema.id()),
+              id(schema.database()),
+              schema.name(),
+              schema.comment(),
+              schema.extensions());
       case EnumDescriptor listed -> enumOf(listed);
       case DomainDescriptor domain -> domain(domain);
       case SequenceDescriptor sequence -> sequence(sequence);

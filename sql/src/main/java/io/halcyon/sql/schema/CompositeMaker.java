@@ -11,10 +11,13 @@ import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.CompositeDescriptor.Attribute;
 import io.halcyon.sql.catalog.Dependencies;
 import io.halcyon.sql.catalog.Descriptor;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -80,11 +83,24 @@ record CompositeMaker(Schema schema) {
 
   private Attribute attribute(String name, TypeName type) {
     TypeBinder.Typed typed = new TypeBinder(schema.view()).bind(type);
-    TableMaker.requireStorable(typed.type(), name, type.at());
-    if (typed.type().domain() != null) {
-      throw SqlError.unsupported("a domain in a composite type", type.at());
+    SqlType single = typed.type().isArray() ? Types.elementOf(typed.type()) : typed.type();
+    if (RowTypes.relation(single.oid()) != 0) {
+      throw SqlError.unsupported("the type of a table's rows in a composite type", type.at());
     }
-    return new Attribute(name, typed.type().oid(), typed.modifier());
+    if (!single.isComposite()) {
+      TableMaker.requireStorable(typed.type(), name, type.at());
+    }
+    return new Attribute(
+        name,
+        typed.type().declaredOid(),
+        typed.modifier(),
+        single.isComposite() || typed.type().domain() != null);
+  }
+
+  private static boolean contains(SqlType outer, CompositeDescriptor type) {
+    SqlType single = outer.isArray() ? Types.elementOf(outer) : outer;
+    return type.is(single.oid())
+        || Lists.any(single.fields(), field -> contains(field.type(), type));
   }
 
   private void put(CompositeDescriptor type) {
@@ -95,6 +111,11 @@ record CompositeMaker(Schema schema) {
       throw new SqlError(
           SqlState.TOO_MANY_COLUMNS,
           "tables can have at most %d columns".formatted(TableMaker.COLUMNS_MAX));
+    }
+    if (Lists.any(type.attributes(), each -> contains(schema.snapshot().type(each.type()), type))) {
+      throw new SqlError(
+          SqlState.INVALID_TABLE_DEFINITION,
+          "composite type %s cannot be made a member of itself".formatted(type.name()));
     }
     Set<String> names = new HashSet<>();
     for (Attribute each : type.attributes()) {

@@ -245,13 +245,15 @@ final class DomainMaker {
   private void requireMet(DomainDescriptor domain, String state, String message) {
     EvaluationContext context = Executor.contextWithoutTables(schema.session());
     SqlType type = domain.type(schema.snapshot().type(domain.type()), "");
-    DomainCheck check = check(type);
     for (TableDescriptor table : schema.snapshot().having(domain)) {
       for (ColumnDescriptor column : table.columns()) {
         if (!domain.isOf(column)) {
           continue;
         }
         int ordinal = table.ordinal(column.id());
+        boolean array = DomainDescriptor.isArray(column.domain());
+        DomainCheck check =
+            check(array ? Objects.requireNonNull(DomainDescriptor.arrayOf(type)) : type);
         try {
           schema
               .transaction()

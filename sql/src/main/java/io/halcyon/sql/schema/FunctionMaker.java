@@ -179,7 +179,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
           new Parameter(
               Objects.requireNonNullElse(written.name(), ""),
               mode,
-              mode.gives() ? given(type, written.type()) : type.declaredOid(),
+              mode.gives() ? given(type) : type.declaredOid(),
               defaultOf(written, mode, type)));
     }
     if (!create.returnsTable().isEmpty() && Lists.any(all, each -> each.mode().gives())) {
@@ -189,9 +189,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     create
         .returnsTable()
         .forEach(column ->
-            all.add(
-                new Parameter(
-                    column.name(), Mode.TABLE, given(type(column.type()), column.type()), null)));
+            all.add(new Parameter(column.name(), Mode.TABLE, given(type(column.type())), null)));
     if (all.size() > PARAMETERS_MAX) {
       throw new SqlError(
           SqlState.TOO_MANY_ARGUMENTS,
@@ -235,11 +233,12 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     return type;
   }
 
-  /// Rows go out as the one result only, whose fields are the columns of a call.
-  private static int given(SqlType type, TypeName name) {
-    if (type.isRow() || RowTypes.relation(type.oid()) != 0) {
-      throw SqlError.unsupported(
-          "the type %s among the results of a function".formatted(type), name.at());
+  /// Returns the OID of what goes out otherwise than as the fields of the one result.
+  private int given(SqlType type) {
+    if (type.isRow()
+        || type.elementOid() == Types.RECORD.oid()
+        || RowTypes.relation(type.oid()) != 0) {
+      CatalogLevel.requireRowResults(schema.storage());
     }
     return type.declaredOid();
   }
@@ -281,7 +280,6 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
     }
     SqlType type = new TypeBinder(schema.view()).bind(returns).type();
     boolean special = (type.equals(Types.VOID) || type.equals(Types.TRIGGER)) && !returns.setOf();
-    return new Result(
-        special || type.isComposite() ? type.oid() : given(type(returns), returns), 0);
+    return new Result(special || type.isComposite() ? type.oid() : given(type(returns)), 0);
   }
 }

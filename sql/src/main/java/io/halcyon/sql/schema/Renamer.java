@@ -123,7 +123,9 @@ final class Renamer {
       throw new SqlError(
           SqlState.DUPLICATE_SCHEMA, "schema \"%s\" already exists".formatted(rename.newName()));
     }
-    put(new SchemaDescriptor(found.id(), found.database(), rename.newName(), found.comment()));
+    put(
+        new SchemaDescriptor(
+            found.id(), found.database(), rename.newName(), found.comment(), found.extensions()));
   }
 
   private void renameIndex(QualifiedName name, ObjectStatement.Rename rename) {
@@ -330,7 +332,9 @@ final class Renamer {
         if (found == null) {
           throw noSchema(name.last());
         }
-        put(new SchemaDescriptor(found.id(), found.database(), found.name(), text));
+        put(
+            new SchemaDescriptor(
+                found.id(), found.database(), found.name(), text, found.extensions()));
       }
       default ->
           throw SqlError.unsupported(

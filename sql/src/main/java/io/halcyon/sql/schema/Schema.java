@@ -240,7 +240,15 @@ public final class Schema {
   private void settleRights(Statement statement, CatalogSnapshot before) {
     Authority user = Authority.of(before, session);
     RoleDescriptor owner = maker == null ? user.role() : maker;
-    ChangeGuard.settle(user, owner, statement, before, transaction.edit(), consequences::explain);
+    // Who may put an extension into a schema need not own it.
+    boolean extension = statement instanceof ObjectStatement.CreateExtension;
+    ChangeGuard.settle(
+        user,
+        owner,
+        statement,
+        before,
+        transaction.edit(),
+        change -> extension || consequences.explain(change));
   }
 
   private String drop(ObjectStatement.Drop drop) {

@@ -18,6 +18,7 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
@@ -222,6 +223,11 @@ final class Texts {
 
   /// A call like `inet(x)` is a cast only as long as no function of that name is on the path.
   private static QualifiedName castWithSchema(QualifiedName name, CatalogView view) {
+    if (Catalog.BUILT_IN.functions(name.parts()).isEmpty()
+        && !Extension.overloads(name.last()).isEmpty()) {
+      // With its schema, a user's function of that name could take its place later.
+      return new QualifiedName(name.at(), List.of(name.last()));
+    }
     if (name.parts().size() > 1 || !view.functions(name.parts()).isEmpty()) {
       return name;
     }

@@ -63,7 +63,12 @@ final class TypeEditor {
   }
 
   String drop(ObjectStatement.Drop drop) {
+    CatalogView before = schema.view();
     for (ObjectRef object : drop.objects()) {
+      OwnType named = before.ownType(name(object).parts());
+      if (named != null && schema.snapshot().find(named.id()) == null) {
+        continue; // gone with an earlier one
+      }
       if (drop.ifExists() && schema.view().type(name(object).parts()) == null) {
         String missing =
             "type \"%s\" does not exist".formatted(String.join(".", name(object).parts()));

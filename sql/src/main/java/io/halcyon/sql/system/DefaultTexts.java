@@ -6,6 +6,7 @@ import io.halcyon.sql.bind.TypeBinder;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.session.SessionContext;
@@ -24,13 +25,24 @@ final class DefaultTexts {
   /// Returns that of a column, sequences by their names; null if it has none.
   ///
   /// @param path names of schemas whose objects need no schema before their names
-  static @Nullable String of(ColumnDescriptor column, List<String> path, CatalogSnapshot catalog) {
-    return of(column.defaultText(), column.sqlType(), path, catalog);
+  static @Nullable String of(
+      TableDescriptor table, ColumnDescriptor column, List<String> path, CatalogSnapshot catalog) {
+    return of(
+        column.defaultText(), column.sqlType(), ExpressionTexts.Over.table(table), path, catalog);
   }
 
   /// Returns a default of a type likewise.
   static @Nullable String of(
       @Nullable String stored, SqlType type, List<String> path, CatalogSnapshot catalog) {
+    return of(stored, type, ExpressionTexts.Over.NOTHING, path, catalog);
+  }
+
+  private static @Nullable String of(
+      @Nullable String stored,
+      SqlType type,
+      ExpressionTexts.Over over,
+      List<String> path,
+      CatalogSnapshot catalog) {
     if (stored == null) {
       return null;
     }
@@ -54,9 +66,9 @@ final class DefaultTexts {
           Expression.NumericLiteral _,
           Expression.BitLiteral _,
           Expression.TypedLiteral _ ->
-          ExpressionTexts.shown(stored, path, catalog);
+          ExpressionTexts.shown(stored, over, path, catalog);
       // Behind DEFAULT not every operator may stand bare, and dumps put it there.
-      default -> "(" + ExpressionTexts.shown(stored, path, catalog) + ")";
+      default -> "(" + ExpressionTexts.shown(stored, over, path, catalog) + ")";
     };
   }
 

@@ -2,14 +2,18 @@ package io.halcyon.sql.system;
 
 import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.bind.Catalog;
+import io.halcyon.sql.bind.RowExpressions;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
+import io.halcyon.sql.catalog.DomainDescriptor;
+import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.printer.Printer;
 import io.halcyon.sql.printer.Spelling;
+import io.halcyon.sql.session.SessionContext;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -26,10 +30,38 @@ final class ExpressionTexts {
 
   private ExpressionTexts() {}
 
+  /// What the names of an expression mean.
+  interface Over {
+    Over NOTHING = names -> RowExpressions.over(names, SessionContext.FOR_TEXTS, null);
+
+    RowExpressions binder(CatalogView names);
+
+    /// The columns of a table, and whatever a policy's subqueries read.
+    static Over table(Relation table) {
+      return names ->
+          RowExpressions.ofPolicy(
+              names, SessionContext.FOR_TEXTS, names.snapshot().described(table));
+    }
+
+    static Over trigger(Relation table) {
+      return names -> NOTHING.binder(names).ofTriggers(names.snapshot().described(table));
+    }
+
+    static Over value(DomainDescriptor domain) {
+      return names ->
+          RowExpressions.ofValue(
+              names.snapshot().type(domain.type()),
+              domain.modifier(),
+              names,
+              SessionContext.FOR_TEXTS);
+    }
+  }
+
   /// @param stored as the catalog keeps it: sequences by OID, types of `public` without schema
-  static String shown(String stored, List<String> path, CatalogSnapshot catalog) {
+  static String shown(String stored, Over over, List<String> path, CatalogSnapshot catalog) {
     return SEQUENCE
-        .matcher(withSchemas(stored, path, catalog))
+        .matcher(
+            ExtensionSpelling.ofExpression(withSchemas(stored, path, catalog), over, path, catalog))
         .replaceAll(found ->
             Matcher.quoteReplacement(
                 catalog.find(id(found)) instanceof SequenceDescriptor sequence

@@ -6,6 +6,7 @@ import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
 import io.halcyon.sql.catalog.FunctionDescriptor.Parameter;
 import io.halcyon.sql.catalog.Relation;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.session.SessionContext;
@@ -60,7 +61,11 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
                 + declared(each)
                 + (text != null && withDefaults
                     ? " DEFAULT "
-                        + ExpressionTexts.shown(text, reader.searchPath(), reader.snapshot())
+                        + ExpressionTexts.shown(
+                            text,
+                            ExpressionTexts.Over.NOTHING,
+                            reader.searchPath(),
+                            reader.snapshot())
                     : ""));
       }
     }
@@ -95,7 +100,7 @@ public record FunctionText(FunctionDescriptor function, CatalogView reader) {
 
   private String type(int oid) {
     SqlType type = reader.snapshot().type(oid);
-    return oid < CatalogSnapshot.FIRST_USER_ID
+    return oid < CatalogSnapshot.FIRST_USER_ID && !Extension.has(type)
         ? type.displayName()
         : SystemTexts.typeName(type, reader.searchPath(), reader.snapshot());
   }

@@ -5,10 +5,10 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
-import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.ViewDescriptor;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.NumericModifier;
@@ -103,7 +103,7 @@ final class InformationColumns {
             .all("NO", "is_self_referencing", "is_identity", "identity_cycle", "is_updatable")
             .set("is_generated", "NEVER");
     Domain domain = type.domain();
-    if (domain != null) {
+    if (domain != null && domain.element() == null) {
       var _ =
           rows.set("domain_catalog", session.database())
               .set("domain_schema", domain.schema())
@@ -114,20 +114,18 @@ final class InformationColumns {
   }
 
   private void type(SqlType type) {
-    boolean own = type.oid() >= CatalogSnapshot.FIRST_USER_ID;
+    boolean own = type.oid() >= CatalogSnapshot.FIRST_USER_ID || Extension.has(type);
+    Domain arrayOfDomain = DomainDescriptor.isArray(type.declaredOid()) ? type.domain() : null;
     String data = type.isArray() ? "ARRAY" : own ? "USER-DEFINED" : type.displayName();
     var _ =
         rows.set("data_type", data)
             .set("udt_catalog", session.database())
-            .set("udt_schema", own ? schemaOf(type) : "pg_catalog")
-            .set("udt_name", type.name());
-  }
-
-  private String schemaOf(SqlType type) {
-    int id = type.isArray() ? type.elementOid() : type.oid();
-    return catalog.find(id) instanceof EnumDescriptor listed
-        ? catalog.schemaName(listed.schema())
-        : "pg_catalog";
+            .set(
+                "udt_schema",
+                arrayOfDomain == null
+                    ? SystemTexts.schemaOf(type, catalog)
+                    : arrayOfDomain.schema())
+            .set("udt_name", arrayOfDomain == null ? type.name() : arrayOfDomain.name());
   }
 
   /// What there is room for in a type.
@@ -184,7 +182,7 @@ final class InformationColumns {
   private void column(TableDescriptor table, ColumnDescriptor column) {
     String schema = catalog.schemaName(table.schema());
     column(schema, table.name(), column.name(), column.id(), column.sqlType(), column.modifier());
-    String text = DefaultTexts.of(column, session.searchPath(), catalog);
+    String text = DefaultTexts.of(table, column, session.searchPath(), catalog);
     boolean stored = column.generated() == ColumnDescriptor.Generated.STORED;
     var _ =
         rows.set("is_nullable", column.notNull() ? "NO" : "YES")

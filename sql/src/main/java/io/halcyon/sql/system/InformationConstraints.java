@@ -221,7 +221,9 @@ final class InformationConstraints {
               named(domain.schema(), check.name())
                   .set(
                       "check_clause",
-                      "((" + SystemTexts.ofValue(check, session.searchPath(), catalog) + "))");
+                      "(("
+                          + SystemTexts.ofValue(domain, check, session.searchPath(), catalog)
+                          + "))");
         }
       }
     }

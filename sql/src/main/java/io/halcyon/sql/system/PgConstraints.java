@@ -101,7 +101,7 @@ final class PgConstraints {
           constraint(rows, check.id(), check.name(), "c", domain.schema(), 0);
           var _ =
               rows.set("contypid", domain.id())
-                  .set("conbin", SystemTexts.ofValue(check, session.searchPath(), catalog));
+                  .set("conbin", SystemTexts.ofValue(domain, check, session.searchPath(), catalog));
         }
       }
       if (!(descriptor instanceof TableDescriptor table)) {

@@ -14,9 +14,11 @@ import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.Types;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,6 +33,7 @@ final class PgDependencies {
   static final long CONSTRAINTS = 2606;
   private static final long SCHEMAS = 2615;
   private static final long RULES = 2618;
+  private static final long EXTENSIONS = 3079;
 
   /// The rules of views have an OID of their own, which nothing else is near to.
   private static final long RULES_FROM = 3L << 29;
@@ -65,6 +68,7 @@ final class PgDependencies {
 
   private static void dependencies(
       CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    ofExtensions(rows, catalog);
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof Relation relation) {
         add(rows, relation(relation.id()), new Address(SCHEMAS, relation.schema()), "n");
@@ -84,6 +88,22 @@ final class PgDependencies {
         }
       }
     }
+  }
+
+  /// A dump leaves out the types that are members of an extension.
+  private static void ofExtensions(SystemRows rows, CatalogSnapshot catalog) {
+    InstalledExtensions.of(catalog)
+        .all()
+        .forEach((extension, schema) -> {
+          Address own = new Address(EXTENSIONS, extension.oid());
+          if (catalog.schema(schema) != null) {
+            add(rows, own, new Address(SCHEMAS, PgServer.schemaId(schema, catalog)), "n");
+          }
+          if (extension == Extension.CITEXT) {
+            add(rows, new Address(TYPES, Types.CITEXT.oid()), own, "e");
+            add(rows, new Address(TYPES, Types.CITEXT.arrayOid()), own, "e");
+          }
+        });
   }
 
   private static void ofQuery(SystemRows rows, Relation view, CatalogSnapshot catalog) {

@@ -5,7 +5,8 @@ import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.session.SessionContext;
 import java.util.List;
 
-/// `pg_extension` and `pg_available_extensions`: those that are built in. Stateless.
+/// `pg_extension` and `pg_available_extensions`: those in use, and all that are built in.
+/// Stateless.
 final class PgExtensions {
   private PgExtensions() {}
 
@@ -16,13 +17,14 @@ final class PgExtensions {
   }
 
   private static void installed(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    for (Extension extension : Extension.values()) {
+    InstalledExtensions installed = InstalledExtensions.of(catalog);
+    for (Extension extension : installed.all().keySet()) {
       var _ =
           rows.next()
               .set("oid", extension.oid())
               .set("extname", extension.sqlName())
               .set("extowner", PgServer.OWNER)
-              .set("extnamespace", PgServer.PG_CATALOG)
+              .set("extnamespace", PgServer.schemaId(installed.schemaOf(extension), catalog))
               .set("extrelocatable", false)
               .set("extversion", extension.version());
     }
@@ -33,7 +35,12 @@ final class PgExtensions {
       var _ =
           rows.next()
               .set("name", extension.sqlName())
-              .all(extension.version(), "default_version", "installed_version")
+              .set("default_version", extension.version())
+              .set(
+                  "installed_version",
+                  InstalledExtensions.of(catalog).all().containsKey(extension)
+                      ? extension.version()
+                      : null)
               .set("comment", extension.comment());
     }
   }

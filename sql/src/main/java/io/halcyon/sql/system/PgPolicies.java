@@ -88,7 +88,10 @@ final class PgPolicies {
     }
     String now =
         ViewText.ofPart(condition.text(), condition.asView(table, catalog), catalog, session);
-    return "(" + ExpressionTexts.shown(now, session.searchPath(), catalog) + ")";
+    return "("
+        + ExpressionTexts.shown(
+            now, ExpressionTexts.Over.table(table), session.searchPath(), catalog)
+        + ")";
   }
 
   /// Returns the comment on one; null if there is none.

@@ -260,7 +260,7 @@ final class PgRelations {
       if (descriptor instanceof TableDescriptor table) {
         for (ColumnDescriptor column : SystemTexts.visible(table)) {
           if (column.defaultText() != null && !column.identity()) {
-            String text = DefaultTexts.of(column, session.searchPath(), catalog);
+            String text = DefaultTexts.of(table, column, session.searchPath(), catalog);
             var _ =
                 rows.next()
                     .set("oid", defaultId(table, column))

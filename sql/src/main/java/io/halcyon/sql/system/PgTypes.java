@@ -7,6 +7,7 @@ import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.EnumDescriptor;
 import io.halcyon.sql.catalog.Relation;
 import io.halcyon.sql.catalog.RowTypes;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.RangeType;
 import io.halcyon.sql.type.SqlType;
@@ -41,7 +42,11 @@ final class PgTypes {
   }
 
   private static void types(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
-    Types.all().forEach(type -> type(rows, type, PgServer.PG_CATALOG, PgServer.OWNER));
+    long ofCitext =
+        PgServer.schemaId(InstalledExtensions.of(catalog).schemaOf(Extension.CITEXT), catalog);
+    for (SqlType type : Types.all()) {
+      type(rows, type, Extension.has(type) ? ofCitext : PgServer.PG_CATALOG, PgServer.OWNER);
+    }
     for (Descriptor descriptor : catalog.all()) {
       if (descriptor instanceof EnumDescriptor listed) {
         withArray(rows, listed.type(), listed.schema(), catalog.owner(listed.id()).id(), 0);
@@ -86,7 +91,16 @@ final class PgTypes {
             .set("typnotnull", domain.notNull())
             .set("typdefault", text)
             .set("typdefaultbin", text)
-            .all(0, "typelem", "typarray");
+            .set("typelem", 0)
+            .set("typarray", type.isArray() ? 0 : DomainDescriptor.arrayOf(domain.id()));
+    SqlType array = catalog.findType(DomainDescriptor.arrayOf(domain.id()));
+    if (array != null) {
+      type(rows, array, domain.schema(), catalog.owner(domain.id()).id());
+      var _ =
+          rows.set("oid", array.declaredOid())
+              .set("typname", "_" + domain.name())
+              .set("typelem", domain.id());
+    }
   }
 
   private static void type(SystemRows rows, SqlType type, long schema, long owner) {

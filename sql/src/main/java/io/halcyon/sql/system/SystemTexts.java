@@ -24,12 +24,14 @@ import io.halcyon.sql.catalog.TableDescriptor;
 import io.halcyon.sql.catalog.TriggerDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.parser.Parser;
 import io.halcyon.sql.parser.ParserConfig;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
+import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -245,15 +247,21 @@ public final class SystemTexts {
     return switch (catalog.find(relation == 0 ? oid : relation)) {
       case OwnType own -> catalog.schemaName(own.schema());
       case Relation of when relation != 0 -> catalog.schemaName(of.schema());
-      case null, default -> "pg_catalog";
+      case null, default ->
+          Extension.has(type)
+              ? InstalledExtensions.of(catalog).schemaOf(Extension.CITEXT)
+              : "pg_catalog";
     };
   }
 
   /// Returns the name of a type, with its schema unless that is searched.
   public static String typeName(SqlType type, List<String> path, CatalogSnapshot catalog) {
     Domain domain = type.domain();
-    boolean array = type.isArray() && domain == null;
-    int oid = array ? type.elementOid() : type.declaredOid();
+    boolean array = type.isArray() && (domain == null || domain.element() != null);
+    int oid =
+        domain != null
+            ? DomainDescriptor.idOf(domain.oid())
+            : array ? type.elementOid() : type.oid();
     int relation = RowTypes.relation(oid);
     String brackets = array ? "[]" : "";
     return switch (catalog.find(relation == 0 ? oid : relation)) {
@@ -261,7 +269,11 @@ public final class SystemTexts {
           QuotedName.along(path, catalog.schemaName(own.schema()), own.name()) + brackets;
       case Relation of when relation != 0 ->
           QuotedName.along(path, catalog.schemaName(of.schema()), of.name()) + brackets;
-      case null, default -> TypeNames.display(type, -1);
+      case null, default ->
+          Extension.has(type)
+              ? InstalledExtensions.of(catalog).name(Extension.CITEXT, Types.CITEXT.name(), path)
+                  + brackets
+              : TypeNames.display(type, -1);
     };
   }
 
@@ -350,15 +362,19 @@ public final class SystemTexts {
       String order = one.descending() ? " DESC" : "";
       boolean usual = one.nullsFirst() == one.descending();
       String nulls = usual ? "" : one.nullsFirst() ? " NULLS FIRST" : " NULLS LAST";
-      OperatorClass terms = one.terms();
-      String operators = terms == null || terms.isUsual() ? "" : " " + terms.sqlName();
-      String with = asConstraint ? " WITH " + one.operator().symbol() : "";
-      parts.add(part(table, one, path, catalog) + operators + order + nulls + with);
+      String text = part(table, one, path, catalog);
+      parts.add(
+          asConstraint
+              ? excluding(text, one, one.typeIn(table), method(index), path, catalog)
+              : text + operatorClass(one, path, catalog) + order + nulls);
     }
     String where =
         index.predicate() == null
             ? ""
-            : " WHERE (" + ExpressionTexts.shown(index.predicate(), path, catalog) + ")";
+            : " WHERE ("
+                + ExpressionTexts.shown(
+                    index.predicate(), ExpressionTexts.Over.table(table), path, catalog)
+                + ")";
     return "USING "
         + method(index)
         + " ("
@@ -367,6 +383,38 @@ public final class SystemTexts {
         + include(table, index)
         + (index.nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
         + where;
+  }
+
+  private static String operatorClass(
+      IndexDescriptor.Part part, List<String> path, CatalogSnapshot catalog) {
+    OperatorClass terms = part.terms();
+    if (terms == OperatorClass.GIN_TRGM_OPS) {
+      return " " + InstalledExtensions.of(catalog).name(Extension.PG_TRGM, terms.sqlName(), path);
+    }
+    return terms == null || terms.isUsual() ? "" : " " + terms.sqlName();
+  }
+
+  /// Returns a part of an exclusion constraint with its operator.
+  private static String excluding(
+      String text,
+      IndexDescriptor.Part part,
+      SqlType type,
+      String method,
+      List<String> path,
+      CatalogSnapshot catalog) {
+    String symbol = part.operator().symbol();
+    if (!type.equals(Types.CITEXT)) {
+      return text + " WITH " + symbol;
+    }
+    // PostgreSQL has no GiST operator class for citext.
+    if (method.equals("gist")) {
+      return "lower(%s) WITH %s".formatted(text, symbol);
+    }
+    InstalledExtensions installed = InstalledExtensions.of(catalog);
+    return installed.isOn(Extension.CITEXT, path)
+        ? text + " WITH " + symbol
+        : "%s WITH OPERATOR(%s.%s)"
+            .formatted(text, QuotedName.of(installed.schemaOf(Extension.CITEXT)), symbol);
   }
 
   private static String include(TableDescriptor table, IndexDescriptor index) {
@@ -384,7 +432,8 @@ public final class SystemTexts {
     if (expression == null) {
       return QuotedName.of(table.columnById(part.column()).name());
     }
-    String text = ExpressionTexts.shown(expression, path, catalog);
+    String text =
+        ExpressionTexts.shown(expression, ExpressionTexts.Over.table(table), path, catalog);
     boolean call = new Parser(ParserConfig.DEFAULT).expression(text) instanceof Expression.Call;
     return call ? text : "(" + text + ")";
   }
@@ -399,7 +448,7 @@ public final class SystemTexts {
       if (descriptor instanceof DomainDescriptor domain) {
         for (CheckDescriptor check : domain.checks()) {
           if (check.id() == oid) {
-            return "CHECK ((" + ofValue(check, path, catalog) + "))";
+            return "CHECK ((" + ofValue(domain, check, path, catalog) + "))";
           }
         }
       }
@@ -419,7 +468,8 @@ public final class SystemTexts {
       for (CheckDescriptor check : table.checks()) {
         if (check.id() == oid) {
           return "CHECK (("
-              + ExpressionTexts.shown(check.condition(), path, catalog)
+              + ExpressionTexts.shown(
+                  check.condition(), ExpressionTexts.Over.table(table), path, catalog)
               + "))"
               + (check.validated() ? "" : " NOT VALID");
         }
@@ -448,9 +498,12 @@ public final class SystemTexts {
   }
 
   /// Returns the condition of a domain with `VALUE` as PostgreSQL writes it.
-  static String ofValue(CheckDescriptor check, List<String> path, CatalogSnapshot catalog) {
+  static String ofValue(
+      DomainDescriptor domain, CheckDescriptor check, List<String> path, CatalogSnapshot catalog) {
     return VALUE
-        .matcher(ExpressionTexts.shown(check.condition(), path, catalog))
+        .matcher(
+            ExpressionTexts.shown(
+                check.condition(), ExpressionTexts.Over.value(domain), path, catalog))
         .replaceAll(found ->
             found.group().matches("\"?value\"?")
                 ? "VALUE"

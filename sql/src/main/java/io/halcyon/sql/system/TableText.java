@@ -136,6 +136,6 @@ public final class TableText {
   }
 
   private String shown(String stored) {
-    return ExpressionTexts.shown(stored, List.of(), catalog);
+    return ExpressionTexts.shown(stored, ExpressionTexts.Over.table(table), List.of(), catalog);
   }
 }

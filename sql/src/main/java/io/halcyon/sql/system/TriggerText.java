@@ -43,7 +43,10 @@ record TriggerText(Relation table, TriggerDescriptor trigger) {
     String text = trigger.condition();
     return text == null
         ? null
-        : "(" + ExpressionTexts.shown(text, reader.searchPath(), reader.snapshot()) + ")";
+        : "("
+            + ExpressionTexts.shown(
+                text, ExpressionTexts.Over.trigger(table), reader.searchPath(), reader.snapshot())
+            + ")";
   }
 
   String action(CatalogView reader) {

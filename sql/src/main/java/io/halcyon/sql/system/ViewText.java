@@ -56,7 +56,7 @@ public final class ViewText implements Spelling {
           "SELECT %1$s FROM (%2$s) AS %3$s (%1$s)"
               .formatted(list(names), text, QuotedName.of(view.name()));
     }
-    return " " + text + ";";
+    return " " + ExtensionSpelling.ofQuery(text, spelling.reader, session) + ";";
   }
 
   /// Returns an expression that is a part of a view's query, likewise.

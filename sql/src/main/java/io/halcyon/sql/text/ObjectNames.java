@@ -4,12 +4,14 @@ import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.function.Extension;
 import io.halcyon.sql.function.Function;
 import io.halcyon.sql.function.Functions;
 import io.halcyon.sql.lexer.QuotedName;
 import io.halcyon.sql.search.Configuration;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.system.FunctionText;
+import io.halcyon.sql.system.InstalledExtensions;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
@@ -127,7 +129,7 @@ final class ObjectNames {
     return found(null, SqlState.UNDEFINED_FUNCTION, "function", text);
   }
 
-  private static @Nullable String signature(long oid) {
+  private static @Nullable String signature(long oid, SessionContext session) {
     if (oid == ARRAY_IN) {
       return "array_in(cstring,oid,integer)";
     }
@@ -135,8 +137,10 @@ final class ObjectNames {
     return function == null
         ? null
         : function.arguments().stream()
-            .map(SqlType::displayName)
-            .collect(Collectors.joining(",", QuotedName.of(function.name()) + "(", ")"));
+            .map(type -> typeName(type.oid(), session))
+            .collect(
+                Collectors.joining(
+                    ",", name(function, QuotedName.of(function.name()), session) + "(", ")"));
   }
 
   /// Returns the name of an object; its number if there is none.
@@ -150,11 +154,11 @@ final class ObjectNames {
           case "regconfig" -> Configuration.find(oid).map(Configuration::sqlName).orElse(null);
           case "regproc" -> {
             FunctionText own = FunctionText.of(oid, session);
-            yield own == null ? functionName(oid) : own.name();
+            yield own == null ? functionName(oid, session) : own.name();
           }
           case "regprocedure" -> {
             FunctionText own = FunctionText.of(oid, session);
-            yield own == null ? signature(oid) : own.signature();
+            yield own == null ? signature(oid, session) : own.signature();
           }
           default -> Long.toString(oid);
         };
@@ -168,14 +172,26 @@ final class ObjectNames {
 
   private static @Nullable String typeName(long oid, SessionContext session) {
     @Nullable SqlType builtIn = Types.find((int) oid);
-    return builtIn == null ? session.services().typeName(oid, -1) : builtIn.displayName();
+    return builtIn == null || Extension.has(builtIn)
+        ? session.services().typeName(oid, -1)
+        : builtIn.displayName();
   }
 
-  private static @Nullable String functionName(long oid) {
+  private static @Nullable String functionName(long oid, SessionContext session) {
     if (oid == ARRAY_IN) {
       return "array_in";
     }
     @Nullable Function function = Functions.find((int) oid);
-    return function == null ? null : function.name();
+    return function == null ? null : name(function, function.name(), session);
+  }
+
+  /// @param plain what it is called if it is of no extension
+  private static String name(Function function, String plain, SessionContext session) {
+    Extension extension = Extension.of(function);
+    CatalogView seen = session.services().seen();
+    return extension == null || seen == null
+        ? plain
+        : InstalledExtensions.of(seen.snapshot())
+            .name(extension, function.name(), seen.searchPath());
   }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param schema name of its schema
 /// @param modifier of the type that it is over
 /// @param defaultText of columns that have none, as SQL; null for NULL
+/// @param element if this stands for arrays of a domain, that domain; else null
 public record Domain(
     int oid,
     String schema,
@@ -17,7 +18,8 @@ public record Domain(
     int modifier,
     boolean notNull,
     @Nullable String defaultText,
-    List<Check> checks) {
+    List<Check> checks,
+    @Nullable Domain element) {
   public Domain {
     checks = List.copyOf(checks);
   }

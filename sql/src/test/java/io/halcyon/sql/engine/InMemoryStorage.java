@@ -41,6 +41,9 @@ import org.pcollections.TreePMap;
 /// Keys in memory, for transactions that do not write the same. Pages are as small as they may be,
 /// so that going on is tested too.
 final class InMemoryStorage implements Storage {
+  /// The level of compatibility that it works at.
+  int level = Integer.MAX_VALUE;
+
   private static final int PAGE = 7;
   private static final int STRIDE = 4_000;
   private static final PSortedMap<byte[], byte[]> NOTHING = TreePMap.empty(Arrays::compareUnsigned);
@@ -155,7 +158,7 @@ final class InMemoryStorage implements Storage {
 
   @Override
   public int level() {
-    return Integer.MAX_VALUE;
+    return level;
   }
 
   /// Without versions nothing can be rolled back.

@@ -58,7 +58,7 @@ class NoticesTest {
           alter table p add if not exists n int         | column "n" of relation "p" already exists
           alter type mood add value if not exists 'ok'  | enum label "ok" already exists
           do 'begin drop table if exists x; end'        | table "x" does not exist
-          create extension pgcrypto                     | extension "pgcrypto" is built in
+          create extension plpgsql                      | extension "plpgsql" is built in
           """)
   void whatIsSkippedIsTold(String statement, String reason) {
     assertThat(noticesOf(statement)).containsExactly(reason + ", skipping");

@@ -54,12 +54,9 @@ class UserFunctionsTest {
         "alter default privileges revoke execute on functions from public",
         "create function f(anyelement default 1) returns int language sql as 'select 1'",
         "create procedure p(anyelement) language sql as 'select 1'",
-        "create function f(anyelement) returns anyelement language sql as 'select $1'; select f(row(1, 2))",
         "create view v as table t; create trigger x after insert on v execute function same()",
         "create view v as table t; create view w as select * from v where n > 0 with check option;"
             + " create trigger x instead of insert on v for each row execute function same(); insert into w values (0)",
-        "create function f(out a t, out b int) language sql as 'select null::t, 1'",
-        "create function f() returns t[] language sql as 'select null::t[]'",
         "create view v as select (null::t).n",
         "create table u (a t)",
         "create type c as (a t)",
