@@ -136,7 +136,10 @@ final class ActiveNode implements AutoCloseable {
             view, resources.peers(), clock.physical(), resources.metrics()::replica);
     this.scrubber =
         new Scrubber(
-            resources.config().scrub(), raft::scrub, () -> comparisons.compareLed(replicas.all()));
+            resources.config().scrub(),
+            // A replica that could not be opened has not been read either.
+            pace -> raft.scrub(pace) && repairs.outOfService().isEmpty(),
+            () -> comparisons.compareLed(replicas.all()));
     this.duties = new Duties(this, resources);
     this.unsubscribe = view.listen(this::learn);
   }

@@ -165,7 +165,7 @@ class DamagedReplicaIT {
 
   @Test
   void theOnlyReplicaWithADamagedLogIsReportedAndServesAfterACut() throws IOException {
-    try (var cluster = start(1, Duration.ZERO)) {
+    try (var cluster = start(1, Duration.ofMillis(200))) {
       EmbeddedNode node = cluster.node(1);
       cluster.client().put("kept", "value");
       cluster.client().put("large", "x".repeat(20_000));
@@ -185,7 +185,11 @@ class DamagedReplicaIT {
       node.start();
       await("the reason", () -> http(node, "/readyz").contains("is damaged at byte"));
       await("the finding", () -> halcyon(cluster, "doctor").out().contains("is damaged at byte"));
-      assertThat(http(node, "/metrics")).contains("halcyon_replica_failed{shard=\"1\"} 1");
+      await(
+          "a failed scrub",
+          () -> !http(node, "/metrics").contains("halcyon_scrub_failures_total 0"));
+      assertThat(http(node, "/metrics"))
+          .contains("halcyon_replica_failed{shard=\"1\"} 1", "halcyon_scrub_rounds_total 0");
       node.kill();
 
       List<String> cut = List.of("recover", "cut", "--data", data.toString());

@@ -8,6 +8,7 @@ import io.halcyon.raftstorage.engine.StoreHasher;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ public final class ReplicaHashes {
   private static final byte[] REQUEST = "hash".getBytes(StandardCharsets.UTF_8);
   private static final byte[] DIVERGENCE = "divergence".getBytes(StandardCharsets.UTF_8);
   private static final byte[] PRESENT = {1};
+  private static final int COMMIT_SECONDS_MAX = 15;
   private static final int STEP_BYTES = 512 << 10;
   private static final long CALL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -108,7 +110,11 @@ public final class ReplicaHashes {
   }
 
   private void commit(byte[] name, byte[] value) {
-    if (!replica.own().putMeta(name, value).join()) {
+    if (!replica
+        .own()
+        .putMeta(name, value)
+        .completeOnTimeout(false, COMMIT_SECONDS_MAX, TimeUnit.SECONDS)
+        .join()) {
       throw new HalcyonException(replica.notLeader());
     }
   }
