@@ -66,11 +66,11 @@ final class UnreadableTables implements Runnable {
       String unreadable = Machine.UNREADABLE.toRealPath().toString();
       int source =
           descriptors().filter(each -> target(each).equals(unreadable)).findFirst().orElseThrow();
-      for (int descriptor : descriptors().toArray()) {
-        if (tables.matcher(target(descriptor)).matches()) {
-          originals.put(descriptor, libc("dup", descriptor));
-          libc("dup2", source, descriptor);
-        }
+      // Chosen before any is duplicated, or a duplicate could be taken for a table.
+      int[] chosen = descriptors().filter(each -> tables.matcher(target(each)).matches()).toArray();
+      for (int descriptor : chosen) {
+        originals.put(descriptor, libc("dup", descriptor));
+        libc("dup2", source, descriptor);
       }
     }
   }
