@@ -151,8 +151,8 @@ record InsertSeries(
     return apart ? insert : null;
   }
 
-  /// An upsert of many rows inserts first, and then updates: so it returns them in another order,
-  /// and no row may make a key free for another.
+  /// An upsert of many rows inserts first, and then updates: so no row may make a key free for
+  /// another. Nor could it be told which runs have returned a row.
   private static boolean upsertsInAnyOrder(
       BoundChange.Insert insert, BoundChange.Conflict conflict, TableDescriptor table) {
     if (insert.returning().given()) {

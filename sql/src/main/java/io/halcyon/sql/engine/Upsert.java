@@ -18,15 +18,18 @@ import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// `INSERT … ON CONFLICT`: finds out by the unique indexes and exclusion constraints that were
@@ -147,37 +150,56 @@ final class Upsert {
     boolean[] conflicts = new boolean[rows.size()];
     Map<Integer, byte[]> keyOf = new HashMap<>();
     find(rows, conflicts, keyOf);
-    Batch fresh = chosen(rows, conflicts, false);
+    int[] inserted = IntStream.range(0, rows.size()).filter(row -> !conflicts[row]).toArray();
+    Batch fresh = rows.select(inserted, inserted.length);
     if (fresh.size() > 0) {
       triggers().add(table, fresh);
-      changed.accept(fresh);
     }
-    if (update != null) {
-      Batch excluded = chosen(rows, conflicts, true);
-      List<byte[]> keys = new ArrayList<>();
-      for (int row = 0; row < rows.size(); row++) {
-        byte[] key = keyOf.get(row);
-        if (conflicts[row] && key != null) {
-          keys.add(key);
-        }
-      }
-      if (!keys.isEmpty()) {
-        Batch before =
-            transaction.changes().rowsAt(table, arbiters.getFirst().number(), keys, context);
-        if (before.size() != keys.size()) {
-          throw new SqlError(
-              SqlState.SERIALIZATION_FAILURE,
-              "could not serialize access due to concurrent delete");
-        }
-        requireUnchanged(before);
-        // Unlike in PostgreSQL before WHERE, which could tell what is in them.
-        new PolicyChecks(checks.updating(), context).accept(before);
-        Batch after = update(update, before, excluded);
-        if (after.size() > 0) {
-          changed.accept(after);
-        }
-      }
+    int[] met = IntStream.range(0, rows.size()).filter(keyOf::containsKey).toArray();
+    Batch all = fresh;
+    if (update != null && met.length > 0) {
+      List<byte[]> keys =
+          Arrays.stream(met).mapToObj(row -> Objects.requireNonNull(keyOf.get(row))).toList();
+      all = inProposedOrder(fresh, inserted, update(update, stored(keys), rows, met));
     }
+    if (all.size() > 0) {
+      changed.accept(all);
+    }
+  }
+
+  /// Returns the rows that have some keys of the arbiter.
+  private Batch stored(List<byte[]> keys) {
+    Batch before = transaction.changes().rowsAt(table, arbiters.getFirst().number(), keys, context);
+    if (before.size() != keys.size()) {
+      throw new SqlError(
+          SqlState.SERIALIZATION_FAILURE, "could not serialize access due to concurrent delete");
+    }
+    requireUnchanged(before);
+    // Unlike in PostgreSQL before WHERE, which could tell what is in them.
+    new PolicyChecks(checks.updating(), context).accept(before);
+    return before;
+  }
+
+  /// Rows as they are now.
+  ///
+  /// @param places of the proposed rows that they were changed for
+  private record Updated(Batch rows, int[] places) {}
+
+  /// Clients match the rows of `RETURNING` with those that they have sent by their order.
+  private Batch inProposedOrder(Batch fresh, int[] inserted, Updated updated) {
+    if (inserted.length == 0 || updated.places().length == 0) {
+      return inserted.length == 0 ? updated.rows() : fresh;
+    }
+    int[] places =
+        IntStream.concat(Arrays.stream(inserted), Arrays.stream(updated.places())).toArray();
+    int[] order =
+        IntStream.range(0, places.length)
+            .boxed()
+            .sorted(Comparator.comparingInt(row -> places[row]))
+            .mapToInt(Integer::intValue)
+            .toArray();
+    return Batches.concat(List.of(fresh, updated.rows()), table.relation("").outputs())
+        .select(order, order.length);
   }
 
   /// Another part of the statement may have changed a row without its entry in the arbiter.
@@ -238,27 +260,22 @@ final class Upsert {
                 + " duplicate constrained values.");
   }
 
-  private static Batch chosen(Batch rows, boolean[] marks, boolean wanted) {
-    int[] kept = new int[rows.size()];
-    int count = 0;
-    for (int row = 0; row < rows.size(); row++) {
-      if (marks[row] == wanted) {
-        kept[count++] = row;
-      }
-    }
-    return rows.select(kept, count);
-  }
-
-  private Batch update(BoundChange.ConflictUpdate doing, Batch allBefore, Batch excluded) {
-    Batch both = Batches.beside(allBefore, excluded);
-    int width = both.columns().size();
+  /// @param met which of the proposed rows have met the stored ones
+  private Updated update(
+      BoundChange.ConflictUpdate doing, Batch stored, Batch proposed, int[] met) {
+    Batch all = Batches.beside(stored, proposed.select(met, met.length));
+    int width = all.columns().size();
     BoundExpression where = doing.where();
-    if (where != null) {
-      both = compiled(where, width).filter(both, context);
+    Vector wanted = where == null ? null : compiled(where, width).evaluate(all, context);
+    int[] kept =
+        IntStream.range(0, all.size())
+            .filter(row -> wanted == null || Boolean.TRUE.equals(wanted.get(row)))
+            .toArray();
+    Batch both = all.select(kept, kept.length);
+    if (kept.length == 0) {
+      return new Updated(both, kept);
     }
-    if (both.size() == 0) {
-      return both;
-    }
+
     int own = table.columns().size();
     List<Vector> columns = new ArrayList<>(both.columns().subList(0, own));
     SortedMap<Integer, BoundExpression> assignments = doing.assignments();
@@ -266,14 +283,18 @@ final class Upsert {
       columns.set(entry.getKey(), compiled(entry.getValue(), width).evaluate(both, context));
     }
     Batch before = new Batch(both.size(), both.columns().subList(0, own + 1));
-    return triggers()
-        .update(
-            table,
-            before,
-            new Batch(both.size(), columns),
-            assignments.keySet(),
-            new PolicyChecks(checks.updated(), context))
-        .rows();
+    Triggers.Done done =
+        triggers()
+            .update(
+                table,
+                before,
+                new Batch(both.size(), columns),
+                assignments.keySet(),
+                new PolicyChecks(checks.updated(), context));
+    int[] changed = done.places();
+    IntStream left =
+        changed == null ? Arrays.stream(kept) : Arrays.stream(changed).map(row -> kept[row]);
+    return new Updated(done.rows(), left.map(row -> met[row]).toArray());
   }
 
   private CompiledExpression compiled(BoundExpression expression, int width) {
