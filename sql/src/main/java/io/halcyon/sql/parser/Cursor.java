@@ -190,6 +190,15 @@ final class Cursor {
     return levels;
   }
 
+  /// Counts a {@link #flatLink} that has turned out to make the tree deeper.
+  ///
+  /// @return how many levels more it takes
+  int nestedLink() {
+    int levels = countsAllLinks ? 0 : 1;
+    deepen(levels);
+    return levels;
+  }
+
   void countAllLinks() {
     countsAllLinks = true;
   }

@@ -9,13 +9,18 @@ import io.halcyon.sql.ast.QualifiedName;
 import io.halcyon.sql.ast.Query;
 import io.halcyon.sql.lexer.SyntaxError;
 import io.halcyon.sql.lexer.TokenKind;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Expressions that no operator joins (`c_expr`): constants, columns, calls, whatever is in
 /// parentheses.
 final class PrimaryParser {
+  /// One of a run of opening parentheses counts as so many links of a chain.
+  private static final int PARENTHESIS_LINKS = 8;
+
   private final Grammar grammar;
   private final Cursor cursor;
   private final Names names;
@@ -270,21 +275,47 @@ final class PrimaryParser {
   Parenthesized parenthesized() {
     cursor.expect("(");
     cursor.enter();
-    Parenthesized result;
-    if (grammar.queries.atQuery()) {
-      result = new Parenthesized.OfQuery(grammar.queries.query());
-    } else if (cursor.at("(")) {
-      result = nested(cursor.position());
-    } else {
-      result = new Parenthesized.OfExpressions(names.list(grammar.expressions::parse));
+    // Query builders write lists as (((a OR b) OR c) OR d): those are read in a loop.
+    Deque<Position> opened = new ArrayDeque<>();
+    int levels = 0;
+    while (cursor.at("(")) {
+      levels += cursor.flatLink(opened.size() * PARENTHESIS_LINKS, 2);
+      opened.push(cursor.position());
+      cursor.advance();
     }
+    Parenthesized result =
+        grammar.queries.atQuery()
+            ? new Parenthesized.OfQuery(grammar.queries.query())
+            : new Parenthesized.OfExpressions(names.list(grammar.expressions::parse));
+    while (!opened.isEmpty()) {
+      cursor.expect(")");
+      Parenthesized inner = result;
+      result = continued(opened.pop(), inner);
+      levels += isFlat(inner, result) ? 0 : cursor.nestedLink();
+    }
+    cursor.unlink(levels);
     cursor.leave();
     cursor.expect(")");
     return result;
   }
 
-  private Parenthesized nested(Position at) {
-    Parenthesized inner = parenthesized();
+  /// Returns whether what follows a part in parentheses only makes its list longer.
+  private static boolean isFlat(Parenthesized inner, Parenthesized whole) {
+    return inner instanceof Parenthesized.OfExpressions(var before)
+        && whole instanceof Parenthesized.OfExpressions(var after)
+        && before.size() == 1
+        && after.size() == 1
+        && switch (after.getFirst()) {
+          case Expression.And _ -> before.getFirst() instanceof Expression.And;
+          case Expression.Or _ -> before.getFirst() instanceof Expression.Or;
+          case Expression.Binary link -> link.left() instanceof Expression.Binary;
+          default -> false;
+        };
+  }
+
+  /// Reads the rest of what is in parentheses, and begins with something else in parentheses.
+  private Parenthesized continued(Position at, Parenthesized inner) {
+
     if (inner instanceof Parenthesized.OfQuery(Query query)) {
       if (cursor.at(")")) {
         return inner;

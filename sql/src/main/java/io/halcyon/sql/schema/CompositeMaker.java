@@ -107,10 +107,10 @@ record CompositeMaker(Schema schema) {
     if (type.attributes().isEmpty()) {
       throw SqlError.unsupported("a composite type without attributes");
     }
-    if (type.attributes().size() > TableMaker.COLUMNS_MAX) {
+    if (type.attributes().size() > Widths.COLUMNS_MAX) {
       throw new SqlError(
           SqlState.TOO_MANY_COLUMNS,
-          "tables can have at most %d columns".formatted(TableMaker.COLUMNS_MAX));
+          "tables can have at most %d columns".formatted(Widths.COLUMNS_MAX));
     }
     if (Lists.any(type.attributes(), each -> contains(schema.snapshot().type(each.type()), type))) {
       throw new SqlError(

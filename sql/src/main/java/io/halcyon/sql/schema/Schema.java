@@ -231,6 +231,7 @@ public final class Schema {
     transaction.temporary().defined(transaction.edit().requireRoom());
     transaction.catalogChanged();
     List<Difference> differences = Difference.between(before, snapshot());
+    Widths.requireSince(differences);
     UniqueNames.requireSince(before, snapshot(), differences);
     new Soundness(this).requireSince(before, differences);
     RowWork work = plan == null ? null : plan.work(snapshot());
@@ -423,6 +424,7 @@ public final class Schema {
     if (given.size() > columns.size()) {
       throw new SqlError(SqlState.SYNTAX_ERROR, "too many column names were specified");
     }
+    Widths.requireColumns(columns.size());
     List<String> names = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
       String name = i < given.size() ? given.get(i) : columns.get(i).name();

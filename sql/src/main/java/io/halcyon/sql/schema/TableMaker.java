@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 final class TableMaker {
   private static final int IDS_EXPECTED_MAX = 8;
 
-  static final int COLUMNS_MAX = 1_600;
   private static final String HIDDEN_DEFAULT = "gen_random_uuid()";
 
   private final Schema schema;
@@ -78,10 +77,8 @@ final class TableMaker {
         case TableStatement.Like _ -> throw new IllegalStateException("LIKE is spelled out");
       }
     }
-    if (columns.size() > COLUMNS_MAX) {
-      throw new SqlError(
-          SqlState.TOO_MANY_COLUMNS, "tables can have at most %d columns".formatted(COLUMNS_MAX));
-    }
+    Widths.requireColumns(columns.size());
+
     TableDescriptor table =
         placed(new TableDescriptor(id, place.id(), name, columns), create.parameters());
     ConstraintMaker made = new ConstraintMaker(schema, table);
