@@ -293,8 +293,12 @@ final class SelectBinder {
     SetCalls ofKeys = new SetCalls(grouped.rows());
     List<BoundExpression> keys = new ArrayList<>();
     grouped.columns().forEach(column -> setsInWindows(column, keys));
-    var _ = ofKeys.call(keys);
-    Step input = new Step(ofKeys.rows(), ofKeys.over(grouped.columns()));
+    List<BoundExpression> called = ofKeys.call(keys);
+    Step input =
+        keys.isEmpty()
+            ? grouped
+            : new Step(
+                ofKeys.rows(), Lists.map(grouped.columns(), each -> replaced(each, keys, called)));
     List<BoundExpression.WindowCall> calls = new ArrayList<>();
     int width = input.rows().columns().size();
     List<BoundExpression> rewritten =
@@ -306,6 +310,14 @@ final class SelectBinder {
     calls.forEach(call -> columns.add(new OutputColumn("", call.type(), call.modifier())));
     return new Step(
         new BoundQuery.Windows(input.rows(), List.copyOf(columns), List.copyOf(calls)), rewritten);
+  }
+
+  private static BoundExpression replaced(
+      BoundExpression expression, List<BoundExpression> parts, List<BoundExpression> by) {
+    int index = parts.indexOf(expression);
+    return index >= 0
+        ? by.get(index)
+        : BoundTrees.replaceChildren(expression, child -> replaced(child, parts, by));
   }
 
   private static void setsInWindows(BoundExpression expression, List<BoundExpression> found) {

@@ -97,18 +97,20 @@ record RowByRow(CatalogSnapshot catalog, Executor executor, EvaluationContext co
   void forEach(BoundChange change, Consumer<Batch> taker) {
     boolean late = hasLateValues(change);
     switch (change.source()) {
+      case BoundQuery source when mayStream(change) -> stream(source, taker);
       case BoundQuery.Rows(_, var rows) when late ->
           rows.forEach(row -> taker.accept(evaluated(row, ONE)));
       case BoundQuery.Project(var input, _, var list) when late ->
           forEach(input, row -> taker.accept(evaluated(list, row)));
-      case BoundQuery source when mayStream(change) -> {
-        try (BatchSource rows = executor.openRowByRow(source, context)) {
-          for (Batch some = rows.next(); some != null; some = rows.next()) {
-            some.forEachRow(taker);
-          }
-        }
-      }
       case BoundQuery source -> forEach(source, taker);
+    }
+  }
+
+  private void stream(BoundQuery source, Consumer<Batch> taker) {
+    try (BatchSource rows = executor.openRowByRow(source, context)) {
+      for (Batch some = rows.next(); some != null; some = rows.next()) {
+        some.forEachRow(taker);
+      }
     }
   }
 

@@ -22,7 +22,8 @@ final class SessionSequences {
   private final Runnable waiting;
   private final Map<Integer, Long> taken = new HashMap<>();
   private final SequenceReserves reserves;
-  private @Nullable Long last;
+  // The id of the sequence that `nextval` was last called for.
+  private @Nullable Integer last;
 
   /// @param readOnly whether the transaction under way is
   /// @param waiting called now and then while values are waited for; may throw
@@ -62,13 +63,9 @@ final class SessionSequences {
       requireUse(sequence, rights);
     }
     long[] values = reserves.next(sequence, count, known, waiting);
-    took(sequence, values[count - 1]);
+    taken.put(sequence.id(), values[count - 1]);
+    last = sequence.id();
     return values;
-  }
-
-  private void took(SequenceDescriptor sequence, long value) {
-    taken.put(sequence.id(), value);
-    last = value;
   }
 
   private void requireWritable(String function) {
@@ -109,7 +106,7 @@ final class SessionSequences {
   }
 
   long last() {
-    Long value = last;
+    Long value = last == null ? null : taken.get(last);
     if (value == null) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");
@@ -126,7 +123,7 @@ final class SessionSequences {
     reserves.giveBack();
     engine.sequences().set(sequence, to.last(), to.called());
     if (to.called()) {
-      took(sequence, to.last());
+      taken.put(sequence.id(), to.last());
     }
   }
 }

@@ -178,4 +178,22 @@ class CopyFromTest {
     copy(sql, "1,Ann\n\\.\n2,Bob\n".getBytes(UTF_8), 5);
     assertThat(session.notices).singleElement().asString().contains("from line 3 on was ignored");
   }
+
+  @Test
+  void defaultsAndTriggersSeeTheSerialValueOfTheirOwnRow() {
+    session.run(
+        """
+        create table bill (id serial, label text default 'no-' || currval('bill_id_seq'), buyer text);
+        create function stamp() returns trigger language plpgsql as $$
+          begin new.buyer := new.buyer || currval('bill_id_seq'); return new; end $$
+        """);
+    byte[] buyers = {'a', '\n', 'b', '\n'};
+
+    copy("copy bill (buyer) from stdin", buyers, 4096);
+    session.run("create trigger stamp before insert on bill for each row execute function stamp()");
+    copy("copy bill (buyer) from stdin", buyers, 4096);
+
+    assertThat(session.run("select * from bill order by id"))
+        .containsExactly("1,no-1,a", "2,no-2,b", "3,no-3,a3", "4,no-4,b4");
+  }
 }
