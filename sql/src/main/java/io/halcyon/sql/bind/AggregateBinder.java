@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Binds calls of aggregates: `transformAggregateCall` of PostgreSQL's `parse_agg.c`.
+/// Binds calls of aggregates (PostgreSQL's manual, 4.2.7).
 final class AggregateBinder {
   private final ExpressionBinder expressions;
   private final BindContext context;
@@ -73,8 +73,7 @@ final class AggregateBinder {
             call.at(), levels, (BoundExpression.Aggregate) BoundTrees.raise(aggregate, -levels));
   }
 
-  /// Brings each value of a hypothetical row and the key that it is compared with to one type:
-  /// `unify_hypothetical_args` of PostgreSQL's `parse_func.c`.
+  /// Brings each value of a hypothetical row and the key that it is compared with to one type.
   private List<BoundExpression> unified(
       List<BoundExpression> values, int direct, Expression.Call call) {
     if (values.size() != 2 * direct) {
@@ -96,7 +95,7 @@ final class AggregateBinder {
   }
 
   /// Returns how many levels up the query is whose rows are aggregated: the nearest that a column
-  /// is of (`check_agg_arguments`).
+  /// is of .
   private static int levelsUp(BoundExpression.Aggregate aggregate) {
     int[] least = {Integer.MAX_VALUE};
     noteLevels(aggregate, least);

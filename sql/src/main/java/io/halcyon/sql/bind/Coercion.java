@@ -8,7 +8,6 @@ import io.halcyon.sql.function.Cast;
 import io.halcyon.sql.function.Casts;
 import io.halcyon.sql.function.Casts.Pathway;
 import io.halcyon.sql.function.CommonType;
-import io.halcyon.sql.function.Function;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
@@ -16,15 +15,29 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Converts bound expressions to types. Owned by the binding of one statement.
+/// Converts bound expressions to types (PostgreSQL's manual, chapter 10). Owned by the binding of
+/// one statement.
 final class Coercion {
   private final SessionContext session;
   private final ParameterTypes parameters;
   private final Catalog catalog;
   private BiConsumer<String, BoundExpression.Constant> literals = (_, _) -> {};
+
+  /// Parameters of these types take a value as it is.
+  private static final Set<SqlType> OPEN =
+      Set.of(
+          Types.ANY,
+          Types.ANYELEMENT,
+          Types.ANYNONARRAY,
+          Types.ANYARRAY,
+          Types.ANYCOMPATIBLE,
+          Types.ANYCOMPATIBLENONARRAY,
+          Types.ANYCOMPATIBLEARRAY);
 
   /// The slot of all placeholders: each stands right in what provides its value, so that none is
   /// mistaken for another, and what is written alike is equal.
@@ -49,11 +62,8 @@ final class Coercion {
   /// Converts to a type and modifier, or returns null if there is no way.
   @Nullable BoundExpression toTarget(
       BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
-    if (!possible(operand.type(), target, context)) {
-      return null;
-    }
-    BoundExpression converted = convert(operand, target, modifier, context, at);
-    return withModifier(converted, target, modifier, context == Cast.Context.EXPLICIT, at);
+    CastTarget to = new CastTarget(target, modifier, context == Cast.Context.EXPLICIT, at);
+    return possible(operand.type(), target, context) ? to.sized(typed(operand, to, context)) : null;
   }
 
   /// As {@link #toTarget}, and makes the value one of the target's domain, or no longer one of its
@@ -79,76 +89,74 @@ final class Coercion {
 
   /// Converts implicitly to a type to which there is a way.
   BoundExpression implicit(BoundExpression operand, SqlType target) {
-    return convert(operand, target, -1, Cast.Context.IMPLICIT, operand.at());
+    return typed(operand, new CastTarget(target, -1, false, operand.at()), Cast.Context.IMPLICIT);
   }
 
-  private BoundExpression convert(
-      BoundExpression operand, SqlType target, int modifier, Cast.Context context, Position at) {
-    SqlType from = operand.type();
-    if (from.equals(target)
-        || isOpen(target)
-        || (from.isComposite() && target.equals(Types.RECORD))) {
-      return operand;
-    }
-    if (from.equals(Types.UNKNOWN)) {
-      if (operand instanceof BoundExpression.Constant constant) {
-        return literal(constant, target, modifier);
+  /// What has no type yet is given one; a row constructor's fields are converted in its place; all
+  /// else is cast.
+  private BoundExpression typed(BoundExpression value, CastTarget to, Cast.Context context) {
+    SqlType from = value.type();
+    SqlType type = to.type();
+    boolean untyped = from.equals(Types.UNKNOWN);
+    return switch (value) {
+      case BoundExpression _ when accepts(type, from) -> value;
+      case BoundExpression.Constant text when untyped -> literal(text, type, to.modifier());
+      case BoundExpression.Parameter(Position at, _, _, int number) when untyped -> {
+        parameters.decide(number, type, at);
+        yield new BoundExpression.Parameter(at, type, -1, number);
       }
-      if (operand instanceof BoundExpression.Parameter parameter) {
-        parameters.decide(parameter.number(), target, parameter.at());
-        return new BoundExpression.Parameter(parameter.at(), target, -1, parameter.number());
+      case BoundExpression.RowConstructor row when type.isComposite() ->
+          new BoundExpression.RowConstructor(
+              row.at(),
+              type,
+              -1,
+              fields(row.fields(), to, context),
+              Lists.map(type.fields(), TypeDetails.Field::name));
+      default -> {
+        Pathway pathway = untyped ? new Pathway.InputOutput() : Casts.pathway(from, type, context);
+        if (pathway == null) {
+          throw impossible(from, to);
+        }
+        yield to.along(pathway, value);
       }
-      return new BoundExpression.TextConversion(at, target, -1, operand);
-    }
-    if (target.isComposite() && operand instanceof BoundExpression.RowConstructor row) {
-      return row(row, target, context, at);
-    }
-    @Nullable Pathway pathway = Casts.pathway(from, target, context);
-    if (pathway == null) {
-      throw new SqlError(
-          SqlState.INTERNAL_ERROR,
-          "failed to find conversion function from " + from + " to " + target,
-          at);
-    }
-    return follow(pathway, operand, target, modifier, context == Cast.Context.EXPLICIT, at);
+    };
   }
 
-  /// Converts a row field by field.
-  private BoundExpression row(
-      BoundExpression.RowConstructor row, SqlType target, Cast.Context context, Position at) {
-    List<TypeDetails.Field> fields = target.fields();
-    String refusal = "cannot cast type record to " + target;
-    if (row.fields().size() != fields.size()) {
-      throw new SqlError(SqlState.CANNOT_COERCE, refusal, at)
+  private static boolean accepts(SqlType wanted, SqlType given) {
+    return wanted.equals(given)
+        || OPEN.contains(wanted)
+        || (wanted.equals(Types.RECORD) && given.isComposite());
+  }
+
+  private List<BoundExpression> fields(
+      List<BoundExpression> given, CastTarget to, Cast.Context context) {
+    List<TypeDetails.Field> wanted = to.type().fields();
+    if (given.size() != wanted.size()) {
+      throw impossible(Types.RECORD, to)
           .withDetail(
-              "Input has too %s columns."
-                  .formatted(row.fields().size() < fields.size() ? "few" : "many"));
+              "Input has too %s columns.".formatted(given.size() < wanted.size() ? "few" : "many"));
     }
-    List<BoundExpression> converted = new ArrayList<>();
-    for (TypeDetails.Field field : fields) {
-      BoundExpression given = row.fields().get(converted.size());
-      BoundExpression value =
-          toDeclared(given, field.type(), field.modifier(), context, given.at());
-      if (value == null) {
-        throw new SqlError(SqlState.CANNOT_COERCE, refusal, at)
-            .withDetail(
-                "Cannot cast type %s to %s in column %d."
-                    .formatted(given.type(), field.type(), converted.size() + 1));
-      }
-      converted.add(value);
-    }
-    return new BoundExpression.RowConstructor(
-        row.at(), target, -1, List.copyOf(converted), Lists.map(fields, TypeDetails.Field::name));
+    return IntStream.range(0, given.size())
+        .mapToObj(i -> field(given.get(i), i, to, context))
+        .toList();
   }
 
-  private static boolean isOpen(SqlType target) {
-    return target.equals(Types.ANY)
-        || target.equals(Types.ANYELEMENT)
-        || target.equals(Types.ANYNONARRAY)
-        || target.equals(Types.ANYCOMPATIBLE)
-        || target.equals(Types.ANYCOMPATIBLENONARRAY)
-        || target.equals(Types.ANYARRAY)
-        || target.equals(Types.ANYCOMPATIBLEARRAY);
+  private BoundExpression field(
+      BoundExpression given, int index, CastTarget row, Cast.Context context) {
+    TypeDetails.Field field = row.type().fields().get(index);
+    BoundExpression value = toDeclared(given, field.type(), field.modifier(), context, given.at());
+    if (value == null) {
+      throw impossible(Types.RECORD, row)
+          .withDetail(
+              "Cannot cast type %s to %s in column %d."
+                  .formatted(given.type(), field.type(), index + 1));
+    }
+    return value;
+  }
+
+  private static SqlError impossible(SqlType from, CastTarget to) {
+    return new SqlError(
+        SqlState.CANNOT_COERCE, "cannot cast type %s to %s".formatted(from, to.type()), to.at());
   }
 
   private BoundExpression literal(BoundExpression.Constant constant, SqlType target, int modifier) {
@@ -164,89 +172,6 @@ final class Coercion {
     } catch (SqlError error) {
       throw error.at(constant.at());
     }
-  }
-
-  private BoundExpression follow(
-      Pathway pathway,
-      BoundExpression operand,
-      SqlType target,
-      int modifier,
-      boolean explicit,
-      Position at) {
-    return switch (pathway) {
-      case Pathway.Relabel _ -> new BoundExpression.Relabel(at, target, -1, operand);
-      case Pathway.InputOutput _ -> new BoundExpression.TextConversion(at, target, -1, operand);
-      case Pathway.Call(Function function) ->
-          cast(function, operand, target, modifier, explicit, at);
-      case Pathway.Elements(Pathway element) -> {
-        BoundExpression placeholder =
-            new BoundExpression.Placeholder(at, Types.elementOf(operand.type()), -1, SLOT);
-        SqlType elementType = Types.elementOf(target);
-        BoundExpression made = follow(element, placeholder, elementType, modifier, explicit, at);
-        if (element instanceof Pathway.Relabel
-            && placeholder.type().carrier() == elementType.carrier()) {
-          yield new BoundExpression.Relabel(at, target, -1, operand);
-        }
-        made = withModifier(made, elementType, modifier, explicit, at);
-        yield new BoundExpression.ElementConversion(
-            at, target, made.modifier(), operand, SLOT, made);
-      }
-    };
-  }
-
-  private static BoundExpression cast(
-      Function function,
-      BoundExpression operand,
-      SqlType target,
-      int modifier,
-      boolean explicit,
-      Position at) {
-    List<BoundExpression> arguments = new ArrayList<>();
-    arguments.add(operand);
-    if (function.arguments().size() > 1) {
-      arguments.add(new BoundExpression.Constant(at, Types.INT4, -1, modifier));
-    }
-    if (function.arguments().size() > 2) {
-      arguments.add(new BoundExpression.Constant(at, Types.BOOL, -1, explicit));
-    }
-    int made = function.arguments().size() > 1 ? modifier : -1;
-    if (function.result().carrier() != target.carrier()) {
-      // as from smallint to oid, which is done as to integer
-      BoundExpression call =
-          new BoundExpression.Call(
-              at, function, function.result(), -1, List.copyOf(arguments), false);
-      return new BoundExpression.Relabel(at, target, made, call);
-    }
-    return new BoundExpression.Call(at, function, target, made, List.copyOf(arguments), false);
-  }
-
-  /// Makes a value fit a modifier.
-  BoundExpression withModifier(
-      BoundExpression operand, SqlType type, int modifier, boolean explicit, Position at) {
-    if (modifier == operand.modifier()) {
-      return operand;
-    }
-    if (modifier < 0) {
-      return new BoundExpression.Relabel(at, type, -1, operand);
-    }
-    if (type.isArray()) {
-      SqlType elementType = Types.elementOf(type);
-      if (Casts.find(elementType, elementType) == null) {
-        return operand;
-      }
-      BoundExpression element =
-          withModifier(
-              new BoundExpression.Placeholder(at, elementType, -1, SLOT),
-              elementType,
-              modifier,
-              explicit,
-              at);
-      return new BoundExpression.ElementConversion(at, type, modifier, operand, SLOT, element);
-    }
-    @Nullable Cast cast = Casts.find(type, type);
-    @Nullable Function function =
-        cast == null ? null : io.halcyon.sql.function.Functions.find(cast.function());
-    return function == null ? operand : cast(function, operand, type, modifier, explicit, at);
   }
 
   /// Requires a condition.

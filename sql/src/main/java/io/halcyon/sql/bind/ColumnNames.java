@@ -6,8 +6,7 @@ import io.halcyon.sql.ast.Query;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// How a column is named whose expression has no label: `FigureColname` of PostgreSQL's
-/// `parse_target.c`.
+/// How a column is named whose expression has no label (PostgreSQL's manual, 7.3.2).
 public final class ColumnNames {
   private static final String UNNAMED = "?column?";
 

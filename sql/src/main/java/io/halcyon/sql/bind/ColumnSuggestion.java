@@ -3,8 +3,7 @@ package io.halcyon.sql.bind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which column may have been meant by a name that is none: `searchRangeTableForCol` and
-/// `errorMissingColumn` of PostgreSQL's `parse_relation.c`.
+/// Which column may have been meant by a name that is none: the nearest by edit distance.
 final class ColumnSuggestion {
   private static final int DISTANCE_MAX = 3;
 

@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Puts the cheap parts of a condition first, as `order_qual_clauses` of PostgreSQL's planner does.
-/// SQL promises no order, but statements rely on that one: `v::int > 5 AND kind = 'number'`
-/// converts only numbers there. Stateless.
+/// Puts the cheap parts of a condition first, as PostgreSQL's planner does. SQL promises no order,
+/// but statements rely on that one: `v::int > 5 AND kind = 'number'` converts only numbers there.
+/// Stateless.
 final class ConditionOrder {
   /// PostgreSQL hashes longer lists, at the cost of two calls.
   private static final int HASHED_ELEMENTS_MIN = 9;

@@ -20,8 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Binds expressions of one clause of one query: `transformExpr` of PostgreSQL's `parse_expr.c`.
-/// Owned by the binding of one statement.
+/// Binds expressions of one clause of one query (PostgreSQL's manual, 4.2). Owned by the binding of
+/// one statement.
 final class ExpressionBinder {
   private final BindContext context;
   private final Scope scope;

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Binds frames of windows: `transformFrameOffset` of PostgreSQL's `parse_clause.c`.
+/// Binds frames of windows (PostgreSQL's manual, 4.2.8).
 final class FrameBinder {
   private final BindContext context;
   private final java.util.function.Function<Clause, ExpressionBinder> expressions;

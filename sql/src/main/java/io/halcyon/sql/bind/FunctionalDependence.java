@@ -6,8 +6,7 @@ import io.halcyon.sql.bind.BoundQuery.Scan;
 import java.util.List;
 
 /// Tells which columns are the same in all rows of a group, because the primary key of their table
-/// is among what the rows are grouped by: `check_functional_grouping` of PostgreSQL's
-/// `pg_constraint.c`. Stateless.
+/// is among what the rows are grouped by (PostgreSQL's manual, 7.2.3). Stateless.
 final class FunctionalDependence {
   private FunctionalDependence() {}
 

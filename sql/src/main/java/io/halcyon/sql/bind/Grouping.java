@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Parts expressions over groups into what a group gives (keys and aggregates) and what is made of
-/// that: `check_ungrouped_columns` of PostgreSQL's `parse_agg.c`.
+/// that (PostgreSQL's manual, 7.2.3).
 final class Grouping {
   private static final String UNGROUPED =
       "column \"%s\" must appear in the GROUP BY clause or be used in an aggregate function";

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// Binds `GROUP BY`, and expands `ROLLUP`, `CUBE` and `GROUPING SETS` to the sets that they stand
-/// for (`expand_grouping_sets` of PostgreSQL's `parse_agg.c`).
+/// for (PostgreSQL's manual, 7.2.4).
 final class GroupingSetBinder {
   private static final int SETS_MAX = 4_096;
   private static final int CUBE_MAX = 12;

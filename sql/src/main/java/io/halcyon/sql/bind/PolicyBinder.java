@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Binds what the policies of one table add to a statement, as `get_row_security_policies` of
-/// PostgreSQL's `rowsecurity.c` puts them together (docs/adr/0080). Not thread-safe.
+/// Binds what the policies of one table add to a statement (PostgreSQL's manual, `CREATE POLICY`,
+/// "Policies Applied by Command Type"); see docs/adr/0080. Not thread-safe.
 final class PolicyBinder {
   private static final Position NOWHERE = new Position(0);
 

@@ -152,11 +152,8 @@ public final class RowExpressions {
   }
 
   /// Returns a value made to fit a modifier of its type, as it is when it is stored.
-  public static BoundExpression fitted(
-      BoundExpression value, SqlType type, int modifier, SessionContext session) {
-    Coercion coercion =
-        new Coercion(Catalog.BUILT_IN, session, new ParameterTypes(List.of(), true));
-    return coercion.withModifier(value, type, modifier, false, value.at());
+  public static BoundExpression fitted(BoundExpression value, SqlType type, int modifier) {
+    return new CastTarget(type, modifier, false, value.at()).sized(value);
   }
 
   /// Converts a value as it is when it is stored in a column.

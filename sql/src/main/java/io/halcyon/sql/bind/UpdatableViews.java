@@ -15,9 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the table under a view, if each of the view's rows is one of that table's:
-/// `view_query_is_auto_updatable` of PostgreSQL's `rewriteHandler.c`, in its words. For one
-/// statement; not thread-safe.
+/// Finds the table under a view, if each of the view's rows is one of that table's (PostgreSQL's
+/// manual, `CREATE VIEW`, "Updatable Views"). For one statement; not thread-safe.
 public final class UpdatableViews {
   private static final String NOT_ONE_TABLE = "that do not select from a single table or view";
   private static final String NO_COLUMNS = "that have no updatable columns";

@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Binds calls with `OVER` and the windows of one `SELECT`: `transformWindowFuncCall` and
-/// `transformWindowDefinitions` of PostgreSQL's `parse_agg.c` and `parse_clause.c`.
+/// Binds calls with `OVER` and the windows of one `SELECT` (PostgreSQL's manual, 4.2.8).
 final class WindowBinder {
   private final BindContext context;
   private final Scope scope;

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates beforehand what does not depend on rows: `eval_const_expressions` of PostgreSQL's
-/// `clauses.c`. Errors come up here, even in a branch that no row would take, as they do there.
+/// Evaluates beforehand what does not depend on rows. Errors come up here, even in a branch that no
+/// row would take (PostgreSQL's manual, 4.2.14).
 public final class Folding {
   private Folding() {}
 

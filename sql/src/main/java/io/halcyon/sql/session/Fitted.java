@@ -28,7 +28,7 @@ public final class Fitted {
       return value;
     }
     BoundExpression constant = new BoundExpression.Constant(new Position(0), type, -1, value);
-    BoundExpression fitted = RowExpressions.fitted(constant, type, modifier, context);
+    BoundExpression fitted = RowExpressions.fitted(constant, type, modifier);
     EvaluationContext evaluation = Executor.contextWithoutTables(context);
     return Objects.requireNonNull(CompiledExpression.value(fitted, evaluation));
   }

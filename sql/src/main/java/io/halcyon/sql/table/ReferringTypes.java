@@ -52,8 +52,7 @@ public final class ReferringTypes {
       throw new SqlError(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, type + " out of range");
     }
     BoundExpression given = new BoundExpression.Constant(new Position(0), type, -1, converted);
-    return CompiledExpression.value(
-        RowExpressions.fitted(given, type, column.modifier(), context.session()), context);
+    return CompiledExpression.value(RowExpressions.fitted(given, type, column.modifier()), context);
   }
 
   private static @Nullable Integer inRange(SqlType type, int number) {
