@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Sends random statements to two servers, and notes what is not alike, made small. Each seed has
-/// tables of its own and {@link #PER_SEED} statements.
+/// tables of its own and {@link #PER_SEED} statements, and an eighth as many of each {@link
+/// Grammar}.
 final class Differential {
   static final int PER_SEED = 500;
+  private static final int GRAMMAR_SHARE = 8;
   private static final int SHOWN_MAX = 40;
   private static final int EXAMPLES_MAX = 2;
 
@@ -42,16 +45,33 @@ final class Differential {
       var _ = postgres.apply("DROP TABLE IF EXISTS " + table.name());
       var _ = halcyon.apply("DROP TABLE IF EXISTS " + table.name());
     }
-    for (String statement : tables.statements()) {
+    runAll(tables.statements());
+    compare(seed, count, new RandomQueries(tables, seed, RandomTables.edges(seed))::next);
+    for (String name : Grammar.NAMES) {
+      run(new Grammar(name, seed), seed, count / GRAMMAR_SHARE);
+    }
+  }
+
+  void run(Grammar grammar, long seed, int count) {
+    runAll(grammar.tearDown());
+    runAll(grammar.setUp());
+    compare(seed, count, grammar::next);
+    runAll(grammar.tearDown());
+  }
+
+  private void runAll(List<String> statements) {
+    for (String statement : statements) {
       Answer wanted = postgres.apply(statement);
       Answer got = halcyon.apply(statement);
       if (wanted.error() != null || got.error() != null) {
         throw new IllegalStateException(statement + "\n" + wanted + "\n" + got);
       }
     }
-    RandomQueries queries = new RandomQueries(tables, seed, RandomTables.edges(seed));
+  }
+
+  private void compare(long seed, int count, Supplier<RandomQuery> queries) {
     for (int i = 0; i < count; i++) {
-      RandomQuery query = queries.next();
+      RandomQuery query = queries.get();
       String verdict = judge(query.sql(), query.ordered());
       int times = verdicts.merge(verdict, 1, Integer::sum);
       if (verdict.equals(Comparison.DIFFERENT)) {
