@@ -87,10 +87,7 @@ final class InMemoryStorage implements Storage {
   /// Immutable, so that snapshots and savepoints cost nothing.
   private volatile PSortedMap<byte[], byte[]> committed = NOTHING;
 
-  /// The keys in the order in which they were stored. The level of compatibility that the cluster
-  /// works at.
-  volatile int level = Integer.MAX_VALUE;
-
+  /// The keys in the order in which they were stored.
   private final List<byte[]> log = new ArrayList<>();
 
   /// Returns what is committed now.
