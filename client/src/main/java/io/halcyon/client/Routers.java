@@ -41,21 +41,19 @@ final class Routers implements AutoCloseable {
   private final AtomicInteger current;
 
   /// @param first the router to begin with, so that clients spread
-  Routers(ClientConfig config, EventLoops loops, int first) {
+  Routers(ClientConfig config, EventLoops loops, int first, HlcExchange hlc) {
     List<String> addresses = config.addresses();
     this.links =
         IntStream.range(0, addresses.size())
-            .mapToObj(i -> new Link(i, connect(addresses.get(i), config, loops)))
+            .mapToObj(i -> new Link(i, connect(addresses.get(i), config, loops, hlc)))
             .toList();
     this.current = new AtomicInteger(first);
   }
 
   private static List<FrameConnection> connect(
-      String address, ClientConfig config, EventLoops loops) {
+      String address, ClientConfig config, EventLoops loops, HlcExchange hlc) {
     return IntStream.range(0, config.connectionsPerRouter())
-        .mapToObj(_ ->
-            FrameConnection.open(
-                address, FrameHop.KV, FrameConfig.DEFAULT, loops, HlcExchange.NONE))
+        .mapToObj(_ -> FrameConnection.open(address, FrameHop.KV, FrameConfig.DEFAULT, loops, hlc))
         .toList();
   }
 

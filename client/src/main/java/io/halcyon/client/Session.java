@@ -39,6 +39,7 @@ final class Session implements AutoCloseable {
   private final ClientConfig config;
   private final EventLoops loops;
   private final ScheduledExecutorService timers;
+  private final RequestClock requestClock = new RequestClock();
   private final Routers routers;
   private final CallWindow window;
   private final RouterChannels channels;
@@ -73,7 +74,8 @@ final class Session implements AutoCloseable {
                     + config.outstandingMax()
                     + " calls under way",
                 OVERLOAD_RETRY));
-    this.routers = new Routers(config, loops, random.nextInt(config.addresses().size()));
+    this.routers =
+        new Routers(config, loops, random.nextInt(config.addresses().size()), requestClock);
     this.channels = new RouterChannels(config.addresses(), loops);
     this.watches = new WatchStreams(channels);
     this.transactions = new TransactionStreams(channels);
@@ -81,7 +83,7 @@ final class Session implements AutoCloseable {
   }
 
   RequestId nextRequestId() {
-    return new RequestId(id, sequence.incrementAndGet(), SystemClock.INSTANCE.millis());
+    return new RequestId(id, sequence.incrementAndGet(), requestClock.millis());
   }
 
   /// A call that makes several attempts.

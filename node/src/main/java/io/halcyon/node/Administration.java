@@ -63,6 +63,7 @@ final class Administration implements AdminService.Host {
     Optional<Ring> ring =
         state.hasRing() ? Optional.of(Rings.parse(state.getRing())) : Optional.empty();
     node.current().ifPresent(active -> response.addAllReplicas(statuses(active, ring)));
+    node.clockStatus().ifPresent(response::addClocks);
     return response.build();
   }
 

@@ -2,12 +2,12 @@ package io.halcyon.node;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.ClockProblem;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
-import io.halcyon.node.identity.FileHlcBound;
 import io.halcyon.node.identity.NodeDirectory;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.Bootstrap;
@@ -19,9 +19,12 @@ import io.halcyon.node.rpc.GrpcPeers;
 import io.halcyon.node.rpc.NodeServer;
 import io.halcyon.node.watch.Watches;
 import io.halcyon.proto.internal.v1.HelloResponse;
+import io.halcyon.proto.v1.ClockStatus;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.rpc.AddressBook;
 import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
@@ -60,7 +63,7 @@ public final class Node implements AutoCloseable {
 
   private final NodeConfig config;
   private final NodeDirectory directory;
-  private final FileHlcBound hlcBound;
+  private final NodeClock clocks;
   private final HlcClock clock;
   private final NodeMetrics metrics = new NodeMetrics();
   private final ClusterView view = new ClusterView();
@@ -77,9 +80,12 @@ public final class Node implements AutoCloseable {
   private final HttpEndpoints http;
   private final NodeAddresses addresses;
   private final Bootstrap bootstrap;
+  private final ClockWatch clockWatch;
   private final CompletableFuture<Void> closedSignal = new CompletableFuture<>();
   private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
   private volatile @Nullable ActiveNode current;
+  private volatile @Nullable NodeIdentity known;
+  private volatile ClusterState saved = ClusterState.getDefaultInstance();
   private volatile boolean closed;
   private volatile boolean hasBeenReady;
 
@@ -110,14 +116,15 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private Node(NodeConfig config, PhysicalClock physical) throws IOException {
+  private Node(NodeConfig config, PhysicalClock machine) throws IOException {
     this.config = config;
     // Ratis wants it in the middle of its first replica's start, and refuses appends until it has
     // it.
     pools.background().execute(ManagementFactory::getPlatformMBeanServer);
     this.directory = NodeDirectory.open(config.data());
-    this.hlcBound = directory.hlcBound(physical);
-    this.clock = new HlcClock(physical, config.clock(), hlcBound);
+    this.clocks = new NodeClock(machine, config.clock(), directory);
+    this.clock = clocks.hybrid();
+    PhysicalClock physical = clock.physical();
     this.tls =
         config
             .tls()
@@ -165,7 +172,9 @@ public final class Node implements AutoCloseable {
             .start(resolved(config.httpListen()));
     this.addresses = advertised(server.port(), http.port());
     this.bootstrap = new Bootstrap(config.membership(), directory, peers, hello(Optional.empty()));
+    this.clockWatch = peers.clockWatch(clocks.time(), new ClockHost());
     metrics.watch(clock);
+    metrics.watch(clocks.time());
     metrics.watch(storage);
     metrics.watch(() -> current);
     metrics.watchPeers(() -> {
@@ -203,7 +212,7 @@ public final class Node implements AutoCloseable {
   /// Without its clock a node can send nothing, and whatever reads it fails half done.
   private void keepBoundAhead() {
     try {
-      hlcBound.extend(clock.tick());
+      clocks.keepBoundAhead();
     } catch (UncheckedIOException e) {
       cannotTakePart(e);
     }
@@ -226,7 +235,6 @@ public final class Node implements AutoCloseable {
   /// Finds out who the node is, then begins to take part.
   private void takePart() {
     try {
-      awaitBound();
       NodeIdentity identity = directory.nextStart(findIdentity());
       directory.state().ifPresent(view::offer);
       synchronized (this) {
@@ -245,27 +253,72 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /// A restarted clock begins at the persisted bound; waits until physical time has nearly caught
-  /// up, so that others do not refuse it.
-  private void awaitBound() throws InterruptedException {
-    long tolerated = config.clock().maxOffset().toMillis() / 2;
-    long wait = clock.leadMillis() - tolerated;
-    if (wait > 0) {
-      new java.util.concurrent.CountDownLatch(1).await(wait, TimeUnit.MILLISECONDS);
+  /// Returns who the node is, once its clock may be used.
+  private NodeIdentity findIdentity() throws IOException, InterruptedException {
+    NodeIdentity identity = directory.identity().orElse(null);
+    if (identity == null) {
+      identity = bootstrap.find().identity();
+    }
+    known = identity;
+    // Not in the view yet: routers that asked this node would take it for the latest.
+    saved = directory.state().orElse(saved);
+    book.learn(saved);
+    clockWatch.start();
+    clocks.awaitUsable();
+    if (identity == null) {
+      identity = new Newcomer(config, directory, peers, bootstrap, clock, addresses).register();
+      known = identity;
+    }
+    return identity;
+  }
+
+  /// The node as the watch of its clock sees it.
+  private final class ClockHost implements ClockWatch.Host {
+    @Override
+    public ClusterState state() {
+      ClusterState latest = view.current();
+      return latest.getNodesCount() == 0 ? saved : latest;
+    }
+
+    @Override
+    public List<String> contacts() {
+      return config.membership().join();
+    }
+
+    @Override
+    public long ownId() {
+      NodeIdentity identity = known;
+      return identity == null ? 0 : identity.node().value();
+    }
+
+    @Override
+    public String ownAddress() {
+      return addresses.rpc();
+    }
+
+    /// A node whose time differs from the cluster's gets no lease.
+    @Override
+    public boolean wantsRoutineChecks() {
+      return !active();
+    }
+
+    @Override
+    public void checked() {
+      clocks.compared();
     }
   }
 
-  private NodeIdentity findIdentity() throws IOException, InterruptedException {
-    Optional<NodeIdentity> known = directory.identity();
-    if (known.isPresent()) {
-      return known.get();
-    }
-    Bootstrap.Found found = bootstrap.find();
-    NodeIdentity identity = found.identity();
-    if (identity != null) {
-      return identity;
-    }
-    return new Newcomer(config, directory, peers, bootstrap, clock, addresses).register();
+  /// Returns the node's identity, also before it takes part; empty while it has none.
+  Optional<NodeIdentity> identity() throws IOException {
+    NodeIdentity identity = known;
+    return identity == null ? directory.identity() : Optional.of(identity);
+  }
+
+  /// Returns what is wrong with the node's clock, as operators are told it.
+  Optional<ClockStatus> clockStatus() {
+    return Optional.ofNullable(known)
+        .flatMap(identity ->
+            clocks.problem().map(problem -> ClockWatch.status(identity.node().value(), problem)));
   }
 
   private NodeResources resources() {
@@ -302,6 +355,7 @@ public final class Node implements AutoCloseable {
   HelloResponse hello(Optional<NodeIdentity> identity) {
     HelloResponse.Builder hello =
         HelloResponse.newBuilder().setRpcAddress(addresses.rpc()).setRaftAddress(addresses.peer());
+    hello.setClock(ClockWatch.record(clocks.time().reading()));
     identity.ifPresent(who -> hello.setClusterId(who.clusterId()).setNodeId(who.node().value()));
     return hello.build();
   }
@@ -330,6 +384,10 @@ public final class Node implements AutoCloseable {
   Optional<String> unready() {
     if (closed || failure.get() != null) {
       return Optional.of("the node is ending");
+    }
+    Optional<ClockProblem> wrongClock = clocks.problem().filter(ClockProblem::unready);
+    if (wrongClock.isPresent()) {
+      return wrongClock.map(ClockProblem::toString);
     }
     ActiveNode node = current;
     if (node == null) {
@@ -474,6 +532,7 @@ public final class Node implements AutoCloseable {
       node = current;
       current = null;
     }
+    clockWatch.close();
     server.serving(false);
     if (node != null) {
       node.close();
@@ -486,7 +545,7 @@ public final class Node implements AutoCloseable {
     loops.close();
     metrics.close();
     try (directory;
-        hlcBound) {
+        clocks) {
       if (node != null) {
         // The last state may still have been on its way to the disk.
         directory.saveState(view.current());

@@ -1,5 +1,6 @@
 package io.halcyon.node;
 
+import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.ShardId;
@@ -113,6 +114,13 @@ final class NodeMetrics implements AutoCloseable {
               return current == null ? 0 : value.applyAsDouble(current.counters().snapshot());
             })
         .description(description)
+        .register(registry);
+  }
+
+  void watch(GuardedClock clock) {
+    Gauge.builder("halcyon.clock.step", clock, c -> c.stepMillis() / 1000.0)
+        .description("How far the wall clock is ahead of the cluster time; 0 while it is followed")
+        .baseUnit("seconds")
         .register(registry);
   }
 

@@ -5,7 +5,6 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.identity.NodeDirectory;
-import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.membership.MembershipPort;
 import io.halcyon.node.replica.Replica;
@@ -34,7 +33,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /// What the gRPC services ask of the node, answered by its current incarnation. Thread-safe.
 final class NodeServices {
@@ -68,8 +66,7 @@ final class NodeServices {
     @Override
     public HelloResponse hello() {
       try {
-        Optional<NodeIdentity> identity = directory.identity();
-        return node.hello(identity);
+        return node.hello(node.identity());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

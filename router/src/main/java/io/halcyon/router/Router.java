@@ -1,6 +1,7 @@
 package io.halcyon.router;
 
 import io.halcyon.core.hlc.ClockConfig;
+import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.HlcBound;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.hlc.PhysicalClock;
@@ -93,6 +94,8 @@ public final class Router implements AutoCloseable {
   private final String shownHost;
   private final ClusterView view = new ClusterView();
   private final Admission admission;
+  private final GuardedClock clock;
+  private final Readiness readiness;
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private @Nullable ClusterAdmin admin;
@@ -103,10 +106,12 @@ public final class Router implements AutoCloseable {
   private int httpPort;
   private int postgresPort;
 
-  private Router(RouterConfig config) {
+  private Router(RouterConfig config, PhysicalClock machine) {
     this.config = config;
     this.shownHost = config.listen().shownHost();
     this.admission = new Admission(config.admission());
+    this.clock = new GuardedClock(machine, ClockConfig.DEFAULT, GuardedClock.PATIENCE);
+    this.readiness = new Readiness(view, config.contacts(), clock);
   }
 
   /// Starts a router with the machine's clock.
@@ -118,10 +123,10 @@ public final class Router implements AutoCloseable {
 
   /// @throws IOException if a port cannot be bound; then nothing is left running
   public static Router start(RouterConfig config, PhysicalClock clock) throws IOException {
-    Router router = new Router(config);
+    Router router = new Router(config, clock);
     boolean started = false;
     try {
-      router.open(clock);
+      router.open();
       started = true;
     } finally {
       if (!started) {
@@ -135,7 +140,7 @@ public final class Router implements AutoCloseable {
     return router;
   }
 
-  private void open(PhysicalClock clock) throws IOException {
+  private void open() throws IOException {
     Tls tls =
         config.tls().open("router.tls", Tls::router, List.of(config.listen().host())).orElse(null);
     AddressBook addresses = new AddressBook(Map.of());
@@ -178,6 +183,12 @@ public final class Router implements AutoCloseable {
     view.onChange(map -> events.heard(map.state()));
     ClusterLink cluster = ClusterLink.start(config.contacts(), view, loops, config.retry(), clock);
     closers.push(cluster::close);
+    readiness.start(cluster);
+    closers.push(readiness::close);
+    metrics.gauge(
+        "halcyon.router.clock.step.seconds",
+        "How far the wall clock is ahead of the cluster time; 0 while it is followed",
+        () -> clock.stepMillis() / 1000.0);
     Watches watches =
         new Watches(
             dispatcher, cluster.shardStreams(), loops::next, config.retry(), config.watch());
@@ -366,8 +377,8 @@ public final class Router implements AutoCloseable {
     closers.push(services.feeds()::close);
     closers.push(() -> services.sql().close(config.closeGrace()));
     grpcPort = server.port();
-    view.onChange(map -> server.serving(map.hasRing()));
-    server.serving(view.ready());
+    readiness.tell(server::serving);
+    closers.push(() -> readiness.tell(_ -> {}));
   }
 
   private StoredEngine engine(
@@ -427,12 +438,13 @@ public final class Router implements AutoCloseable {
       return Optional.of("shutting down");
     }
     WarmUp warming = warmUp;
-    return view.problem()
+    return readiness
+        .problem()
         .or(() ->
             warming == null || warming.isOver() ? Optional.empty() : Optional.of("warming up"));
   }
 
-  /// Returns whether the router can route, and is not warming up.
+  /// Returns whether the router can route, has a sound clock, and is not warming up.
   public boolean ready() {
     return problem().isEmpty();
   }

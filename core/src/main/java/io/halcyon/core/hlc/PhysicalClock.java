@@ -5,6 +5,12 @@ public interface PhysicalClock {
   /// Returns milliseconds since 1970-01-01 UTC; may go back.
   long millis();
 
+  /// Returns the time that users expect, for `now()` and the like. It differs from {@link #millis}
+  /// only while a {@link GuardedClock} has yet to follow a step of the whole cluster's wall clocks.
+  default long wallMillis() {
+    return millis();
+  }
+
   /// Returns a reading in nanoseconds that never goes back within one process; only differences
   /// mean something. Leases are timed with it.
   long monotonicNanos();

@@ -84,6 +84,11 @@ public final class FileHlcBound implements HlcBound, AutoCloseable {
     return bound;
   }
 
+  /// Returns a physical time that the node had reached when it last raised the bound.
+  public long reachedMillis() {
+    return Math.max(0, HlcTimestamp.millisOf(bound) - LEAD_MILLIS);
+  }
+
   @Override
   public void ensureAbove(long packed) {
     if (packed > bound) {

@@ -83,7 +83,8 @@ final class Admittance {
     if (id.createdMillis() < oldest) {
       return tooOld();
     }
-    if (id.createdMillis() > now + retryWindow.toMillis()) {
+    if (id.createdMillis() > now + retryWindow.toMillis()
+        && id.createdMillis() > serving.clock().physical().wallMillis() + retryWindow.toMillis()) {
       // Its outcome would be kept for as long as it lies ahead.
       return new Failure.Invalid(
           "the request id is dated further ahead than the retry window of "

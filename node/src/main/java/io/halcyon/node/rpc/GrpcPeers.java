@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.node.membership.Peers;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
@@ -36,6 +37,7 @@ import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
+import io.halcyon.rpc.clock.ClockWatch;
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +56,11 @@ public final class GrpcPeers implements Peers, AutoCloseable {
 
   public GrpcPeers(EventLoops loops) {
     this.loops = loops;
+  }
+
+  /// Returns a watch of the node's clock that asks the others over these channels.
+  public ClockWatch clockWatch(GuardedClock clock, ClockWatch.Host host) {
+    return new ClockWatch(clock, host, this::channel, loops.next());
   }
 
   private ManagedChannel channel(String address) {

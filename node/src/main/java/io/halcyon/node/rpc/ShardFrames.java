@@ -127,6 +127,7 @@ final class ShardFrames implements FrameHandler {
 
   @Override
   public boolean mergeHlc(long hlc) {
-    return clock.merge(hlc);
+    // A node that is starting has no time to judge by, and refuses every operation.
+    return replicas.get() == null || clock.merge(hlc);
   }
 }

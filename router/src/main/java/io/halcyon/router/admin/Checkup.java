@@ -2,6 +2,7 @@ package io.halcyon.router.admin;
 
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.proto.v1.ClockStatus;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.GetClusterResponse;
 import io.halcyon.proto.v1.HistoryHold;
@@ -43,11 +44,13 @@ public final class Checkup {
 
   private final ClusterState state;
   private final List<ReplicaStatus> replicas;
+  private final List<ClockStatus> clocks;
   private final List<Finding> findings = new ArrayList<>();
 
   private Checkup(GetClusterResponse cluster) {
     this.state = cluster.getState();
     this.replicas = cluster.getReplicasList();
+    this.clocks = cluster.getClocksList();
   }
 
   /// Returns what there is to be said, the most urgent first; nothing if all is well. What is the
@@ -74,6 +77,7 @@ public final class Checkup {
           "see that nodes run, and that router.contacts names some of them");
       return;
     }
+    clocks.forEach(this::clock);
     state.getNodesList().forEach(this::node);
     state.getShardsList().forEach(this::shard);
     problems();
@@ -87,12 +91,19 @@ public final class Checkup {
     findings.add(new Finding(severity, where, what, advice));
   }
 
+  private void clock(ClockStatus clock) {
+    String where = clock.getNode() == 0 ? "this router" : "n" + clock.getNode();
+    add(Severity.WARNING, where, clock.getProblem(), clock.getAdvice());
+  }
+
   private void node(NodeRecord node) {
     String name = "n" + node.getId();
     boolean holds = state.getShardsList().stream().anyMatch(shard -> isOn(shard, node.getId()));
     switch (node.getLiveness()) {
       case DOWN -> {
-        if (holds || !node.getDecommissioning()) {
+        // One that answers and waits for its clock needs no start.
+        boolean waits = clocks.stream().anyMatch(clock -> clock.getNode() == node.getId());
+        if (!waits && (holds || !node.getDecommissioning())) {
           add(
               Severity.WARNING,
               name,

@@ -2,7 +2,7 @@ package io.halcyon.router.admin;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
-import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.proto.v1.ChangeRingRequest;
@@ -31,6 +31,7 @@ import io.halcyon.proto.v1.UndrainNodeResponse;
 import io.halcyon.router.shardmap.ClusterView;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.router.shardmap.ShardRoute;
+import io.halcyon.rpc.clock.ClockWatch;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,9 +59,9 @@ public final class ClusterAdmin {
 
   private final ClusterView view;
   private final NodeAdmin.Directory nodes;
-  private final PhysicalClock clock;
+  private final GuardedClock clock;
 
-  public ClusterAdmin(ClusterView view, NodeAdmin.Directory nodes, PhysicalClock clock) {
+  public ClusterAdmin(ClusterView view, NodeAdmin.Directory nodes, GuardedClock clock) {
     this.view = view;
     this.nodes = nodes;
     this.clock = clock;
@@ -83,6 +84,10 @@ public final class ClusterAdmin {
     map.addresses()
         .keySet()
         .forEach(node -> response.addAllReplicas(statusOf(node, reports.get(node), map)));
+    reports.values().stream()
+        .filter(report -> report.state() == Future.State.SUCCESS)
+        .forEach(report -> response.addAllClocks(report.resultNow().getClocksList()));
+    clock.problem().ifPresent(problem -> response.addClocks(ClockWatch.status(0, problem)));
     return response.build();
   }
 

@@ -1,5 +1,6 @@
 package io.halcyon.router.rpc;
 
+import io.halcyon.core.hlc.GuardedClock;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.proto.internal.v1.RouterName;
 import io.halcyon.router.admin.NodeAdmin;
@@ -11,6 +12,7 @@ import io.halcyon.router.siblings.OwnAnswers;
 import io.halcyon.router.siblings.Siblings;
 import io.halcyon.router.watch.ShardStreams;
 import io.halcyon.rpc.EventLoops;
+import io.halcyon.rpc.clock.ClockWatch;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -60,6 +62,11 @@ public final class ClusterLink implements AutoCloseable {
     Set<String> wanted = new HashSet<>(contacts);
     wanted.addAll(map.addresses().values());
     channels.retain(wanted);
+  }
+
+  /// Returns a watch of the router's clock that asks the nodes over these channels.
+  public ClockWatch clockWatch(GuardedClock clock, ClockWatch.Host host) {
+    return new ClockWatch(clock, host, channels::to, loop);
   }
 
   public ShardStreams shardStreams() {

@@ -62,7 +62,7 @@ public record SqlServices(
         engine.open(who.databaseId()),
         settings,
         who,
-        () -> Calendar.ofUnixMillis(clock.millis()),
+        () -> Calendar.ofUnixMillis(clock.wallMillis()),
         timeouts,
         everywhere,
         prepared);

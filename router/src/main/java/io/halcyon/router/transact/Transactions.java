@@ -167,7 +167,8 @@ public final class Transactions {
           new Failure.RetryWindowPassed(
               "the request was created longer ago than outcomes are remembered"));
     }
-    if (request.createdMillis() > clock.millis() + config.retryWindow().toMillis()) {
+    if (request.createdMillis()
+        > Math.max(clock.millis(), clock.wallMillis()) + config.retryWindow().toMillis()) {
       throw new HalcyonException(
           new Failure.Invalid("the request is dated in the future: check the client's clock"));
     }

@@ -137,7 +137,7 @@ final class StoredServices extends CatalogServices {
 
   @Override
   public long nowMicros() {
-    return Calendar.ofUnixMillis(engine.clock().millis());
+    return Calendar.ofUnixMillis(engine.clock().wallMillis());
   }
 
   @Override

@@ -1,0 +1,125 @@
+package io.halcyon.node;
+
+import io.halcyon.core.hlc.ClockConfig;
+import io.halcyon.core.hlc.ClockProblem;
+import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.hlc.PhysicalClock;
+import io.halcyon.node.identity.FileHlcBound;
+import io.halcyon.node.identity.NodeDirectory;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node's clocks from its start on: the cluster time, the hybrid clock over it, and that one's
+/// durable bound. Nothing that the wall clock says is used or persisted before it has been checked.
+///
+/// Thread-safe.
+final class NodeClock implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(NodeClock.class);
+  private static final long POLL_MILLIS = 100;
+
+  /// Every start waits a moment; only a longer wait is worth a word in the log.
+  private static final Duration QUIET = Duration.ofSeconds(5);
+
+  private static final ClockProblem UNCHECKED =
+      new ClockProblem(
+          "the node waits to check its clock against a majority of the nodes",
+          "start the other nodes, and see that their clocks agree (NTP)",
+          true);
+
+  private final GuardedClock time;
+  private final FileHlcBound bound;
+  private final HlcClock hybrid;
+  private final CountDownLatch checked = new CountDownLatch(1);
+  private volatile @Nullable ClockProblem waiting;
+
+  NodeClock(PhysicalClock machine, ClockConfig config, NodeDirectory directory) throws IOException {
+    this.time = new GuardedClock(machine, config, GuardedClock.PATIENCE);
+    time.holdAt(0);
+    this.bound = directory.hlcBound(time);
+    time.holdAt(bound.reachedMillis());
+    this.hybrid = new HlcClock(time, config, bound);
+  }
+
+  GuardedClock time() {
+    return time;
+  }
+
+  HlcClock hybrid() {
+    return hybrid;
+  }
+
+  /// Takes note that the time has been compared with the other nodes'.
+  void compared() {
+    if (time.checked()) {
+      checked.countDown();
+    }
+  }
+
+  /// @throws UncheckedIOException if the disk refuses
+  void keepBoundAhead() {
+    bound.extend(hybrid.tick());
+  }
+
+  /// Waits until the time is checked, and has nearly reached the persisted bound at which the
+  /// hybrid clock begins: the others would refuse it before.
+  void awaitUsable() throws InterruptedException {
+    long since = time.monotonicNanos();
+    String logged = "";
+    for (ClockProblem why = obstacle(); why != null; why = obstacle()) {
+      waiting = why;
+      if (time.monotonicNanos() - since > QUIET.toNanos() && !logged.equals(why.advice())) {
+        logged = why.advice();
+        log.atWarn().addKeyValue("advice", why.advice()).log(why.what());
+      }
+      CountDownLatch event = time.checked() ? new CountDownLatch(1) : checked;
+      var _ = event.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    waiting = null;
+  }
+
+  private @Nullable ClockProblem obstacle() {
+    boolean known = time.checked();
+    long latest = HlcTimestamp.millisOf(hybrid.peek());
+    long lead = latest - (known ? time.millis() : time.reading().wallMillis());
+    if (lead > QUIET.toMillis()) {
+      return new ClockProblem(
+          "the node's stored clock bound is %s %s"
+              .formatted(ClockProblem.offset(lead), known ? "the cluster time" : "its wall clock"),
+          (known
+                  ? ""
+                  : "start the other nodes, and correct this machine's clock if it is behind; otherwise ")
+              + "its clock was once ahead: wait until %s, or, if its shards have replicas on other nodes, empty its data directory, start it again and decommission its old id"
+                  .formatted(Instant.ofEpochMilli(latest).truncatedTo(ChronoUnit.SECONDS)),
+          true);
+    }
+    if (!known) {
+      return UNCHECKED;
+    }
+    return lead > hybrid.config().maxOffset().toMillis() / 2
+        ? new ClockProblem(
+            "the node waits for the time to pass its stored clock bound",
+            "it takes a few seconds",
+            true)
+        : null;
+  }
+
+  /// Returns what keeps the node from starting, or else what is wrong with its wall clock.
+  Optional<ClockProblem> problem() {
+    return Optional.ofNullable(waiting).or(time::problem);
+  }
+
+  @Override
+  public void close() throws IOException {
+    bound.close();
+  }
+}

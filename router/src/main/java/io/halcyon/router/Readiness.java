@@ -1,0 +1,115 @@
+package io.halcyon.router;
+
+import io.halcyon.core.hlc.ClockProblem;
+import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.router.rpc.ClusterLink;
+import io.halcyon.router.shardmap.ClusterView;
+import io.halcyon.rpc.clock.ClockWatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// Whether a router should get requests: it has a ring, reaches a node, and has a sound clock. The
+/// watch of its clock asks every node once a second, so it also tells whether any answers.
+///
+/// Thread-safe.
+final class Readiness implements ClockWatch.Host, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Readiness.class);
+
+  /// Long enough for two questions in a row to time out.
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(4);
+
+  private final ClusterView view;
+  private final List<String> contacts;
+  private final GuardedClock clock;
+  private volatile @Nullable ClockWatch watch;
+  private volatile boolean cutOff;
+
+  // Guarded by this.
+  private Consumer<Boolean> health = _ -> {};
+
+  Readiness(ClusterView view, List<String> contacts, GuardedClock clock) {
+    this.view = view;
+    this.contacts = List.copyOf(contacts);
+    this.clock = clock;
+  }
+
+  void start(ClusterLink cluster) {
+    ClockWatch begun = cluster.clockWatch(clock, this);
+    watch = begun;
+    view.onChange(_ -> publish());
+    begun.start();
+  }
+
+  /// Keeps the gRPC health service up to date from now on.
+  synchronized void tell(Consumer<Boolean> serving) {
+    health = serving;
+    publish();
+  }
+
+  private synchronized void publish() {
+    health.accept(problem().isEmpty());
+  }
+
+  /// Returns why the router is not ready.
+  Optional<String> problem() {
+    return view.problem()
+        .or(() ->
+            cutOff
+                ? Optional.of("no node has answered for " + SILENCE_MAX.toSeconds() + " s")
+                : Optional.empty())
+        .or(() -> clock.problem().filter(ClockProblem::unready).map(ClockProblem::toString));
+  }
+
+  @Override
+  public ClusterState state() {
+    return view.current().state();
+  }
+
+  @Override
+  public List<String> contacts() {
+    return contacts;
+  }
+
+  @Override
+  public long ownId() {
+    return 0;
+  }
+
+  @Override
+  public String ownAddress() {
+    return "";
+  }
+
+  @Override
+  public boolean wantsRoutineChecks() {
+    return true;
+  }
+
+  @Override
+  public void checked() {
+    boolean silent = Objects.requireNonNull(watch).silence().compareTo(SILENCE_MAX) >= 0;
+    if (silent != cutOff) {
+      cutOff = silent;
+      log.atLevel(silent ? Level.WARN : Level.INFO)
+          .log(silent ? "no node answers: not ready" : "a node answers again");
+    }
+    publish();
+  }
+
+  @Override
+  public synchronized void close() {
+    health = _ -> {};
+    ClockWatch begun = watch;
+    if (begun != null) {
+      begun.close();
+    }
+  }
+}

@@ -1,0 +1,288 @@
+package io.halcyon.rpc.clock;
+
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.halcyon.core.hlc.ClockProblem;
+import io.halcyon.core.hlc.ClockReading;
+import io.halcyon.core.hlc.ClockSurvey;
+import io.halcyon.core.hlc.GuardedClock;
+import io.halcyon.core.id.ShardId;
+import io.halcyon.proto.internal.v1.ClockRecord;
+import io.halcyon.proto.internal.v1.HelloRequest;
+import io.halcyon.proto.internal.v1.HelloResponse;
+import io.halcyon.proto.internal.v1.MembershipGrpc;
+import io.halcyon.proto.v1.ClockStatus;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.NodeRecord;
+import io.halcyon.proto.v1.ReplicaRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks the nodes for their clocks, and has a process's {@link GuardedClock} check itself by them.
+///
+/// Owned by its event loop; the public methods may be called by any thread.
+public final class ClockWatch implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ClockWatch.class);
+  private static final Duration TICK = Duration.ofMillis(250);
+  private static final Duration ROUTINE = Duration.ofSeconds(1);
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  /// A slower answer proves that the node lives, but not what time it is.
+  private static final Duration ROUND_TRIP_MAX = Duration.ofSeconds(1);
+
+  private static final Duration READING_AGE_MAX = Duration.ofSeconds(3);
+
+  /// The process whose clock it is. Called on the event loop; must not block.
+  public interface Host {
+    /// Returns the last known state of the cluster; an empty one if there is none.
+    ClusterState state();
+
+    /// Returns addresses of nodes beside those in the state.
+    List<String> contacts();
+
+    /// Returns its id as a node; 0 if it has none.
+    long ownId();
+
+    /// Returns the address at which other nodes reach it; empty for a router.
+    String ownAddress();
+
+    /// Returns whether to ask the nodes although the clock has not stepped.
+    boolean wantsRoutineChecks();
+
+    /// Called after each check.
+    void checked();
+  }
+
+  /// @param clock null from a release that does not tell it
+  /// @param nanos the middle of the round trip
+  private record Answer(String address, @Nullable ClockReading clock, long nanos) {}
+
+  private final GuardedClock clock;
+  private final Host host;
+  private final Function<String, ? extends Channel> channels;
+  private final ScheduledExecutorService loop;
+  private final Map<String, Answer> answers = new HashMap<>();
+  private final Set<String> underWay = new HashSet<>();
+  private volatile @Nullable ScheduledFuture<?> ticks;
+  private volatile long heardNanos;
+  private volatile long failedNanos;
+  private long askedNanos;
+  private @Nullable ClockProblem logged;
+
+  /// @param channels by address; throws `IllegalArgumentException` for a malformed one
+  /// @param loop has one thread
+  public ClockWatch(
+      GuardedClock clock,
+      Host host,
+      Function<String, ? extends Channel> channels,
+      ScheduledExecutorService loop) {
+    this.clock = clock;
+    this.host = host;
+    this.channels = channels;
+    this.loop = loop;
+    this.heardNanos = clock.monotonicNanos();
+    this.failedNanos = heardNanos;
+  }
+
+  public void start() {
+    ticks = loop.scheduleWithFixedDelay(this::tick, 0, TICK.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /// Returns for how long nodes were asked and none has answered.
+  public Duration silence() {
+    return Duration.ofNanos(Math.max(0, failedNanos - heardNanos));
+  }
+
+  /// Returns a reading as nodes send it.
+  public static ClockRecord record(ClockReading reading) {
+    return ClockRecord.newBuilder()
+        .setWallMillis(reading.wallMillis())
+        .setTimeMillis(reading.timeMillis())
+        .setChecked(reading.checked())
+        .build();
+  }
+
+  /// Returns a problem as operators are told it.
+  ///
+  /// @param node 0 for a router
+  public static ClockStatus status(long node, ClockProblem problem) {
+    return ClockStatus.newBuilder()
+        .setNode(node)
+        .setProblem(problem.what())
+        .setAdvice(problem.advice())
+        .build();
+  }
+
+  private void tick() {
+    try {
+      long now = clock.monotonicNanos();
+      boolean doubt = !clock.checked() || clock.stepMillis() != 0;
+      if (doubt || (now - askedNanos >= ROUTINE.toNanos() && host.wantsRoutineChecks())) {
+        askedNanos = now;
+        Set<String> addresses = new HashSet<>(host.contacts());
+        host.state().getNodesList().stream()
+            .filter(node ->
+                !node.getDecommissioning() || node.getLiveness() != NodeRecord.Liveness.DOWN)
+            .forEach(node -> addresses.add(node.getRpcAddress()));
+        addresses.addAll(voters());
+        addresses.remove(host.ownAddress());
+        addresses.forEach(this::ask);
+      }
+      check();
+    } catch (RuntimeException e) {
+      // The outermost loop of a timer, which an exception would end.
+      log.atError().setCause(e).log("checking the clock failed");
+    }
+  }
+
+  private void ask(String address) {
+    Channel channel;
+    try {
+      channel = channels.apply(address);
+    } catch (IllegalArgumentException malformed) {
+      log.atDebug().addKeyValue("address", address).log("address is malformed");
+      return;
+    }
+    if (underWay.add(address)) {
+      MembershipGrpc.newStub(channel)
+          .withDeadlineAfter(DEADLINE)
+          .withExecutor(this::onLoop)
+          .hello(HelloRequest.getDefaultInstance(), new Question(address));
+    }
+  }
+
+  private void onLoop(Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException e) {
+      log.atDebug().setCause(e).log("answer dropped: the event loop has stopped");
+    }
+  }
+
+  private final class Question implements StreamObserver<HelloResponse> {
+    private final String address;
+    private final long sentNanos = clock.monotonicNanos();
+
+    Question(String address) {
+      this.address = address;
+    }
+
+    @Override
+    public void onNext(HelloResponse hello) {
+      long now = clock.monotonicNanos();
+      String cluster = host.state().getClusterId();
+      if (!cluster.isEmpty() && !hello.getClusterId().equals(cluster)) {
+        failedNanos = now;
+        if (!hello.getClusterId().isEmpty()) {
+          return;
+        }
+        // A founder that has yet to get its identity serves nothing, but its clock counts.
+      } else {
+        heardNanos = now;
+      }
+      if (now - sentNanos <= ROUND_TRIP_MAX.toNanos()
+          && !hello.getRpcAddress().equals(host.ownAddress())) {
+        ClockRecord told = hello.getClock();
+        ClockReading reading =
+            hello.hasClock()
+                ? new ClockReading(told.getWallMillis(), told.getTimeMillis(), told.getChecked())
+                : null;
+        // By its own name: a contact may be another name of a node in the state.
+        answers.put(
+            hello.getRpcAddress(),
+            new Answer(hello.getRpcAddress(), reading, sentNanos + (now - sentNanos) / 2));
+      }
+      if (!clock.checked()) {
+        check();
+      }
+    }
+
+    @Override
+    public void onError(Throwable thrown) {
+      switch (Status.fromThrowable(thrown).getCode()) {
+        // Only a server that runs says this.
+        case UNIMPLEMENTED -> heardNanos = clock.monotonicNanos();
+        default -> failedNanos = clock.monotonicNanos();
+      }
+      underWay.remove(address);
+    }
+
+    @Override
+    public void onCompleted() {
+      underWay.remove(address);
+    }
+  }
+
+  private void check() {
+    clock.check(this::survey);
+    ClockProblem problem = clock.problem().orElse(null);
+    if (problem != null && (logged == null || !logged.advice().equals(problem.advice()))) {
+      log.atWarn().addKeyValue("advice", problem.advice()).log(problem.what());
+    } else if (problem == null && logged != null) {
+      log.atInfo().log("the wall clock agrees with the cluster time again");
+    }
+    logged = problem;
+    host.checked();
+  }
+
+  private ClockSurvey survey(ClockReading own) {
+    Set<String> voters = voters();
+    long now = clock.monotonicNanos();
+
+    answers.values().removeIf(answer -> now - answer.nanos() > READING_AGE_MAX.toNanos());
+    List<ClockSurvey.Vote> votes = new ArrayList<>();
+    if (!host.ownAddress().isEmpty()) {
+      votes.add(new ClockSurvey.Vote(own, voters.contains(host.ownAddress()), true));
+    }
+    for (Answer answer : answers.values()) {
+      ClockReading told = answer.clock();
+      boolean voter = voters.contains(answer.address());
+      // A node of an earlier release cannot object, and must not keep this one from starting.
+      votes.add(
+          told == null
+              ? new ClockSurvey.Vote(
+                  new ClockReading(own.wallMillis(), 0, false), voter || voters.isEmpty(), false)
+              : new ClockSurvey.Vote(
+                  told.after(TimeUnit.NANOSECONDS.toMillis(now - answer.nanos())), voter, false));
+    }
+    return new ClockSurvey(votes, voters.size() / 2 + 1);
+  }
+
+  /// Returns the addresses of the nodes that have a replica of the system shard.
+  private Set<String> voters() {
+    ClusterState state = host.state();
+    Set<Long> hosts =
+        state.getShardsList().stream()
+            .filter(shard -> shard.getId() == ShardId.SYSTEM.value())
+            .flatMap(shard -> shard.getReplicasList().stream())
+            .map(ReplicaRecord::getNode)
+            .collect(Collectors.toSet());
+    return state.getNodesList().stream()
+        .filter(node -> hosts.contains(node.getId()))
+        .map(node -> node.getId() == host.ownId() ? host.ownAddress() : node.getRpcAddress())
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public void close() {
+    ScheduledFuture<?> running = ticks;
+    if (running != null) {
+      running.cancel(false);
+    }
+  }
+}
