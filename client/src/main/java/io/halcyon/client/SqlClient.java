@@ -199,7 +199,10 @@ public final class SqlClient {
   private SqlSession take() {
     for (SqlSession known : idle) {
       if (known.options().equals(options) && idle.remove(known) && !known.isClosed()) {
-        return known;
+        if (!known.isReplaceable()) {
+          return known;
+        }
+        known.close();
       }
     }
     return open();

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,12 @@ import org.jspecify.annotations.Nullable;
 /// #cancel} and {@link #close} are for any.
 public final class SqlSession implements AutoCloseable {
   private static final int COPY_BYTES = 64 << 10;
+
+  /// Statements that leave something behind in their session, and some that only look so.
+  private static final Pattern LEAVES_STATE =
+      Pattern.compile(
+          "(^|;|\\*/)\\s*(SET(?!\\s+(LOCAL|TRANSACTION)\\b)|PREPARE|DECLARE|LISTEN)\\b|\\bTEMP(ORARY)?\\b|pg_temp|set_config|advisory_lock",
+          Pattern.CASE_INSENSITIVE);
 
   /// How the session's transaction stands.
   public enum Transaction {
@@ -52,6 +59,7 @@ public final class SqlSession implements AutoCloseable {
   private Consumer<SqlNotice> notices = _ -> {};
   private volatile @Nullable SqlAnswer current;
   private long lastId;
+  private boolean hasState;
 
   /// Why the transaction has failed; null unless it has.
   private @Nullable SqlErrorDetail failure;
@@ -59,6 +67,12 @@ public final class SqlSession implements AutoCloseable {
   SqlSession(SqlStream stream, SqlOptions options) {
     this.stream = stream;
     this.options = options;
+  }
+
+  /// Returns whether a pool should replace it, so that added routers get their share. One that has
+  /// settings, temporary tables or the like stays.
+  boolean isReplaceable() {
+    return stream.hasAged() && !hasState;
   }
 
   SqlOptions options() {
@@ -102,6 +116,7 @@ public final class SqlSession implements AutoCloseable {
       execute.addParameters(SqlParameters.of(parameter));
     }
     abandonAnswer();
+    hasState = hasState || LEAVES_STATE.matcher(sql).find();
     boolean mayChange = mayChange(sql);
     // Only the router knows what the functions of a query do.
     execute.setAskBeforeWriting(!mayChange && transaction == Transaction.NONE);

@@ -368,6 +368,7 @@ public final class Router implements AutoCloseable {
                 defaults.keepAlive(),
                 config.closeGrace(),
                 defaults.callsPerConnectionMax()),
+            config.connectionAgeMax(),
             loops,
             services);
     closers.push(server::close);

@@ -29,6 +29,7 @@ import java.util.List;
 /// @param postgres SQL over the PostgreSQL protocol
 /// @param console the console
 /// @param auditAccess whether it is written down who uses which data
+/// @param connectionAgeMax after which a gRPC client connects anew; zero for never
 @Describe("The router.")
 public record RouterConfig(
     @Describe("Where the router listens.") ListenConfig listen,
@@ -48,7 +49,12 @@ public record RouterConfig(
     @Describe("The console.") ConsoleConfig console,
     @Describe(
             "Write down which user reads and writes which tables and keys (docs/security.md). Needs TLS.")
-        boolean auditAccess) {
+        boolean auditAccess,
+    @Describe(
+            "After about this long a gRPC client connects anew, so that added routers get their share; calls under way go on. 0 for never.")
+        Duration connectionAgeMax) {
+
+  private static final Duration CONNECTION_AGE_DEFAULT = Duration.ofMinutes(5);
   public static final RouterConfig DEFAULT =
       new RouterConfig(
           ListenConfig.DEFAULT,
@@ -88,6 +94,64 @@ public record RouterConfig(
     if (closeGrace.isNegative()) {
       throw new IllegalArgumentException("router.close-grace must not be negative: " + closeGrace);
     }
+    if (!connectionAgeMax.isZero() && connectionAgeMax.compareTo(Duration.ofSeconds(1)) < 0) {
+      throw new IllegalArgumentException(
+          "router.connection-age-max must be 0 or at least 1s: " + connectionAgeMax);
+    }
+  }
+
+  /// Makes settings with the default age of connections.
+  public RouterConfig(
+      ListenConfig listen,
+      TlsConfig tls,
+      List<String> contacts,
+      int connectionsPerNode,
+      Duration closeGrace,
+      RetryConfig retry,
+      AdmissionConfig admission,
+      KvConfig kv,
+      TransactionsConfig transactions,
+      WatchConfig watch,
+      SqlConfig sql,
+      PostgresConfig postgres,
+      ConsoleConfig console,
+      boolean auditAccess) {
+    this(
+        listen,
+        tls,
+        contacts,
+        connectionsPerNode,
+        closeGrace,
+        retry,
+        admission,
+        kv,
+        transactions,
+        watch,
+        sql,
+        postgres,
+        console,
+        auditAccess,
+        CONNECTION_AGE_DEFAULT);
+  }
+
+  /// Returns the same settings with another age of connections.
+  public RouterConfig withConnectionAgeMax(Duration age) {
+    return new RouterConfig(
+        listen,
+        tls,
+        contacts,
+        connectionsPerNode,
+        closeGrace,
+        retry,
+        admission,
+        kv,
+        transactions,
+        watch,
+        sql,
+        postgres,
+        console,
+        auditAccess,
+        age);
   }
 
   /// Returns the same settings with other contacts.
@@ -141,6 +205,7 @@ public record RouterConfig(
         newSql,
         newPostgres,
         newConsole,
-        auditAccess);
+        auditAccess,
+        connectionAgeMax);
   }
 }

@@ -37,6 +37,7 @@ class RouterConfigTest {
           contacts: [a:1, b:2]
           connections-per-node: 2
           close-grace: 1s
+          connection-age-max: 45s
           audit-access: true
           console: {https-port: 42, slow-statement: 43ms}
           retry: {backoff-min: 2ms, backoff-max: 3ms, attempt-timeout: 4s, attempts-max: 5}
@@ -139,7 +140,8 @@ class RouterConfigTest {
                 new PostgresConfig(
                     false, 34, 350_000, 360_000, Duration.ofSeconds(36), Duration.ofSeconds(37)),
                 new ConsoleConfig(42, Duration.ofMillis(43)),
-                true));
+                true,
+                Duration.ofSeconds(45)));
   }
 
   @Test

@@ -10,6 +10,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,11 @@ public final class Channels {
   private static final int CONNECT_MILLIS_MAX = 5_000;
   private static final Executor REDIAL =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
+
+  /// A name may stand for many routers; by itself gRPC would take the first address every time.
+  private static final Map<String, ?> ANY_ADDRESS =
+      Map.of(
+          "loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
 
   private Channels() {}
 
@@ -34,7 +41,13 @@ public final class Channels {
   /// @param address `host:port`
   /// @throws IllegalArgumentException if it is not one
   public static ManagedChannel open(String address, ChannelConfig config, EventLoops loops) {
-    ManagedChannel channel = open(address, config, loops.group(), loops);
+    NettyChannelBuilder builder = configured(address, config, loops.group(), loops);
+    if (loops.addresses() == null) {
+      // A client. Without a policy gRPC only repeats a call that no server has seen, such as one
+      // that met a connection just as it reached its age.
+      builder.enableRetry();
+    }
+    ManagedChannel channel = builder.build();
     keepDialling(channel);
     return channel;
   }
@@ -55,10 +68,10 @@ public final class Channels {
 
   /// Opens a channel whose connections all live on one loop.
   static ManagedChannel openOn(EventLoop loop, EventLoops loops, String address) {
-    return open(address, ChannelConfig.DEFAULT, loop, loops);
+    return configured(address, ChannelConfig.DEFAULT, loop, loops).build();
   }
 
-  private static ManagedChannel open(
+  private static NettyChannelBuilder configured(
       String address, ChannelConfig config, EventLoopGroup group, EventLoops loops) {
     NettyChannelBuilder builder = builder(address, loops.addresses());
     Tls tls = loops.tls();
@@ -81,8 +94,7 @@ public final class Channels {
         .flowControlWindow(config.windowBytes())
         .maxInboundMessageSize(config.messageBytesMax())
         .keepAliveTime(config.keepAlive().toMillis(), TimeUnit.MILLISECONDS)
-        .keepAliveTimeout(config.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
-        .build();
+        .keepAliveTimeout(config.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private static NettyChannelBuilder builder(String address, @Nullable AddressBook book) {
@@ -98,7 +110,7 @@ public final class Channels {
       throw new IllegalArgumentException("address must be host:port: " + address);
     }
     return book == null
-        ? NettyChannelBuilder.forTarget("dns:///" + address)
+        ? NettyChannelBuilder.forTarget("dns:///" + address).defaultServiceConfig(ANY_ADDRESS)
         : BookResolver.channel(address.substring(0, colon), Integer.parseInt(port), book);
   }
 }

@@ -2,6 +2,7 @@ package io.halcyon.rpc;
 
 import io.halcyon.core.wire.FrameWriter;
 import io.halcyon.core.wire.OpKind;
+import org.jspecify.annotations.Nullable;
 
 /// One operation on its way through a connection. The fields that change belong to the event loop.
 final class ClientOperation {
@@ -18,6 +19,10 @@ final class ClientOperation {
 
   long id;
   boolean sent;
+
+  /// The stream on which it was sent.
+  @Nullable Object stream;
+
   boolean done;
 
   ClientOperation(

@@ -16,7 +16,10 @@ import io.halcyon.core.wire.MalformedFrameException;
 import io.halcyon.core.wire.OpReply;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -33,12 +36,19 @@ import org.slf4j.LoggerFactory;
 /// | CONNECTING | | UP | WAITING | WAITING (gave up) | CLOSED |
 /// | UP | | | WAITING | | CLOSED |
 ///
+/// When the server wants no more calls on the connection (GOAWAY, at its maximum age), a successor
+/// stream is opened on a new one while the state stays UP. Once that is accepted it takes the new
+/// operations, and the old stream is half-closed and ends with its last answer.
+///
 /// Owned by the event loop.
 final class ClientStreams {
   private static final Logger log = LoggerFactory.getLogger(ClientStreams.class);
   private static final int READY_BYTES = 256 * 1024;
   private static final int PREFETCH_FRAMES = 4;
   private static final int DOUBLINGS_MAX = 16;
+
+  /// A connection that breaks looks like one that has aged, until its stream has ended.
+  private static final Duration SUCCESSOR_DELAY = Duration.ofMillis(100);
 
   private enum State {
     WAITING,
@@ -63,6 +73,8 @@ final class ClientStreams {
 
   private volatile State state = State.WAITING;
   private @Nullable ClientCall<byte[], byte[]> call;
+  private @Nullable ClientCall<byte[], byte[]> successor;
+  private final Set<ClientCall<byte[], byte[]>> retired = new HashSet<>();
   private @Nullable ScheduledFuture<?> timer;
   private int failedAttempts;
   private Failure problem = new Failure.Unavailable("not connected yet");
@@ -104,14 +116,40 @@ final class ClientStreams {
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       channel.enterIdle(); // the pause is ours to choose, not the channel's
     }
-    ClientCall<byte[], byte[]> attempt =
-        channel.newCall(method, CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES));
+    ClientCall<byte[], byte[]> attempt = newCall();
     call = attempt;
     timer =
         loop.schedule(
             () -> giveUp(attempt), config.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    start(attempt);
+  }
+
+  private ClientCall<byte[], byte[]> newCall() {
+    return channel.newCall(method, CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES));
+  }
+
+  private void start(ClientCall<byte[], byte[]> attempt) {
     attempt.start(new Answers(attempt), new Metadata());
     attempt.request(PREFETCH_FRAMES);
+  }
+
+  private void replaceAfter(ClientCall<byte[], byte[]> old, Duration delay) {
+    if (old.equals(call) && state == State.UP) {
+      cancelTimer();
+      timer = loop.schedule(this::openSuccessor, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void openSuccessor() {
+    channel.enterIdle(); // so that the name is resolved again
+    ClientCall<byte[], byte[]> attempt = newCall();
+    successor = attempt;
+    timer =
+        loop.schedule(
+            () -> attempt.cancel("no connection in time", null),
+            config.connectTimeout().toMillis(),
+            TimeUnit.MILLISECONDS);
+    start(attempt);
   }
 
   private void giveUp(ClientCall<byte[], byte[]> attempt) {
@@ -136,8 +174,20 @@ final class ClientStreams {
 
   /// Only now is it certain that the server knows the method, so that pauses begin anew.
   private void accepted(ClientCall<byte[], byte[]> attempt) {
+    ClientCall<byte[], byte[]> old = call;
+    if (attempt.equals(successor) && old != null) {
+      cancelTimer();
+      successor = null;
+      call = attempt;
+      retired.add(old);
+      old.halfClose();
+      connects.increment();
+      flush();
+    }
     if (attempt.equals(call)) {
       failedAttempts = 0;
+      channel.notifyWhenStateChanged(
+          ConnectivityState.READY, () -> onLoop(() -> replaceAfter(attempt, SUCCESSOR_DELAY)));
     }
   }
 
@@ -147,10 +197,22 @@ final class ClientStreams {
 
   /// @param failure of what was under way, and of what comes before the next stream
   private void ended(ClientCall<byte[], byte[]> attempt, Failure failure) {
-    if (!attempt.equals(call) || state == State.CLOSED) {
+    ClientCall<byte[], byte[]> current = call;
+    if (retired.remove(attempt)) {
+      outstanding.failSentOn(attempt, failure);
+    } else if (attempt.equals(successor) && current != null) {
+      successor = null;
+      replaceAfter(current, config.backoffMax());
+    }
+    if (!attempt.equals(current) || state == State.CLOSED) {
       return;
     }
     call = null;
+    ClientCall<byte[], byte[]> needless = successor;
+    successor = null;
+    if (needless != null) {
+      needless.cancel("the stream that it was to replace has ended", null);
+    }
     cancelTimer();
     pulse.stop();
     boolean wasUp = state == State.UP;
@@ -213,6 +275,7 @@ final class ClientStreams {
       if (remaining <= 0) {
         outstanding.expire(operation);
       } else {
+        operation.stream = current;
         operation.writeTo(writer, (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(remaining)));
       }
     }
@@ -240,10 +303,11 @@ final class ClientStreams {
   }
 
   private void received(ClientCall<byte[], byte[]> attempt, byte[] frame) {
-    if (!attempt.equals(call)) {
+    if (attempt.equals(call)) {
+      pulse.heard();
+    } else if (!retired.contains(attempt)) {
       return;
     }
-    pulse.heard();
     try {
       FrameReader reader = new FrameReader(frame);
       long received = reader.hlc();
@@ -290,6 +354,14 @@ final class ClientStreams {
     channel.shutdownNow();
   }
 
+  private void onLoop(Runnable task) {
+    if (loop.inEventLoop()) {
+      task.run();
+    } else if (!loop.isShuttingDown()) {
+      loop.execute(task);
+    }
+  }
+
   /// Takes one stream's callbacks to the event loop, where nearly all of them come from anyway.
   private final class Answers extends ClientCall.Listener<byte[]> {
     private final ClientCall<byte[], byte[]> attempt;
@@ -324,14 +396,6 @@ final class ClientStreams {
         // To try again would not help.
         case UNAUTHENTICATED, PERMISSION_DENIED -> onLoop(() -> ended(attempt, failure));
         default -> onLoop(() -> ended(attempt, failure.message()));
-      }
-    }
-
-    private void onLoop(Runnable task) {
-      if (loop.inEventLoop()) {
-        task.run();
-      } else {
-        loop.execute(task);
       }
     }
   }

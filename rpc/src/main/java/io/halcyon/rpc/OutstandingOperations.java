@@ -103,6 +103,16 @@ final class OutstandingOperations {
     fail(operation, new Failure.DeadlineExceeded(detail), operation.sent);
   }
 
+  /// Ends the operations that were sent on a stream that has ended.
+  void failSentOn(Object stream, Failure failure) {
+    for (ClientOperation operation : List.copyOf(byId.values())) {
+      if (stream.equals(operation.stream)) {
+        byId.remove(operation.id);
+        fail(operation, failure, true);
+      }
+    }
+  }
+
   void failAll(Failure failure) {
     if (sweep != null) {
       sweep.cancel(false);

@@ -99,6 +99,7 @@ public final class RpcServer implements AutoCloseable {
     private final List<FrameServer> frameServers = new ArrayList<>();
     private @Nullable ExecutorService blockingExecutor;
     private @Nullable BoundedCalls bounded;
+    private Duration connectionAgeMax = Duration.ZERO;
 
     private Builder(RpcServerConfig config, EventLoops loops) {
       this.config = config;
@@ -139,6 +140,15 @@ public final class RpcServer implements AutoCloseable {
       return this;
     }
 
+    /// Tells a client whose connection has about this age (gRPC adds up to 10 % either way) to make
+    /// its next calls on a new one. Calls under way go on for as long as they take.
+    ///
+    /// @param age zero for never
+    public Builder connectionAgeMax(Duration age) {
+      connectionAgeMax = age;
+      return this;
+    }
+
     /// Names a frame server that has bound some of the services, so that it is drained at close.
     public Builder frames(FrameServer frameServer) {
       frameServers.add(frameServer);
@@ -167,6 +177,9 @@ public final class RpcServer implements AutoCloseable {
               .permitKeepAliveWithoutCalls(true)
               .addService(health.getHealthService())
               .addService(ProtoReflectionServiceV1.newInstance());
+      if (connectionAgeMax.isPositive()) {
+        builder.maxConnectionAge(connectionAgeMax.toNanos(), TimeUnit.NANOSECONDS);
+      }
       services.forEach(builder::addService);
       interceptors.forEach(builder::intercept);
       if (bounded != null) {

@@ -30,6 +30,16 @@ final class EchoServer implements AutoCloseable {
       int port,
       BiConsumer<OpRequest, Responder> behaviour)
       throws IOException {
+    this(loops, config, port, Duration.ZERO, behaviour);
+  }
+
+  EchoServer(
+      EventLoops loops,
+      FrameServerConfig config,
+      int port,
+      Duration connectionAgeMax,
+      BiConsumer<OpRequest, Responder> behaviour)
+      throws IOException {
     FrameServer frameServer =
         new FrameServer(config, Room.ofHeap(SystemClock.INSTANCE, loops.next()), loops);
     this.server =
@@ -47,6 +57,7 @@ final class EchoServer implements AutoCloseable {
                     FrameHop.KV,
                     () -> new Handler(behaviour)))
             .frames(frameServer)
+            .connectionAgeMax(connectionAgeMax)
             .start();
   }
 

@@ -57,6 +57,34 @@ class FrameConnectionIT {
   }
 
   @Test
+  void aConnectionThatHasAgedIsReplacedAndNoOperationFails() throws Exception {
+    CompletableFuture<Responder> held = new CompletableFuture<>();
+    EchoServer server =
+        new EchoServer(
+            loops,
+            FrameServerConfig.DEFAULT,
+            0,
+            Duration.ofSeconds(1),
+            (request, responder) -> {
+              if (!held.complete(responder)) {
+                echo(request, responder);
+              }
+            });
+    opened.add(server);
+    FrameConnection connection = connection(server);
+    var slow = send(connection, 60_000, new byte[] {1});
+    held.get(20, SECONDS);
+
+    while (connection.stats().connects() < 3) {
+      assertThat(slow).isNotDone();
+      assertThat(send(connection, 20_000, new byte[] {2}).get(20, SECONDS).body())
+          .containsExactly(2);
+    }
+    held.join().ok(new byte[] {1});
+    assertThat(slow.get(20, SECONDS).body()).containsExactly(1);
+  }
+
+  @Test
   void bigBodiesArriveWholeAndObserveFlowControl() throws Exception {
     FrameConnection connection = connection(server(FrameConnectionIT::echo));
     List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();

@@ -1,9 +1,11 @@
 package io.halcyon.client.rpc;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.halcyon.rpc.Channels;
 import io.halcyon.rpc.EventLoops;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /// One channel per router for the calls beside the pipeline, made when first needed. Thread-safe.
@@ -12,9 +14,12 @@ public final class RouterChannels implements AutoCloseable {
   private final EventLoops loops;
   private final AtomicReferenceArray<ManagedChannel> channels;
 
+  private final AtomicIntegerArray generations;
+
   public RouterChannels(List<String> addresses, EventLoops loops) {
     this.addresses = List.copyOf(addresses);
     this.loops = loops;
+    this.generations = new AtomicIntegerArray(addresses.size());
     this.channels = new AtomicReferenceArray<>(addresses.size());
   }
 
@@ -29,10 +34,31 @@ public final class RouterChannels implements AutoCloseable {
     }
     ManagedChannel made = Channels.open(addresses.get(router), loops);
     if (channels.compareAndSet(router, null, made)) {
+      follow(router, made);
       return made;
     }
     made.shutdownNow();
     return channels.get(router);
+  }
+
+  /// Returns a number that grows whenever the connection to a router takes no more calls: it has
+  /// reached its age, or broken.
+  int generation(int router) {
+    return generations.get(router);
+  }
+
+  private void follow(int router, ManagedChannel channel) {
+    ConnectivityState state = channel.getState(false);
+    if (state != ConnectivityState.SHUTDOWN) {
+      channel.notifyWhenStateChanged(
+          state,
+          () -> {
+            if (state == ConnectivityState.READY) {
+              generations.incrementAndGet(router);
+            }
+            follow(router, channel);
+          });
+    }
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.halcyon.proto.v1.SqlRequest;
 import io.halcyon.proto.v1.SqlResponse;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One session of SQL as a blocking source of messages. Its queue is bounded by flow control:
@@ -35,7 +36,16 @@ public final class SqlStream implements AutoCloseable {
   @GuardedBy("lock")
   private @Nullable Failure ended;
 
-  SqlStream() {}
+  private final BooleanSupplier aged;
+
+  SqlStream(BooleanSupplier aged) {
+    this.aged = aged;
+  }
+
+  /// Returns whether its connection takes no new calls: the router wants clients to connect anew.
+  public boolean hasAged() {
+    return aged.getAsBoolean();
+  }
 
   /// Sends a request; returns at once.
   ///

@@ -17,7 +17,8 @@ public final class SqlStreams {
 
   /// Opens a stream to a router; returns at once.
   public SqlStream open(int router) {
-    SqlStream stream = new SqlStream();
+    int generation = channels.generation(router);
+    SqlStream stream = new SqlStream(() -> channels.generation(router) != generation);
     ManagedChannel channel = channels.channel(router);
     channel.resetConnectBackoff(); // the pause between attempts is the caller's
     SqlGrpc.newStub(channel).session(stream.observer());

@@ -63,7 +63,8 @@ public final class RouterServer implements AutoCloseable {
   /// Binds and starts; the health service says "not serving" until {@link #serving}.
   ///
   /// @throws IOException if the address cannot be bound
-  public static RouterServer start(RpcServerConfig config, EventLoops loops, Services services)
+  public static RouterServer start(
+      RpcServerConfig config, Duration connectionAgeMax, EventLoops loops, Services services)
       throws IOException {
     FrameServer frames =
         new FrameServer(
@@ -72,6 +73,7 @@ public final class RouterServer implements AutoCloseable {
     KvService kv = new KvService(services.front(), services.watches(), access);
     RpcServer server =
         RpcServer.builder(config, loops)
+            .connectionAgeMax(connectionAgeMax)
             .intercept(new Doorkeeper(access, loops))
             .service(
                 frames.bind(
