@@ -47,6 +47,12 @@ public sealed interface Fault {
   record Clock(ServerId server, Duration ahead, int tooFastPercent, Duration length)
       implements Fault {}
 
+  /// Sets a server's clock hours or days wrong for a while.
+  ///
+  /// @param restart whether the server is then killed, and runs as long again with the wrong clock
+  record ClockLeap(ServerId server, Duration ahead, boolean restart, Duration length)
+      implements Fault {}
+
   /// Sets a node's clock wrong and right again, several times.
   ///
   /// @param period of one time, half of it wrong
@@ -176,6 +182,13 @@ public sealed interface Fault {
           "clock of %s %+.2f s, %+d %%, for %s"
               .formatted(
                   f.server(), f.ahead().toMillis() / 1e3, f.tooFastPercent(), seconds(f.length()));
+      case ClockLeap f ->
+          "clock of %s %+d h for %s%s"
+              .formatted(
+                  f.server(),
+                  f.ahead().toHours(),
+                  seconds(f.length()),
+                  f.restart() ? ", and again after kill -9" : "");
       case Strobe f ->
           "clock of %s %+.2f s and back, %d times in %s"
               .formatted(

@@ -51,6 +51,7 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
   private static final Duration FORGOTTEN = Duration.ofSeconds(6);
 
   private static final int JUMP_MILLIS_MAX = 20_000;
+  private static final int LEAP_HOURS_MAX = 240;
   private static final int STROBE_MILLIS_MAX = 2_000;
   private static final int STROBE_PERIOD_MILLIS_MIN = 20;
   private static final int STROBES_MIN = 10;
@@ -145,6 +146,13 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case POWER_ALL -> new Fault.PowerCut(nodes, down());
       case CLOCK_SKEW -> new Fault.Clock(any(nodes), wrong(SKEW_MILLIS_MAX), 0, cut());
       case CLOCK_JUMP -> new Fault.Clock(any(nodes), wrong(JUMP_MILLIS_MAX), 0, cut());
+      case CLOCK_LEAP ->
+          new Fault.ClockLeap(
+              any(all),
+              Duration.ofHours(
+                  random.nextLong(1, LEAP_HOURS_MAX) * (random.nextInt(3) == 0 ? -1 : 1)),
+              random.nextBoolean(),
+              cut());
       case CLOCK_DRIFT ->
           new Fault.Clock(
               any(nodes),

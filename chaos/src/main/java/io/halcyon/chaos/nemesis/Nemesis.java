@@ -31,6 +31,9 @@ public final class Nemesis {
   /// How long somebody is given to write to a shard whose entries are held up.
   private static final Duration WRITE_PATIENCE = Duration.ofSeconds(10);
 
+  /// About what a server needs until it reads its clock.
+  private static final Duration START_TIME = Duration.ofSeconds(4);
+
   /// A node without space may delete something.
   private static final Duration REFILL = Duration.ofMillis(200);
 
@@ -137,6 +140,7 @@ public final class Nemesis {
         elapse(clock.length());
         cluster.machine(clock.server()).clock(Duration.ZERO, 0);
       }
+      case Fault.ClockLeap leap -> leap(leap);
       case Fault.Strobe strobe -> {
         Duration half = strobe.period().dividedBy(2);
         for (int i = 0; i < strobe.times(); i++) {
@@ -312,6 +316,16 @@ public final class Nemesis {
       LockSupport.parkNanos(POLL_NANOS);
     }
     cluster.revive(server);
+  }
+
+  private void leap(Fault.ClockLeap leap) throws InterruptedException {
+    cluster.machine(leap.server()).clock(leap.ahead(), 0);
+    elapse(leap.length());
+    if (leap.restart()) {
+      kill(List.of(leap.server()), Duration.ZERO);
+      elapse(leap.length().plus(START_TIME));
+    }
+    cluster.machine(leap.server()).clock(Duration.ZERO, 0);
   }
 
   private void fillDisk(Fault.FullDisk full) throws InterruptedException {

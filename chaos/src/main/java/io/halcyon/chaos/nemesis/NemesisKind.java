@@ -31,6 +31,11 @@ public enum NemesisKind {
   TORN_TAIL("torn-tail", "power", 1, "all nodes lose power in the middle of a write to each log"),
   CLOCK_SKEW("clock-skew", "clock", 2, "a node's clock is up to 0.4 s wrong, which is tolerated"),
   CLOCK_JUMP("clock-jump", "clock", 2, "a node's clock jumps by up to 20 s, and back"),
+  CLOCK_LEAP(
+      "clock-leap",
+      "clock",
+      1,
+      "a node's or router's clock is hours or days wrong; it may restart meanwhile"),
   CLOCK_STROBE("clock-strobe", "clock", 2, "a node's clock jumps to and fro, many times a second"),
   CLOCK_DRIFT("clock-drift", "clock", 2, "a node's clock goes up to 20 % too fast or too slow"),
   SLOW_DISK("slow-disk", "disk", 2, "a node needs 20 to 200 ms longer to force its log to disk"),
