@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// From a real cluster into a real Kafka.
-@HalcyonTest(shards = 2)
+@HalcyonTest(nodes = 1, shards = 2)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class KafkaSinkIT {
   private static final String FOLLOWS = "{\"tables\":[\"t\"]}";
