@@ -44,6 +44,7 @@ final class NodeCommand implements Runnable {
     line.addSubcommand(new Decommission(terminal));
     line.addSubcommand(new Recommission(terminal));
     line.addSubcommand(new ShrinkCommand(terminal));
+    line.addSubcommand(new KubernetesLabelsCommand(terminal));
     return line;
   }
 
