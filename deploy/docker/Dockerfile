@@ -19,6 +19,8 @@ RUN groupadd --system --gid 7400 halcyon \
  && halcyon archive-classes && rm -rf /tmp/*
 
 ENV HALCYON_NODE_DATA=/data
+# glibc keeps up to eight arenas for each core of the machine, and freed memory in all of them.
+ENV MALLOC_ARENA_MAX=2
 USER 7400:7400
 WORKDIR /data
 VOLUME /data

@@ -51,7 +51,8 @@ node:
   # Beside host, zone and region, which are those of the pod's machine.
   labels: {}
   settings: {}
-  # Merged over the pod template: anything that a pod has, for instance nodeSelector and tolerations.
+  # Merged over the pod template: anything that a pod has, for instance nodeSelector, tolerations or a sidecar.
+  # Containers, volumes and variables are merged by name; the chart's containers are node, router and backup.
   podTemplate: {}
 
 # Routers are stateless; clients connect to them.
@@ -78,19 +79,26 @@ topology:
   zoneKey: topology.kubernetes.io/zone
   # DoNotSchedule or ScheduleAnyway.
   whenUnsatisfiable: ScheduleAnyway
+  # Nodes ask the API server for their machine's zone and region, which needs a ClusterRole. Without this they know
+  # them only from Kubernetes 1.35 on, and only with the default zoneKey.
+  readNodeLabels: false
 
 # The service that clients use: gRPC (7400), PostgreSQL (7432), HTTP (7480).
 service:
   type: ClusterIP
   annotations: {}
 
+# With backup.enabled this account is the backup jobs' alone, and nodes and routers have one without annotations.
 serviceAccount:
   annotations: {}
 
 # TLS of all connections that carry data. Without secrets of your own the chart makes an authority and certificates that
-# hold ten years, and keeps them over upgrades.
+# hold ten years, and keeps them over upgrades and reinstalls.
 tls:
   enabled: true
+  # More names for the routers' certificate, for instance those of a load balancer.
+  extraDnsNames: []
+  extraIpAddresses: []
   # Secrets with ca.crt, tls.crt and tls.key, as cert-manager writes them; give both or none. Common names: node, router.
   nodeSecret: ""
   routerSecret: ""
@@ -107,6 +115,7 @@ users:
 networkPolicy:
   enabled: true
   clientsFrom: []
+  # Empty, with metrics.serviceMonitor.enabled: the Prometheus operator's pods in any namespace.
   metricsFrom: []
 
 # Backups by a schedule, and another one that restores the newest into a cluster of the job's own.
@@ -117,7 +126,7 @@ backup:
   place: ""
   volumeClaim: ""
   # A Secret whose entries become environment variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION,
-  # AWS_ENDPOINT_URL. Not needed if serviceAccount.annotations give the pods an identity.
+  # AWS_ENDPOINT_URL. Not needed if serviceAccount.annotations give the pods an identity of AWS.
   secret: ""
   # A Secret with the key that backups are encrypted with, in its entry `key` (openssl rand -hex 32).
   keySecret: ""

@@ -108,7 +108,7 @@ spec:
       app.kubernetes.io/instance: halcyon
       app.kubernetes.io/component: router
 ---
-# Source: halcyon/templates/services.yaml
+# Source: halcyon/templates/accounts.yaml
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -263,6 +263,8 @@ spec:
         - name: HALCYON_JAVA_OPTS
           value: -Xms512m -Xmx512m -XX:MaxDirectMemorySize=128m -XX:+ExitOnOutOfMemoryError
             -Djava.io.tmpdir=/tmp
+        - name: MALLOC_ARENA_MAX
+          value: "2"
         - name: HALCYON_ROUTER_LISTEN_HOST
           value: 0.0.0.0
         - name: HALCYON_ROUTER_CONTACTS
@@ -374,6 +376,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: halcyon-0.1.0
     app.kubernetes.io/component: node
+  annotations:
+    halcyon.io/zones: Unknown to the nodes, so a shard's replicas may share a zone. Use topology.readNodeLabels, or Kubernetes 1.35 with the default topology.zoneKey.
 spec:
   serviceName: halcyon-nodes
   replicas: 3
@@ -434,6 +438,8 @@ spec:
         - name: HALCYON_JAVA_OPTS
           value: -Xms1024m -Xmx1024m -XX:MaxDirectMemorySize=256m -XX:+ExitOnOutOfMemoryError
             -Djava.io.tmpdir=/tmp
+        - name: MALLOC_ARENA_MAX
+          value: "2"
         - name: HALCYON_NODE_DATA
           value: /data
         - name: HALCYON_NODE_RPC_LISTEN

@@ -72,6 +72,7 @@ backup() {
     --from-literal=AWS_REGION=here --from-literal=AWS_ENDPOINT_URL=http://10.77.0.1:8333
   k create secret generic backup-key --from-literal=key="$(openssl rand -hex 32)"
   upgrade --set backup.enabled=true,backup.place=s3://backups/shop,backup.secret=backup-store,backup.keySecret=backup-key
+  rolled_out
   job backup
   job backup-verify
 }

@@ -1,6 +1,13 @@
 groups:
   - name: halcyon
     rules:
+      - alert: HalcyonTargetDown
+        expr: up == 0 and on (job, instance) (last_over_time(halcyon_liveness_lease_valid[1d]) or last_over_time(halcyon_router_ring_epoch[1d]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.job }}, so it raises no other alerts.
+          runbook: docs/operations.md#halcyontargetdown
       - alert: HalcyonNodeWithoutLease
         expr: halcyon_liveness_lease_valid == 0
         for: 1m

@@ -23,6 +23,23 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- end -}}
 
+{{/* The service account of nodes and routers, which must not have the backup's identity. */}}
+{{- define "halcyon.serverAccount" -}}
+{{ include "halcyon.fullname" . }}{{ if .Values.backup.enabled }}-server{{ end }}
+{{- end -}}
+
+{{/* Not empty if nodes cannot learn their zone: Kubernetes copies only its own two topology labels to pods, from 1.35 on. */}}
+{{- define "halcyon.zonesUnknown" -}}
+{{- $copied := and (semverCompare ">=1.35.0-0" .Capabilities.KubeVersion.Version) (has .Values.topology.zoneKey (list "topology.kubernetes.io/zone" "topology.kubernetes.io/region")) -}}
+{{- if not (or $copied .Values.topology.readNodeLabels (default dict .Values.node.labels).zone) }}true{{ end -}}
+{{- end -}}
+
+{{/* glibc keeps up to eight arenas for each core of the machine, and freed memory in all of them. */}}
+{{- define "halcyon.malloc" -}}
+- name: MALLOC_ARENA_MAX
+  value: "2"
+{{- end -}}
+
 {{- define "halcyon.image" -}}
 {{ printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) }}
 {{- end -}}

@@ -53,8 +53,7 @@ jobTemplate:
     # The next run takes the next backup; a job that fails is to be seen.
     backoffLimit: 1
     template:
-      {{- $template := include "halcyon.backupTemplate" . | fromYaml }}
-      {{- mergeOverwrite $template $backup.podTemplate | toYaml | nindent 6 }}
+      {{- include "halcyon.podTemplate" (dict "own" (include "halcyon.backupTemplate" .) "overlay" $backup.podTemplate) | nindent 6 }}
 {{- end -}}
 {{- define "halcyon.backupTemplate" -}}
 {{- $backup := .root.Values.backup -}}
@@ -84,6 +83,7 @@ spec:
       env:
         - name: HALCYON_JAVA_OPTS
           value: {{ include "halcyon.java" .size.memoryMiB | quote }}
+        {{- include "halcyon.malloc" . | nindent 8 }}
         {{- if .root.Values.tls.enabled }}
         {{- include "halcyon.clientSettings" .root | nindent 8 }}
         {{- end }}

@@ -35,7 +35,21 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- .Files.Get "files/rules.yaml" | nindent 2 }}
+  {{- .Files.Get "files/rules.yaml" | trim | nindent 2 }}
+  {{- if .Values.metrics.serviceMonitor.enabled }}
+    # Also fires for targets that Prometheus has never reached or discovered.
+    - name: halcyon-targets
+      rules:
+        {{- range $component, $expected := dict "node" .Values.node.count "router" 1 }}
+        - alert: HalcyonTargetMissing
+          expr: (sum(up{namespace="{{ $.Release.Namespace }}", service="{{ $full }}-{{ $component }}s"}) or vector(0)) < {{ $expected }}
+          for: 5m
+          labels: {severity: warning, namespace: {{ $.Release.Namespace | quote }}, service: {{ $full }}-{{ $component }}s}
+          annotations:
+            summary: "Prometheus scrapes {{ "{{ $value }}" }} {{ $component }}s of {{ $full }} and expects at least {{ $expected }}; the others raise no alerts."
+            runbook: docs/operations.md#halcyontargetmissing
+        {{- end }}
+  {{- end }}
 {{- end }}
 {{- if .Values.metrics.dashboards.enabled }}
 ---

@@ -1,5 +1,11 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $full := include "halcyon.fullname" . -}}
+{{- $metricsFrom := .Values.networkPolicy.metricsFrom -}}
+{{- if and .Values.metrics.serviceMonitor.enabled (not $metricsFrom) -}}
+{{- /* The pods of the Prometheus operator, whose namespace the chart cannot know. */ -}}
+{{- $prometheus := dict "key" "app.kubernetes.io/name" "operator" "In" "values" (list "prometheus" "prometheus-agent") -}}
+{{- $metricsFrom = list (dict "namespaceSelector" dict "podSelector" (dict "matchExpressions" (list $prometheus))) -}}
+{{- end -}}
 # Nodes talk to nodes and routers only.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -30,7 +36,7 @@ spec:
               app.kubernetes.io/component: router
       ports:
         - {port: 7410, protocol: TCP}
-    {{- with .Values.networkPolicy.metricsFrom }}
+    {{- with $metricsFrom }}
     - from: {{- toYaml . | nindent 8 }}
       ports:
         - {port: 7481, protocol: TCP}
@@ -59,7 +65,7 @@ spec:
         - {port: 7400, protocol: TCP}
         - {port: 7432, protocol: TCP}
         - {port: 7480, protocol: TCP}
-    {{- with .Values.networkPolicy.metricsFrom }}
+    {{- with $metricsFrom }}
     - from: {{- toYaml . | nindent 8 }}
       ports:
         - {port: 7480, protocol: TCP}

@@ -10,6 +10,10 @@ metadata:
   labels:
     {{- include "halcyon.labels" . | nindent 4 }}
     app.kubernetes.io/component: node
+  {{- if include "halcyon.zonesUnknown" . }}
+  annotations:
+    halcyon.io/zones: Nodes learn their zones only from Kubernetes 1.35 on, with the default topology.zoneKey. Otherwise set topology.readNodeLabels, or a shard's replicas may share a zone.
+  {{- end }}
 spec:
   serviceName: {{ $full }}-nodes
   replicas: {{ .Values.node.count }}
@@ -25,7 +29,7 @@ spec:
       {{- include "halcyon.selector" . | nindent 6 }}
       app.kubernetes.io/component: node
   template:
-    {{- mergeOverwrite (include "halcyon.nodeTemplate" . | fromYaml) .Values.node.podTemplate | toYaml | nindent 4 }}
+    {{- include "halcyon.podTemplate" (dict "own" (include "halcyon.nodeTemplate" .) "overlay" .Values.node.podTemplate) | nindent 4 }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -47,7 +51,7 @@ metadata:
     {{- include "halcyon.labels" . | nindent 4 }}
     app.kubernetes.io/component: node
 spec:
-  serviceAccountName: {{ $full }}
+  serviceAccountName: {{ include "halcyon.serverAccount" . }}
   automountServiceAccountToken: false
   # Kubernetes would set HALCYON_… variables for services of that name, which are no settings of ours.
   enableServiceLinks: false
@@ -83,6 +87,34 @@ spec:
         matchLabels:
           {{- include "halcyon.selector" . | nindent 10 }}
           app.kubernetes.io/component: node
+  {{- if .Values.topology.readNodeLabels }}
+  initContainers:
+    # Writes the node's labels as a configuration file. No other container has the token.
+    - name: labels
+      image: {{ include "halcyon.image" . }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      args:
+        - admin
+        - node
+        - kubernetes-labels
+        - --api=https://kubernetes.default.svc
+        - --account=/account
+        - --machine=$(MACHINE)
+        - --zone-key={{ .Values.topology.zoneKey }}
+        - --to=/labels/halcyon.yaml
+        {{- range $key, $value := .Values.node.labels }}
+        - {{ printf "--label=%s=%v" $key $value | quote }}
+        {{- end }}
+      env:
+        - name: MACHINE
+          valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+      resources: {{- include "halcyon.resources" .Values.node | nindent 8 }}
+      securityContext: {{- include "halcyon.containerSecurity" . | nindent 8 }}
+      volumeMounts:
+        - {name: tmp, mountPath: /tmp}
+        - {name: account, mountPath: /account, readOnly: true}
+        - {name: labels, mountPath: /labels}
+  {{- end }}
   containers:
     - name: node
       image: {{ include "halcyon.image" . }}
@@ -91,6 +123,10 @@ spec:
       env:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
+        {{- if .Values.topology.readNodeLabels }}
+        - name: HALCYON_CONFIG
+          value: /labels/halcyon.yaml
+        {{- else }}
         - name: MACHINE
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
         # Kubernetes 1.35 and later gives pods these labels of their machine; before, they are empty.
@@ -98,8 +134,10 @@ spec:
           valueFrom: {fieldRef: {fieldPath: "metadata.labels['{{ .Values.topology.zoneKey }}']"}}
         - name: REGION
           valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
+        {{- end }}
         - name: HALCYON_JAVA_OPTS
           value: {{ list (include "halcyon.java" .Values.node.memoryMiB) .Values.javaOptions | compact | join " " | quote }}
+        {{- include "halcyon.malloc" . | nindent 8 }}
         - name: HALCYON_NODE_DATA
           value: /data
         - name: HALCYON_NODE_RPC_LISTEN
@@ -114,8 +152,10 @@ spec:
         # Name servers tell the address of the pod before this one for half a minute.
         - name: HALCYON_NODE_ADVERTISE_IP
           valueFrom: {fieldRef: {fieldPath: status.podIP}}
+        {{- if not .Values.topology.readNodeLabels }}
         - name: HALCYON_NODE_LABELS
           value: host=$(MACHINE){{ range $key, $value := merge (dict) .Values.node.labels (dict "zone" "$(ZONE)" "region" "$(REGION)") }},{{ $key }}={{ $value }}{{ end }}
+        {{- end }}
         - name: HALCYON_NODE_MEMBERSHIP_JOIN
           valueFrom: {configMapKeyRef: {name: {{ $full }}-contacts, key: nodes}}
         - name: HALCYON_NODE_MEMBERSHIP_BOOTSTRAP_NODES
@@ -143,10 +183,24 @@ spec:
         {{- if .Values.tls.enabled }}
         - {name: tls, mountPath: /tls, readOnly: true}
         {{- end }}
+        {{- if .Values.topology.readNodeLabels }}
+        - {name: labels, mountPath: /labels, readOnly: true}
+        {{- end }}
   volumes:
     - name: tmp
       emptyDir: {sizeLimit: 256Mi}
     {{- if .Values.tls.enabled }}
     {{- include "halcyon.tlsVolume" (dict "root" . "part" "node") | nindent 4 }}
+    {{- end }}
+    {{- if .Values.topology.readNodeLabels }}
+    - name: labels
+      emptyDir: {sizeLimit: 1Mi}
+    - name: account
+      projected:
+        sources:
+          - serviceAccountToken: {path: token, expirationSeconds: 600}
+          - configMap:
+              name: kube-root-ca.crt
+              items: [{key: ca.crt, path: ca.crt}]
     {{- end }}
 {{- end -}}

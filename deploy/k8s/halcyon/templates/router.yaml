@@ -17,7 +17,7 @@ spec:
       {{- include "halcyon.selector" . | nindent 6 }}
       app.kubernetes.io/component: router
   template:
-    {{- mergeOverwrite (include "halcyon.routerTemplate" . | fromYaml) .Values.router.podTemplate | toYaml | nindent 4 }}
+    {{- include "halcyon.podTemplate" (dict "own" (include "halcyon.routerTemplate" .) "overlay" .Values.router.podTemplate) | nindent 4 }}
 {{- define "halcyon.routerTemplate" -}}
 {{- $full := include "halcyon.fullname" . -}}
 metadata:
@@ -25,7 +25,7 @@ metadata:
     {{- include "halcyon.labels" . | nindent 4 }}
     app.kubernetes.io/component: router
 spec:
-  serviceAccountName: {{ $full }}
+  serviceAccountName: {{ include "halcyon.serverAccount" . }}
   automountServiceAccountToken: false
   enableServiceLinks: false
   terminationGracePeriodSeconds: 60
@@ -51,6 +51,7 @@ spec:
       env:
         - name: HALCYON_JAVA_OPTS
           value: {{ list (include "halcyon.java" .Values.router.memoryMiB) .Values.javaOptions | compact | join " " | quote }}
+        {{- include "halcyon.malloc" . | nindent 8 }}
         - name: HALCYON_ROUTER_LISTEN_HOST
           value: 0.0.0.0
         - name: HALCYON_ROUTER_CONTACTS

@@ -16,6 +16,8 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,6 +48,8 @@ final class Chart {
           Map.entry("NetworkPolicy", NetworkPolicy.class),
           Map.entry("ConfigMap", ConfigMap.class),
           Map.entry("CronJob", CronJob.class),
+          Map.entry("ClusterRole", ClusterRole.class),
+          Map.entry("ClusterRoleBinding", ClusterRoleBinding.class),
           Map.entry("Job", Job.class),
           Map.entry("Pod", Pod.class));
 
@@ -68,7 +72,7 @@ final class Chart {
         String text = Files.readString(file).replace("helm.sh/hook:", "helm.sh/hook-shown:");
         if (file.endsWith("tls.yaml")) {
           text =
-              text.replace(".Release.IsUpgrade", "true")
+              text.replace(".Capabilities.APIVersions.Has \"v1/Secret\"", "true")
                   .replaceAll(
                       "lookup \"v1\" \"Secret\" \\S+",
                       "index (default dict \\$.Values." + SECRETS + ")");
@@ -99,6 +103,26 @@ final class Chart {
       command.set(values[i], values[i + 1]);
     }
     return command.call();
+  }
+
+  /// Renders it as release `shop` in namespace `data`, with values in YAML.
+  static String renderFile(String kubernetes, String values) {
+    try {
+      Path file = Files.createTempFile(Path.of("target"), "values", ".yaml").toAbsolutePath();
+      try {
+        return new Helm(WITH_HOOKS)
+            .template()
+            .withName("shop")
+            .withNamespace("data")
+            .withKubeVersion(kubernetes)
+            .withValuesFile(Files.writeString(file, values))
+            .call();
+      } finally {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// Returns the objects of a rendering, as maps.

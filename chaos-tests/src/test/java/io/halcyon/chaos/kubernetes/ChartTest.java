@@ -38,7 +38,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -61,6 +60,8 @@ class ChartTest {
     "shop",
     "networkPolicy.metricsFrom[0].namespaceSelector.matchLabels.team",
     "ops",
+    "topology.readNodeLabels",
+    "true",
     "topology.antiAffinity",
     "preferred",
     "image.pullSecrets[0].name",
@@ -379,7 +380,7 @@ class ChartTest {
 
   @Test
   void everyAlertHasItsRunbook() throws IOException {
-    String rules = Files.readString(Chart.DIRECTORY.resolve("files/rules.yaml"));
+    String rules = FULL;
     String book = Files.readString(Path.of("..", "docs", "operations.md"));
     List<String> alerts =
         Pattern.compile("alert: (\\w+)").matcher(rules).results().map(m -> m.group(1)).toList();
@@ -433,18 +434,10 @@ class ChartTest {
   }
 
   @Test
-  void largeNumbersOfAFileStayIntegers(@TempDir Path directory) throws IOException {
-    Path file =
-        Files.writeString(
-            directory.resolve("values.yaml"),
-            "node: {settings: {node.placement.move-bytes-per-second: 67108864}}");
+  void largeNumbersOfAFileStayIntegers() {
     String yaml =
-        new Helm(Chart.DIRECTORY)
-            .template()
-            .withName("shop")
-            .withKubeVersion("1.33.0")
-            .withValuesFile(file)
-            .call();
+        Chart.renderFile(
+            "1.33.0", "node: {settings: {node.placement.move-bytes-per-second: 67108864}}");
     assertThat(environment(container(nodes(yaml)), "HALCYON_NODE_PLACEMENT_MOVE_BYTES_PER_SECOND"))
         .isEqualTo("67108864");
   }

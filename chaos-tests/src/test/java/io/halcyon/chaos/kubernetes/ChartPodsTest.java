@@ -1,0 +1,216 @@
+package io.halcyon.chaos.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What the chart's pods are made of, who they are, and who reaches them.
+@Tag("environment") // Helm's library is built for Linux on amd64 only
+class ChartPodsTest {
+  /// Saves the time of generating keys.
+  private static final String OWN_SECRETS = "tls: {nodeSecret: node, routerSecret: router}\n";
+
+  private static final String BACKUP = "backup: {enabled: true, place: 's3://backups/shop'}\n";
+
+  private static String render(String values) {
+    return Chart.renderFile("1.27.0", OWN_SECRETS + values);
+  }
+
+  private static StatefulSet nodes(String yaml) {
+    return Chart.named(yaml, StatefulSet.class, "shop-halcyon-node");
+  }
+
+  private static PodSpec pod(String yaml, String part) {
+    return switch (part) {
+      case "node" -> nodes(yaml).getSpec().getTemplate().getSpec();
+      case "router" ->
+          Chart.named(yaml, Deployment.class, "shop-halcyon-router")
+              .getSpec()
+              .getTemplate()
+              .getSpec();
+      default ->
+          Chart.named(yaml, CronJob.class, "shop-halcyon-" + part)
+              .getSpec()
+              .getJobTemplate()
+              .getSpec()
+              .getTemplate()
+              .getSpec();
+    };
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node", "router", "backup"})
+  void aPodTemplateMergesListsByName(String part) {
+    String template =
+        """
+        podTemplate: {spec: {
+          containers: [
+            {name: sidecar, image: agent},
+            {name: %s,
+             env: [{name: ARENAS, value: "4"}, {name: MALLOC_ARENA_MAX, valueFrom: {fieldRef: {fieldPath: a}}},
+                   {name: LAST, value: z}],
+             resources: {limits: {cpu: "8"}},
+             volumeMounts: [{name: extra, mountPath: /extra}, {name: tmp, mountPath: /logs, subPath: logs},
+                            {name: tls, readOnly: false}]}],
+          volumes: [{name: extra, emptyDir: {}}, {name: tmp, hostPath: {path: /fast}}]}}
+        """
+            .formatted(part)
+            .replace('\n', ' ');
+    String yaml =
+        render(
+            part.equals("backup")
+                ? BACKUP.replace("}", ", " + template + "}")
+                : part + ": {" + template + "}");
+    PodSpec merged = pod(yaml, part);
+    Container plain = pod(render(BACKUP), part).getContainers().getFirst();
+    Container own = merged.getContainers().getFirst();
+
+    assertThat(merged.getContainers()).map(Container::getName).containsExactly(part, "sidecar");
+    assertThat(own.getArgs()).isEqualTo(plain.getArgs());
+    assertThat(own.getResources().getLimits()).containsOnlyKeys("cpu", "memory");
+    assertThat(own.getEnv())
+        .hasSize(plain.getEnv().size() + 2)
+        .map(EnvVar::getName)
+        .containsSubsequence(plain.getEnv().stream().map(EnvVar::getName).toList())
+        .containsSequence("ARENAS", "MALLOC_ARENA_MAX")
+        .endsWith("LAST");
+    assertThat(ChartTest.environment(plain, "MALLOC_ARENA_MAX")).isEqualTo("2");
+    assertThat(own.getEnv())
+        .noneMatch(each -> each.getValue() != null && each.getValueFrom() != null);
+    assertThat(own.getVolumeMounts())
+        .noneMatch(mount -> Boolean.TRUE.equals(mount.getReadOnly()))
+        .map(VolumeMount::getMountPath)
+        .contains("/tmp", "/tls", "/extra", "/logs");
+    assertThat(merged.getVolumes()).map(Volume::getName).containsExactly("tmp", "tls", "extra");
+    assertThat(merged.getVolumes().getFirst().getEmptyDir()).isNull();
+  }
+
+  @Test
+  void aProbeKeepsOneHandlerAndPortsAreAdded() {
+    String values =
+        """
+        node: {podTemplate: {spec: {containers: [
+          {name: node, livenessProbe: {tcpSocket: {port: grpc}}, ports: [{containerPort: 9010}]}]}}}
+        """;
+    Container node = pod(render(values), "node").getContainers().getFirst();
+    assertThat(node.getLivenessProbe().getHttpGet()).isNull();
+    assertThat(node.getLivenessProbe().getTcpSocket()).isNotNull();
+    assertThat(node.getLivenessProbe().getFailureThreshold()).isEqualTo(6);
+    assertThat(node.getPorts()).hasSize(4);
+  }
+
+  @Test
+  void anEntryWithoutANameIsRefused() {
+    assertThatThrownBy(() -> render("node: {podTemplate: {spec: {containers: [{image: agent}]}}}"))
+        .hasMessageContaining("every entry of containers needs a name");
+  }
+
+  @Test
+  void onlyBackupJobsHaveTheCloudIdentityAndTheirAccountKeepsItsName() {
+    String yaml = render(BACKUP + "serviceAccount: {annotations: {role: backups}}");
+    for (String job : List.of("backup", "backup-verify", "restore")) {
+      assertThat(pod(yaml, job).getServiceAccountName()).isEqualTo("shop-halcyon");
+    }
+    assertThat(
+            Chart.named(yaml, ServiceAccount.class, "shop-halcyon").getMetadata().getAnnotations())
+        .containsEntry("role", "backups");
+    for (String server : List.of("node", "router")) {
+      String account = pod(yaml, server).getServiceAccountName();
+      assertThat(Chart.named(yaml, ServiceAccount.class, account).getMetadata().getAnnotations())
+          .isEmpty();
+    }
+  }
+
+  private static List<NetworkPolicyPeer> scrapers(String yaml, String part, int port) {
+    return Chart.named(yaml, NetworkPolicy.class, "shop-halcyon-" + part)
+        .getSpec()
+        .getIngress()
+        .stream()
+        .filter(
+            rule -> rule.getPorts().stream().allMatch(each -> each.getPort().getIntVal() == port))
+        .flatMap(rule -> rule.getFrom().stream())
+        .toList();
+  }
+
+  @Test
+  void aServiceMonitorLetsPrometheusReachTheMetricsOfNodesAndRouters() {
+    String monitor = "metrics: {serviceMonitor: {enabled: true}}\n";
+    String open = render(monitor);
+    String named =
+        render(monitor + "networkPolicy: {metricsFrom: [{ipBlock: {cidr: 10.0.0.0/8}}]}");
+    Map.of("node", 7481, "router", 7480)
+        .forEach((part, port) -> {
+          assertThat(scrapers(render(""), part, port)).isEmpty();
+          assertThat(scrapers(named, part, port))
+              .singleElement()
+              .matches(peer -> peer.getIpBlock() != null);
+          NetworkPolicyPeer peer = scrapers(open, part, port).getFirst();
+          assertThat(peer.getNamespaceSelector()).as("any namespace").isNotNull();
+          assertThat(peer.getPodSelector().getMatchExpressions().getFirst().getValues())
+              .contains("prometheus");
+        });
+  }
+
+  @Test
+  void anAlertCountsTheTargetsOfEachService() {
+    assertThat(
+            render(
+                "node: {count: 5}\nmetrics: {serviceMonitor: {enabled: true}, rules: {enabled: true}}"))
+        .contains(
+            "(sum(up{namespace=\"data\", service=\"shop-halcyon-nodes\"}) or vector(0)) < 5",
+            "(sum(up{namespace=\"data\", service=\"shop-halcyon-routers\"}) or vector(0)) < 1");
+  }
+
+  @Test
+  void unknownZonesAreReported() {
+    String warning = "halcyon.io/zones";
+    assertThat(render("")).contains(warning);
+    assertThat(Chart.renderFile("1.35.1-gke.7", OWN_SECRETS)).doesNotContain(warning);
+    assertThat(Chart.renderFile("1.35.0", OWN_SECRETS + "topology: {zoneKey: room}"))
+        .contains(warning);
+  }
+
+  @Test
+  void nodesCanReadTheirZonesFromTheApiServer() {
+    String yaml = render(BACKUP + "topology: {readNodeLabels: true}\nnode: {labels: {rack: r1}}");
+    PodSpec pod = pod(yaml, "node");
+    Container init = pod.getInitContainers().getFirst();
+    Container node = pod.getContainers().getFirst();
+
+    assertThat(yaml).doesNotContain("halcyon.io/zones");
+    assertThat(init.getArgs())
+        .startsWith("admin", "node", "kubernetes-labels")
+        .contains("--to=" + ChartTest.environment(node, "HALCYON_CONFIG"), "--label=rack=r1");
+    assertThat(node.getEnv()).map(EnvVar::getName).doesNotContain("HALCYON_NODE_LABELS");
+    assertThat(init.getVolumeMounts()).map(VolumeMount::getName).contains("account", "labels");
+    assertThat(node.getVolumeMounts())
+        .map(VolumeMount::getName)
+        .contains("labels")
+        .doesNotContain("account");
+    ClusterRoleBinding binding = Chart.all(yaml, ClusterRoleBinding.class).getFirst();
+    assertThat(binding.getSubjects().getFirst().getName()).isEqualTo(pod.getServiceAccountName());
+    assertThat(Chart.named(yaml, ClusterRole.class, binding.getRoleRef().getName()).getRules())
+        .singleElement()
+        .matches(rule ->
+            rule.getResources().equals(List.of("nodes")) && rule.getVerbs().equals(List.of("get")));
+  }
+}
