@@ -371,6 +371,8 @@ class BackupIT {
       Path made = backedUp("made", "--prefix=series/");
       rotated.add(Files.move(made, series.resolve(name.format(then.plusSeconds(i)))));
     }
+    // An incremental backup needs a later timestamp than its base.
+    cluster.client().put("series/1", "later");
     Path elsewhere =
         backedUp("elsewhere", "--prefix=series/", "--incremental-from=" + rotated.getFirst());
     cluster.client().put("series/1", "newest");
