@@ -377,7 +377,7 @@ metadata:
     helm.sh/chart: halcyon-0.1.0
     app.kubernetes.io/component: node
   annotations:
-    halcyon.io/zones: Unknown to the nodes, so a shard's replicas may share a zone. Use topology.readNodeLabels, or Kubernetes 1.35 with the default topology.zoneKey.
+    halcyon.io/zones: Nodes learn their zones only from Kubernetes 1.35 on, with the default topology.zoneKey. Otherwise set topology.readNodeLabels, or a shard's replicas may share a zone.
 spec:
   serviceName: halcyon-nodes
   replicas: 3
