@@ -26,8 +26,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds functions and makes calls of them: `ParseFuncOrColumn` and `func_get_detail` of
-/// PostgreSQL's `parse_func.c`.
+/// Finds functions and makes calls of them (PostgreSQL's manual, 10.3 and 4.3).
 final class CallBinder {
   private static final int ARGUMENTS_MAX = 100;
 

@@ -16,8 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Binds `MERGE` (PostgreSQL's `parse_merge.c`): the source joined with the table, and what is done
-/// with each row of that.
+/// Binds `MERGE`: the source joined with the table, and what is done with each row of that.
 final class MergeBinder {
   private final BindContext context;
   private final ChangeBinder changes;

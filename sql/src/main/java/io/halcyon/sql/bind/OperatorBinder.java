@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds operators and makes calls of them: `oper`, `make_op` and `make_scalar_array_op` of
-/// PostgreSQL's `parse_oper.c`.
+/// Finds operators and makes calls of them (PostgreSQL's manual, 10.2).
 final class OperatorBinder {
   private final Catalog catalog;
   private final Coercion coercion;
@@ -83,7 +82,8 @@ final class OperatorBinder {
           at);
     }
     List<Operator> candidates = catalog.operators(name.schema(), name.symbol(), prefix);
-    @Nullable Operator exact = prefix ? exact(candidates, types) : binaryExact(candidates, types);
+    @Nullable Operator exact =
+        prefix ? exact(candidates, types) : exactAssumingAlike(candidates, types);
     if (exact != null) {
       return exact;
     }
@@ -120,7 +120,8 @@ final class OperatorBinder {
   }
 
   /// An unknown operand is first taken to be of the other's type.
-  private static @Nullable Operator binaryExact(List<Operator> candidates, List<SqlType> types) {
+  private static @Nullable Operator exactAssumingAlike(
+      List<Operator> candidates, List<SqlType> types) {
     SqlType left = types.getFirst();
     SqlType right = types.getLast();
     if (left.equals(Types.UNKNOWN) && !right.equals(Types.UNKNOWN)) {
@@ -158,43 +159,50 @@ final class OperatorBinder {
                     + "You might need to add explicit type casts.");
   }
 
-  /// Makes `left operator ANY|ALL (array)`.
+  /// Makes `left operator ANY|ALL (array)` (PostgreSQL's manual, 9.24.3). The operator is the one
+  /// that `left operator element` would call.
   BoundExpression quantified(
       OperatorName name, BoundExpression left, BoundExpression array, boolean all, Position at) {
-    SqlType elementType;
-    if (array.type().equals(Types.UNKNOWN)) {
-      elementType = Types.UNKNOWN;
-    } else if (array.type().isArray() || Types.isVector(array.type())) {
-      elementType = Types.elementOf(array.type());
-    } else {
-      throw new SqlError(
-          SqlState.WRONG_OBJECT_TYPE, "op ANY/ALL (array) requires array on right side", at);
-    }
-    Resolved resolved = resolveTypes(name, List.of(left.type(), elementType), at);
-    if (!resolved.result().equals(Types.BOOL)) {
-      throw new SqlError(
-          SqlState.WRONG_OBJECT_TYPE, "op ANY/ALL (array) requires operator to yield boolean", at);
-    }
-    if (resolved.function().returnsSet()) {
-      throw new SqlError(
-          SqlState.WRONG_OBJECT_TYPE,
-          "op ANY/ALL (array) requires operator not to return a set",
-          at);
-    }
-    SqlType compared = resolved.arguments().getLast();
-    @Nullable SqlType wanted =
-        compared.equals(elementType) ? array.type() : Types.arrayOf(compared);
-    if (wanted == null) {
-      throw new SqlError(
-          SqlState.UNDEFINED_OBJECT,
-          "could not find array type for data type " + resolved.arguments().getLast(),
-          at);
-    }
+    BoundExpression element =
+        new BoundExpression.Placeholder(at, elementOf(array, at), -1, Coercion.SLOT);
+    BoundExpression.Call each = predicate(call(name, left, element, at));
+    SqlType compared = each.arguments().getLast().type();
+    BoundExpression elements =
+        compared.equals(element.type()) ? array : coercion.implicit(array, arrayOf(compared, at));
     return new BoundExpression.QuantifiedArray(
-        at,
-        resolved.function(),
-        all,
-        coercion.implicit(left, resolved.arguments().getFirst()),
-        coercion.implicit(array, wanted));
+        at, each.function(), all, each.arguments().getFirst(), elements);
+  }
+
+  /// The elements of an untyped literal are untyped.
+  private static SqlType elementOf(BoundExpression array, Position at) {
+    SqlType type = array.type();
+    if (type.isArray() || Types.isVector(type)) {
+      return Types.elementOf(type);
+    }
+    if (type.equals(Types.UNKNOWN)) {
+      return type;
+    }
+    throw unfitForArray("array on right side", at);
+  }
+
+  private static SqlType arrayOf(SqlType element, Position at) {
+    SqlType array = Types.arrayOf(element);
+    if (array == null) {
+      throw new SqlError(
+          SqlState.UNDEFINED_OBJECT, "could not find array type for data type " + element, at);
+    }
+    return array;
+  }
+
+  /// No operator returns a set.
+  private static BoundExpression.Call predicate(BoundExpression comparison) {
+    if (comparison instanceof BoundExpression.Call call && call.type().equals(Types.BOOL)) {
+      return call;
+    }
+    throw unfitForArray("operator to yield boolean", comparison.at());
+  }
+
+  private static SqlError unfitForArray(String needed, Position at) {
+    return new SqlError(SqlState.WRONG_OBJECT_TYPE, "op ANY/ALL (array) requires " + needed, at);
   }
 }
