@@ -26,15 +26,12 @@ record JoinBinder(
     BoundQuery left = side(join.left(), leftOptional).rows();
     int leftWidth = scope.width();
     List<Scope.Named> leftColumns = shown();
+    scope.refuseReferences(leftOptional);
     FromBinder.Item right = side(join.right(), rightOptional);
+    scope.refuseReferences(false);
     List<Scope.Named> all = shown();
     Limits.requireJoin(all.size(), join.at());
-    if (right.lateral() && leftOptional) {
-      throw new SqlError(
-          SqlState.INVALID_COLUMN_REFERENCE,
-          "the combining JOIN type must be INNER or LEFT for a LATERAL reference",
-          join.at());
-    }
+
     BoundExpression condition = null;
     if (join.on() != null) {
       condition =

@@ -31,6 +31,7 @@ public final class Scope {
   private Clause inner = Clause.SELECT;
   // Whether names pass over it: within a join only LATERAL items see the items before the join.
   private boolean concealed;
+  private boolean refusesReferences;
 
   public Scope(@Nullable Scope outer) {
     this.outer = outer;
@@ -107,6 +108,22 @@ public final class Scope {
     T bound = binding.get();
     concealed = before;
     return bound;
+  }
+
+  /// Says whether it is an error to refer to its items from a query within: the right side of a
+  /// `RIGHT` or `FULL` join has rows for which the left has none.
+  void refuseReferences(boolean refuses) {
+    refusesReferences = refuses;
+  }
+
+  private void requireReferable(String item, Position at) {
+    if (refusesReferences) {
+      throw new SqlError(
+              SqlState.INVALID_COLUMN_REFERENCE,
+              "invalid reference to FROM-clause entry for table \"%s\"".formatted(item),
+              at)
+          .withDetail("The combining JOIN type must be INNER or LEFT for a LATERAL reference.");
+    }
   }
 
   /// Returns in which clause of the query `levels` levels up this one stands.
@@ -366,6 +383,7 @@ public final class Scope {
       throw ambiguous(parts.getLast(), at);
     }
     Source source = tables.getFirst();
+    requireReferable(source.name(), at);
     return BoundTrees.raise(
         ifFound(source, new BoundExpression.Constant(at, Types.OID, -1, source.table())), levels);
   }
@@ -379,6 +397,7 @@ public final class Scope {
       if (found != null) {
         throw ambiguous(name, at);
       }
+      requireReferable(named.source(), at);
       found = BoundTrees.raise(BoundTrees.placed(named.expression(), at), levels);
     }
     return found;
@@ -415,7 +434,11 @@ public final class Scope {
       throw new SqlError(
           SqlState.AMBIGUOUS_ALIAS, "table reference \"" + name.getLast() + "\" is ambiguous", at);
     }
-    return named.isEmpty() ? null : named.getFirst();
+    if (named.isEmpty()) {
+      return null;
+    }
+    requireReferable(name.getLast(), at);
+    return named.getFirst();
   }
 
   private static SqlError ambiguous(String name, Position at) {

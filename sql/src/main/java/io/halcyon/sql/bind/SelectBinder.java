@@ -278,8 +278,13 @@ final class SelectBinder {
 
   private static void refuseInRecursion(BoundExpression expression) {
     BoundExpression aggregate =
-        BoundTrees.find(expression, BoundExpression.Aggregate.class, each -> !each.at().stored());
-    if (aggregate != null) {
+        switch (expression) {
+          case BoundExpression.Aggregate own -> own;
+          case BoundExpression.Subquery within -> InnerRewriting.aggregateOfOuter(within.query());
+          default -> null;
+        };
+    BoundTrees.children(expression).forEach(SelectBinder::refuseInRecursion);
+    if (aggregate != null && !aggregate.at().stored()) {
       throw new SqlError(
           SqlState.INVALID_RECURSION,
           "aggregate functions are not allowed in a recursive query's recursive term",

@@ -124,9 +124,7 @@ public final class Executor implements EvaluationContext.Subqueries {
 
   /// Returns the input of a step that reads all of it: row by row if its calls may interact.
   private BatchSource inputOf(BatchSource rows, List<? extends BoundExpression> evaluated) {
-    return VolatileCalls.in(evaluated).shareState(_ -> false)
-        ? Sources.sliced(rows, () -> 1)
-        : rows;
+    return VolatileCalls.in(evaluated).mayInteract() ? Sources.sliced(rows, () -> 1) : rows;
   }
 
   @Override

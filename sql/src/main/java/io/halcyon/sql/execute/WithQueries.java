@@ -42,6 +42,11 @@ final class WithQueries {
       return executor.open(query, request, context);
     }
     if (!isKept(definition, context)) {
+      if (definition.fenced() && request.conditions().isEmpty() && request.order().isEmpty()) {
+        // Nothing from outside reaches it but how many rows are taken.
+        Request first = Request.all(query.columns().size()).withRowsMax(request.rowsMax());
+        return Opened.unsorted(executor.open(query, first, context).rows());
+      }
       // A condition from outside would keep effects from some rows.
       return definition.fenced()
               || (!request.conditions().isEmpty() && Repeatable.hasEffects(query))
