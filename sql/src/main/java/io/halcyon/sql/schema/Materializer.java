@@ -10,6 +10,7 @@ import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.CatalogView;
 import io.halcyon.sql.catalog.ColumnDescriptor;
 import io.halcyon.sql.catalog.Materialized;
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.catalog.SchemaDescriptor;
 import io.halcyon.sql.catalog.StorageNumbers;
 import io.halcyon.sql.catalog.TableDescriptor;
@@ -27,6 +28,7 @@ import io.halcyon.sql.role.ReadingGuard;
 import io.halcyon.sql.session.Acting;
 import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.storage.Storage;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
@@ -113,6 +115,10 @@ public final class Materializer {
     List<String> names = Schema.names(columns, given);
     List<ColumnDescriptor> stored = new ArrayList<>();
     for (OutputColumn column : columns) {
+      SqlType single = column.type().isArray() ? Types.elementOf(column.type()) : column.type();
+      if (RowTypes.relation(single.oid()) != 0) {
+        throw SqlError.unsupported("a column of type " + column.type());
+      }
       stored.add(
           new ColumnDescriptor(
               stored.size() + 1,

@@ -1,0 +1,56 @@
+package io.halcyon.sql.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.sql.answer.Answer;
+import io.halcyon.sql.corpus.Corpus;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Whatever a statement says, it is answered or refused with a reason: never with XX000.
+class InternalErrorsTest {
+  private final SessionRunner session = new SessionRunner();
+
+  private List<String> internalErrors(List<String> statements) {
+    session.run(
+        """
+        create table t (a int primary key, b int, c text, x int[]); create table u (a int, b int);
+        insert into t values (1, 2, 'c', '{1}')
+        """);
+    List<String> found = new ArrayList<>();
+    for (String statement : statements) {
+      session.run("begin");
+      Answer.Failure error = session.ask(statement).error();
+      session.run("rollback");
+      if (error != null && error.sqlState().equals("XX000")) {
+        found.add(statement + ": " + error.message());
+      }
+    }
+    return found;
+  }
+
+  @Test
+  void theParsersCorpusGivesNone() {
+    // These would wait, or never end.
+    List<String> statements =
+        Corpus.accepted().stream()
+            .filter(sql -> !sql.matches("(?is).*(sleep|recursive.*union).*"))
+            .toList();
+
+    assertThat(internalErrors(statements)).isEmpty();
+  }
+
+  @Test
+  void thoseThatOnceDidGiveNone() {
+    List<String> statements =
+        List.of(
+            "create table copied as select t from t",
+            "create materialized view kept as select array_agg(t) from t",
+            "select count(distinct 'a') from t",
+            "select array_agg(a order by sum(a)) from t",
+            "release nowhere");
+
+    assertThat(internalErrors(statements)).isEmpty();
+  }
+}
