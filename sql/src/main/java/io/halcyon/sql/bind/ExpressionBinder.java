@@ -396,7 +396,7 @@ final class ExpressionBinder {
     return row != null
         && row.type().isRow()
         && Lists.any(
-            context.catalog.functions(List.of(function)),
+            context.catalog.overloads(List.of(function)),
             each ->
                 each.kind() == Function.Kind.FUNCTION
                     && each.arguments().size() == 1

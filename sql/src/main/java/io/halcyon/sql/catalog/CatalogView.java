@@ -288,7 +288,9 @@ public final class CatalogView implements Catalog {
     }
     // An extension's functions stand for what its users would have had to install: theirs go first.
     int systemAt =
-        Extension.hasFunction(name.getLast()) ? searchPath.size() : searchPath.indexOf(SYSTEM);
+        name.size() > 1 || Extension.ofFunctions(name.getLast()) != null
+            ? searchPath.size()
+            : searchPath.indexOf(SYSTEM);
     List<Function> before = new ArrayList<>();
     List<Function> after = new ArrayList<>(builtIn);
     for (FunctionDescriptor own : alongPath(name)) {

@@ -353,7 +353,8 @@ final class TableMaker {
     TableDescriptor settled = table;
     for (ColumnDescriptor column : table.columns()) {
       String text = column.defaultText();
-      if (text == null) {
+      // The system's own defaults call the built-in functions, whatever is on the search path.
+      if (text == null || column.hidden()) {
         continue;
       }
       if (!written.test(column) && column.generated() != Generated.STORED) {

@@ -56,6 +56,9 @@ final class Texts {
   private static final Pattern PRINTED_SEQUENCE =
       Pattern.compile("CAST\\((\\d+) AS pg_catalog\\.regclass\\)");
 
+  private static final Pattern SERIAL =
+      Pattern.compile("nextval\\(\\d+" + Pattern.quote(Dependencies.AS_SEQUENCE) + "\\)");
+
   private Texts() {}
 
   static Expression parse(String text) {
@@ -217,8 +220,11 @@ final class Texts {
         });
   }
 
+  /// The default of a serial column is resolved already: no statement's is spelt like it.
   static Expression parseUnresolved(String text) {
-    return new Parser(ParserConfig.DEFAULT).newExpression(text);
+    return SERIAL.matcher(text).matches()
+        ? parse(text)
+        : new Parser(ParserConfig.DEFAULT).newExpression(text);
   }
 
   /// A call like `inet(x)` is a cast only as long as no function of that name is on the path.

@@ -100,4 +100,18 @@ class OverloadsTest {
                 "select folded(author), lower(author) from note where folded(author) = 'ann'"))
         .containsExactly("ann,own");
   }
+
+  @Test
+  void serialAndHiddenKeysDoNotCallIt() {
+    owner.run(
+        """
+        create function gen_random_uuid() returns uuid language sql as 'select null::uuid';
+        create function nextval(regclass) returns bigint language sql as 'select 0';
+        set search_path = public, pg_catalog;
+        create table keyless (n serial, a int)
+        """);
+
+    assertThat(owner.run("insert into keyless (a) values (5), (5) returning n"))
+        .containsExactly("1", "2");
+  }
 }
