@@ -3,6 +3,7 @@ package io.halcyon.sql.system;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ColumnDescriptor;
+import io.halcyon.sql.catalog.CompositeDescriptor;
 import io.halcyon.sql.catalog.Descriptor;
 import io.halcyon.sql.catalog.DomainDescriptor;
 import io.halcyon.sql.catalog.SequenceDescriptor;
@@ -13,6 +14,7 @@ import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.NumericModifier;
 import io.halcyon.sql.type.SqlType;
+import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.type.Types;
 import java.util.List;
 
@@ -43,6 +45,14 @@ final class InformationColumns {
             "information_schema.domains",
             (catalog, session, rows) -> new InformationColumns(catalog, session, rows).domains()),
         SystemTable.of(
+            "information_schema.attributes",
+            (catalog, session, rows) ->
+                new InformationColumns(catalog, session, rows).attributes()),
+        SystemTable.of(
+            "information_schema.user_defined_types",
+            (catalog, session, rows) ->
+                new InformationColumns(catalog, session, rows).composites()),
+        SystemTable.of(
             "information_schema.element_types",
             (catalog, session, rows) -> new InformationColumns(catalog, session, rows).elements()));
   }
@@ -66,6 +76,47 @@ final class InformationColumns {
           SqlType type = catalog.type(view.types().get(i));
           column(schema, view.name(), view.columns().get(i), i + 1, type, view.modifiers().get(i));
           var _ = rows.set("is_updatable", updatable.takes(i) ? "YES" : "NO");
+        }
+      }
+    }
+  }
+
+  private void composites() {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof CompositeDescriptor type) {
+        var _ =
+            rows.next()
+                .set("user_defined_type_catalog", session.database())
+                .set("user_defined_type_schema", catalog.schemaName(type.schema()))
+                .set("user_defined_type_name", type.name())
+                .set("user_defined_type_category", "STRUCTURED")
+                .set("is_instantiable", "YES");
+      }
+    }
+  }
+
+  private void attributes() {
+    for (Descriptor descriptor : catalog.all()) {
+      if (descriptor instanceof CompositeDescriptor type) {
+        int number = 0;
+        for (TypeDetails.Field field : catalog.type(type.id()).fields()) {
+          number++;
+          var _ =
+              rows.next()
+                  .set("udt_catalog", session.database())
+                  .set("udt_schema", catalog.schemaName(type.schema()))
+                  .set("udt_name", type.name())
+                  .set("attribute_name", field.name())
+                  .set("ordinal_position", number)
+                  .set(
+                      "is_nullable",
+                      field.type().domain() instanceof Domain domain && domain.notNull()
+                          ? "NO"
+                          : "YES")
+                  .set("dtd_identifier", Integer.toString(number))
+                  .set("is_derived_reference_attribute", "NO");
+          DeclaredType.of(field.type(), catalog).set(rows, "attribute_", session);
+          bounds(field.type(), field.modifier());
         }
       }
     }

@@ -38,11 +38,8 @@ final class PgEmpty {
           "pg_catalog.pg_ts_parser",
           "pg_catalog.pg_ts_template",
           "pg_catalog.pg_user_mappings",
-          "information_schema.attributes",
           "information_schema.column_column_usage",
-          "information_schema.parameters",
-          "information_schema.triggered_update_columns",
-          "information_schema.user_defined_types");
+          "information_schema.triggered_update_columns");
 
   private PgEmpty() {}
 

@@ -1,5 +1,6 @@
 package io.halcyon.sql.system;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.FunctionDescriptor;
 import io.halcyon.sql.catalog.FunctionDescriptor.Mode;
@@ -37,6 +38,7 @@ final class PgFunctions {
         SystemTable.of("pg_catalog.pg_proc", PgFunctions::functions),
         SystemTable.of("pg_catalog.pg_language", PgFunctions::languages),
         SystemTable.of("information_schema.routines", PgFunctions::routines),
+        SystemTable.of("information_schema.parameters", PgFunctions::parameters),
         SystemTable.of("pg_catalog.pg_operator", PgFunctions::operators),
         SystemTable.of("pg_catalog.pg_cast", PgFunctions::casts));
   }
@@ -121,9 +123,7 @@ final class PgFunctions {
         continue;
       }
       boolean sql = function.language() == FunctionDescriptor.Language.SQL;
-      SqlType result = catalog.routines().resultOf(function);
-      boolean made = result.oid() >= CatalogSnapshot.FIRST_USER_ID;
-      boolean typed = !function.procedure();
+
       var _ =
           rows.next()
               .all(session.database(), "specific_catalog", "routine_catalog")
@@ -131,14 +131,6 @@ final class PgFunctions {
               .set("specific_name", function.name() + "_" + function.id())
               .set("routine_name", function.name())
               .set("routine_type", function.kind().toUpperCase(Locale.ROOT))
-              .set(
-                  "data_type",
-                  function.procedure()
-                      ? null
-                      : result.isArray() ? "ARRAY" : made ? "USER-DEFINED" : result.displayName())
-              .set("type_udt_catalog", typed ? session.database() : null)
-              .set("type_udt_schema", typed ? SystemTexts.schemaOf(result, catalog) : null)
-              .set("type_udt_name", typed ? result.name() : null)
               .set("routine_body", sql ? "SQL" : "EXTERNAL")
               .set("routine_definition", user.owns(function.id()) ? function.body() : null)
               .set("external_language", function.language().name())
@@ -147,6 +139,38 @@ final class PgFunctions {
                   function.volatility() == Function.Volatility.IMMUTABLE ? "YES" : "NO")
               .set("is_null_call", function.procedure() ? null : function.strict() ? "YES" : "NO")
               .set("security_type", function.definer() ? "DEFINER" : "INVOKER");
+      if (!function.procedure()) {
+        DeclaredType.of(catalog.routines().resultOf(function), catalog).set(rows, "type_", session);
+      }
+    }
+  }
+
+  private static void parameters(CatalogSnapshot catalog, SessionContext session, SystemRows rows) {
+    Authority user = Authority.of(catalog, session);
+    for (FunctionDescriptor function :
+        Lists.filter(catalog.routines().all(), each -> Shown.NAME.isFor(user, each.id()))) {
+      int number = 0;
+      for (Parameter each : function.parameters()) {
+        number++;
+        SqlType type = catalog.type(each.type());
+        String given = user.owns(function.id()) ? each.defaultText() : null;
+        var _ =
+            rows.next()
+                .set("specific_catalog", session.database())
+                .set("specific_schema", catalog.schemaName(function.schema()))
+                .set("specific_name", function.name() + "_" + function.id())
+                .set("ordinal_position", number)
+                .set(
+                    "parameter_mode",
+                    !each.mode().gives() ? "IN" : each.mode().takes() ? "INOUT" : "OUT")
+                .all("NO", "is_result", "as_locator")
+                .set("parameter_name", each.name().isEmpty() ? null : each.name())
+                .set("dtd_identifier", Integer.toString(number))
+                .set(
+                    "parameter_default",
+                    DefaultTexts.of(given, type, session.searchPath(), catalog));
+        DeclaredType.of(type, catalog).set(rows, "", session);
+      }
     }
   }
 
