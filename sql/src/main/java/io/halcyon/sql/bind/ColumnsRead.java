@@ -1,5 +1,6 @@
 package io.halcyon.sql.bind;
 
+import io.halcyon.sql.catalog.RowTypes;
 import io.halcyon.sql.error.SqlError;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,9 @@ public final class ColumnsRead {
     switch (expression) {
       case BoundExpression.Column column ->
           places.add(new Place(column.levelsUp(), column.index()));
+      // A table's row has whatever columns there are, and depends on none of them.
+      case BoundExpression.RowConstructor row when RowTypes.relation(row.type().oid()) != 0 ->
+          places.add(new Place(-1, row.type().oid()));
       case BoundExpression.Subquery subquery -> add(subquery.query(), places);
       default -> BoundTrees.children(expression).forEach(child -> add(child, places));
     }

@@ -77,7 +77,16 @@ public record RelationDescriptor(
       shown.add(
           new Column(column.name(), column.type(), column.modifier(), column.notNull(), hidden));
     }
-    return new RelationDescriptor(id, version, schema, name, shown, key, kind, definition, row);
+    return new RelationDescriptor(
+        id,
+        version,
+        schema,
+        name,
+        shown,
+        key,
+        kind,
+        definition,
+        row == null ? null : row.showing(count));
   }
 
   /// Returns the columns as those of rows; hidden ones have a name that nothing can mean.

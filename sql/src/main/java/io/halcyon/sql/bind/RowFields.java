@@ -88,7 +88,8 @@ public final class RowFields {
     List<Scope.Named> all = new ArrayList<>();
     BoundExpression.RowConstructor made = constructor(row);
     if (made != null) {
-      made.fields()
+      made.fields().stream()
+          .limit(made.type().fields().size())
           .forEach(field -> all.add(new Scope.Named(made.names().get(all.size()), field, "")));
     } else if (row.type().details() instanceof TypeDetails.Fields(var fields)) {
       fields.forEach(

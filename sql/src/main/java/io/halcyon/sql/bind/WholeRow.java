@@ -12,11 +12,24 @@ import org.jspecify.annotations.Nullable;
 
 /// What the name of a `FROM` item is as a value, where its rows have a named type.
 ///
-/// @param places of the type's fields among the item's columns. These may have other names by an
-///   alias, and none for a view that was made before they were added.
-public record WholeRow(SqlType type, List<Integer> places) {
+/// @param names of all fields
+/// @param places of these among the item's columns. These may have other names by an alias, and
+///   none for a view that was made before they were added.
+public record WholeRow(SqlType type, List<String> names, List<Integer> places) {
   public WholeRow {
+    names = List.copyOf(names);
     places = List.copyOf(places);
+  }
+
+  private WholeRow(SqlType type, List<Integer> places) {
+    this(type, Lists.map(type.fields(), TypeDetails.Field::name), places);
+  }
+
+  /// Returns it as a view has it that knows the first so many fields. The value has all, but `.*`
+  /// gives no more columns than it did.
+  WholeRow showing(int count) {
+    return new WholeRow(
+        type.withFields(type.fields().stream().limit(count).toList()), names, places);
   }
 
   /// Returns that of a function's result; null unless it is of a composite type.
@@ -45,10 +58,6 @@ public record WholeRow(SqlType type, List<Integer> places) {
   /// @param column refers to the item's column at a place
   BoundExpression value(IntFunction<BoundExpression> column, Position at) {
     return new BoundExpression.RowConstructor(
-        at,
-        type,
-        -1,
-        Lists.map(places, column::apply),
-        Lists.map(type.fields(), TypeDetails.Field::name));
+        at, type, -1, Lists.map(places, column::apply), names);
   }
 }

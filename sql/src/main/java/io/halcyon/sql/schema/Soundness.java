@@ -28,6 +28,7 @@ import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.TypeNames;
+import io.halcyon.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -185,7 +186,9 @@ record Soundness(Schema schema) {
       SqlType type = schema.snapshot().type(view.types().get(i));
       int modifier = view.modifiers().get(i);
       OutputColumn now = columns.get(i);
-      if (!type.equals(now.type()) || modifier != now.modifier()) {
+      // Earlier releases have stored the row of a table as a record.
+      boolean typedSince = type.equals(Types.RECORD) && now.type().isComposite();
+      if ((!type.equals(now.type()) && !typedSince) || modifier != now.modifier()) {
         throw new SqlError(
             SqlState.INVALID_TABLE_DEFINITION,
             "cannot change data type of view column \"%s\" from %s to %s"
