@@ -255,14 +255,16 @@ class BackupIT {
           """
           CREATE TYPE state AS ENUM ('a'); CREATE SEQUENCE ids; CREATE TYPE s AS (not_the_column int);
           CREATE DOMAIN id AS bigint DEFAULT nextval('ids');
-          CREATE TABLE t (k id PRIMARY KEY, n serial, s text CHECK (s::state IS NOT NULL))
+          CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+          CREATE TABLE t (k id PRIMARY KEY, n serial, s text CHECK (s::state IS NOT NULL), p positive[])
           """);
       Path backup = directory.resolve("needs");
       assertThat(halcyon("backup", "create", router(own), "--to=" + backup).code()).isZero();
-      sql(own, "DROP TABLE t; DROP DOMAIN id; DROP SEQUENCE ids; DROP TYPE state, s");
+      sql(own, "DROP TABLE t; DROP DOMAIN id, positive; DROP SEQUENCE ids; DROP TYPE state, s");
 
       assertThat(restore(own, backup, "--table=t").err()).isEmpty();
       assertThat(sql(own, "INSERT INTO t (s) VALUES ('a') RETURNING k")).isEqualTo("1");
+      assertThat(sql(own, "SELECT pg_typeof(p) FROM t")).isEqualTo("positive[]");
 
       // As docs/backup.md has it.
       sql(own, "CREATE SCHEMA broken; ALTER TABLE t SET SCHEMA broken");

@@ -156,6 +156,14 @@ public final class RowExpressions {
     return new CastTarget(type, modifier, false, value.at()).sized(value);
   }
 
+  /// Returns a value converted as it is when it is stored, to a type to which there is a way.
+  public static BoundExpression converted(
+      BoundExpression value, SqlType type, SessionContext session) {
+    Coercion coercion =
+        new Coercion(Catalog.BUILT_IN, session, new ParameterTypes(List.of(), true));
+    return coercion.assignable(value, type.declaredAs(null), "a field");
+  }
+
   /// Converts a value as it is when it is stored in a column.
   static BoundExpression assigned(
       BoundExpression value, String column, SqlType type, int modifier, Coercion coercion) {

@@ -2,7 +2,11 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.function.Function;
+import io.halcyon.sql.session.Fitted;
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.type.Carrier;
+import io.halcyon.sql.type.Types;
+import io.halcyon.sql.value.Row;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +73,11 @@ public final class Kernels {
     if (function.isOfUsers()) {
       RowFunction call =
           (arguments, session) ->
-              session.services().call(function.id(), types.arguments(), arguments, null);
+              declared(
+                  session.services().call(function.id(), types.arguments(), arguments, null),
+                  function,
+                  types,
+                  session);
       return new RowKernel(call, function.strict(), types.result().carrier());
     }
     @Nullable Kernel kernel = TABLE.kernel(function.implementation());
@@ -93,15 +101,32 @@ public final class Kernels {
   /// @throws SqlError if it is not implemented (0A000)
   public static RowFunction.Rows rows(Function function, CallTypes types) {
     if (function.isOfUsers()) {
-      return (arguments, session) ->
-          (List<?>)
-              Objects.requireNonNull(
-                  session.services().call(function.id(), types.arguments(), arguments, null));
+      return (arguments, session) -> {
+        List<?> all =
+            (List<?>)
+                Objects.requireNonNull(
+                    session.services().call(function.id(), types.arguments(), arguments, null));
+        return () ->
+            all.stream()
+                .<@Nullable Object>map(each -> declared(each, function, types, session))
+                .iterator();
+      };
     }
     RowFunction.@Nullable Rows rows = TABLE.rows(function.implementation(), types.result());
     if (rows == null) {
       throw SqlError.unsupported("function " + function.signature());
     }
     return rows;
+  }
+
+  /// Converts a `record` that a user's function has returned to the columns that its caller
+  /// declares.
+  private static @Nullable Object declared(
+      @Nullable Object value, Function function, CallTypes types, SessionContext session) {
+    return value instanceof Row row
+            && function.result().equals(Types.RECORD)
+            && function.outputs().isEmpty()
+        ? Fitted.assigned(row, types.result(), session)
+        : value;
   }
 }

@@ -204,17 +204,14 @@ public final class BlockReader {
     if (words.accept("for")) {
       rounds = over();
     } else if (words.accept("foreach")) {
-      List<String> target = words.path();
-      if (words.is(",")) {
-        throw SqlError.unsupported("FOREACH into several variables");
-      }
+      List<List<String>> targets = words.paths();
       String dimensions = words.accept("slice") ? words.upTo("in").strip() : "0";
       if (!dimensions.matches("[0-9]{1,9}")) {
         throw new SqlError(
             SqlState.SYNTAX_ERROR, "SLICE must be followed by a number of dimensions");
       }
       words.expect("in", "array");
-      rounds = new Step.OverElements(target, Integer.parseInt(dimensions), words.upTo("loop"));
+      rounds = new Step.OverElements(targets, Integer.parseInt(dimensions), words.upTo("loop"));
     } else {
       rounds = new Step.While(words.accept("while") ? words.upTo("loop") : null);
     }

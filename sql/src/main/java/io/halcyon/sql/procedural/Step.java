@@ -132,8 +132,8 @@ public sealed interface Step {
   /// `FOR name IN cursor (arguments)`.
   record OverCursor(String name, OpenBound open) implements Rounds {}
 
-  /// `FOREACH target [SLICE dimensions] IN ARRAY expression`.
-  record OverElements(List<String> target, int dimensions, String array) implements Rounds {}
+  /// `FOREACH targets [SLICE dimensions] IN ARRAY expression`.
+  record OverElements(List<List<String>> targets, int dimensions, String array) implements Rounds {}
 
   /// `RETURN`.
   ///

@@ -281,7 +281,31 @@ final class BlockQueries {
     }
   }
 
+  /// Puts a value into one variable, or the fields of a row into several.
+  void spread(List<Variables.Variable> targets, Typed value) {
+    if (targets.size() == 1) {
+      assign(targets.getFirst(), value);
+      return;
+    }
+    if (!value.type().isRow()) {
+      throw new SqlError(
+          SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a row variable");
+    }
+    for (int i = 0; i < targets.size(); i++) {
+      assign(
+          targets.get(i),
+          value.value() instanceof Row row && i < row.values().length
+              ? new Typed(row.types().get(i), row.values()[i])
+              : new Typed(Types.TEXT, null));
+    }
+  }
+
   private void assignFields(Variables.Composite target, SqlType type, @Nullable Object value) {
+    if (value instanceof String text && target.fixed && target.named.isComposite()) {
+      assignFields(
+          target, target.type(), TextFormats.read(target.type(), -1, text, session.context()));
+      return;
+    }
     if (value != null && !(value instanceof Row)) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH, "cannot assign non-composite value to a record variable");

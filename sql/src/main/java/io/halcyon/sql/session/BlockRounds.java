@@ -1,5 +1,6 @@
 package io.halcyon.sql.session;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.engine.Rows;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
@@ -69,7 +70,7 @@ interface BlockRounds extends AutoCloseable {
     }
     // Nobody can name it, but it takes memory.
     var _ = variables.declare("", given.type(), array);
-    Variables.Variable target = variables.target(over.target());
+    List<Variables.Variable> targets = Lists.map(over.targets(), variables::target);
     if (over.dimensions() > array.dimensions()) {
       throw new SqlError(
           SqlState.ARRAY_SUBSCRIPT_ERROR,
@@ -80,13 +81,14 @@ interface BlockRounds extends AutoCloseable {
       return each(
           array.slices(over.dimensions()).iterator(),
           slice ->
-              queries.assign(target, new BlockQueries.Typed(given.type().declaredAs(null), slice)));
+              queries.spread(
+                  targets, new BlockQueries.Typed(given.type().declaredAs(null), slice)));
     }
     return each(
         IntStream.range(0, array.elements().length).iterator(),
         at ->
-            queries.assign(
-                target, new BlockQueries.Typed(array.elementType(), array.elements()[at])));
+            queries.spread(
+                targets, new BlockQueries.Typed(array.elementType(), array.elements()[at])));
   }
 
   private static <T> BlockRounds each(Iterator<T> values, Consumer<T> round) {

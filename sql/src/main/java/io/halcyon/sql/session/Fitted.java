@@ -9,6 +9,8 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.DomainCheck;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.function.Cast;
+import io.halcyon.sql.function.Coercibility;
 import io.halcyon.sql.system.SystemTables;
 import io.halcyon.sql.type.Domain;
 import io.halcyon.sql.type.SqlType;
@@ -16,7 +18,9 @@ import io.halcyon.sql.type.TypeDetails;
 import io.halcyon.sql.value.Row;
 import io.halcyon.sql.value.SqlArray;
 import io.halcyon.sql.value.Vector;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes values fit the modifiers of their types: lengths, precisions. Stateless.
@@ -42,6 +46,33 @@ public final class Fitted {
     Object fitted = value == null ? null : to(type, field.modifier(), value, context);
     requireOfDomain(type, fitted, context);
     return fitted;
+  }
+
+  /// Returns a row with its fields converted to those of a type, as they are when they are stored.
+  /// It stays as it is if they cannot be.
+  public static Row assigned(Row row, SqlType type, SessionContext context) {
+    List<TypeDetails.Field> fields = type.fields();
+    if (fields.size() != row.values().length
+        || IntStream.range(0, fields.size())
+            .anyMatch(i ->
+                !Coercibility.possible(
+                    row.types().get(i), fields.get(i).type(), Cast.Context.ASSIGNMENT))) {
+      return row;
+    }
+    @Nullable Object[] values = row.values().clone();
+    for (int i = 0; i < values.length; i++) {
+      TypeDetails.Field field = fields.get(i);
+      if (!row.types().get(i).equals(field.type())) {
+        var given =
+            new BoundExpression.Constant(new Position(0), row.types().get(i), -1, values[i]);
+        values[i] =
+            CompiledExpression.value(
+                RowExpressions.converted(given, field.type(), context),
+                Executor.contextWithoutTables(context));
+      }
+      values[i] = to(field, values[i], context);
+    }
+    return Row.of(type, values);
   }
 
   /// Requires that the fields of a row, or of all rows of an array, are of their domains.

@@ -106,7 +106,7 @@ final class Variables {
     }
 
     /// Returns a type by which its fields can be named wherever its value goes: `USING`, say.
-    private SqlType type() {
+    SqlType type() {
       return named.withFields(
           Objects.requireNonNull(fields).stream()
               .map(field -> new TypeDetails.Field(field.column.name(), field.column.type()))

@@ -97,6 +97,7 @@ public final class AnswerCorpus {
           "migrations",
           "composite",
           "rows",
+          "row-uses",
           "arrays",
           "volatility",
           "dumps",
