@@ -69,8 +69,8 @@ class DumpIT {
           .anyMatch(line -> line.matches("REVOKE ALL ON PROCEDURE app.count_up.* FROM PUBLIC;"))
           .anyMatch(line -> line.startsWith("-- Name: count_up(integer, integer);"))
           .anyMatch(line -> line.endsWith("LANGUAGE plpgsql SECURITY DEFINER"))
-          .anyMatch(
-              line -> line.contains("gin (doc jsonb_path_ops, tags, lower(\"name\") gin_trgm_ops)"))
+          .anyMatch(line ->
+              line.contains("gin (doc jsonb_path_ops, tags, lower(\"name\") public.gin_trgm_ops)"))
           .anyMatch(line -> line.contains("IN SCHEMA app GRANT USAGE ON SEQUENCES"))
           .anyMatch(line -> line.endsWith("MATCH FULL ON DELETE CASCADE DEFERRABLE;"))
           .anyMatch(line -> line.endsWith("ON DELETE SET NULL (a);"))

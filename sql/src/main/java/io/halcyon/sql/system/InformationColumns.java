@@ -101,6 +101,7 @@ final class InformationColumns {
         int number = 0;
         for (TypeDetails.Field field : catalog.type(type.id()).fields()) {
           number++;
+          Domain domain = field.type().domain();
           var _ =
               rows.next()
                   .set("udt_catalog", session.database())
@@ -108,11 +109,7 @@ final class InformationColumns {
                   .set("udt_name", type.name())
                   .set("attribute_name", field.name())
                   .set("ordinal_position", number)
-                  .set(
-                      "is_nullable",
-                      field.type().domain() instanceof Domain domain && domain.notNull()
-                          ? "NO"
-                          : "YES")
+                  .set("is_nullable", domain != null && domain.notNull() ? "NO" : "YES")
                   .set("dtd_identifier", Integer.toString(number))
                   .set("is_derived_reference_attribute", "NO");
           DeclaredType.of(field.type(), catalog).set(rows, "attribute_", session);
