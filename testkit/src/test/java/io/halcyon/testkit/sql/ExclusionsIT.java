@@ -8,6 +8,7 @@ import io.halcyon.client.SqlException;
 import io.halcyon.client.SqlSession;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.Halcyon;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -41,7 +42,7 @@ class ExclusionsIT {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = SteadyCluster.ofThreeNodes();
+    cluster = Halcyon.cluster(1).shards(3).start();
     sql = cluster.client().sql();
     sql.update(
         """

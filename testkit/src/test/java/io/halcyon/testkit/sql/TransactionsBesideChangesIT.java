@@ -221,7 +221,8 @@ class TransactionsBesideChangesIT {
     run(
         changer,
         "begin; update b set v = 0 where id = 1; create table c (a int references a); commit");
-    run(third, "insert into c values (1)");
+    run(third, "set lock_timeout = 50");
+    assertFails(LOCK_TIMEOUT, () -> run(third, "insert into c values (1)"));
     assertFails(LOST, () -> run(block, "commit"));
   }
 
