@@ -103,6 +103,11 @@ interface BlockRounds extends AutoCloseable {
 
   /// Goes through the rows of a query as a cursor does.
   final class OfRows implements BlockRounds {
+    /// A loop that is left early has locked at most so many rows ahead, as in PostgreSQL.
+    private static final int FIRST_ROWS = 10;
+
+    private static final int MORE_ROWS = 50;
+
     private final List<List<String>> targets;
     private final BlockQueries queries;
     private final Rows rows;
@@ -121,7 +126,7 @@ interface BlockRounds extends AutoCloseable {
     public boolean next() {
       boolean first = batch == null;
       if (batch == null || ++row == batch.size()) {
-        batch = rows.next();
+        batch = rows.next(first ? FIRST_ROWS : MORE_ROWS);
         row = 0;
       }
       // Without any rows the variables become NULL; else they keep the last.

@@ -1,5 +1,6 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.key.KeyEncoder;
 import io.halcyon.core.key.KeyOrder;
 import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.runtime.Randomness;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Records where rows went whose primary key was changed. A row is stored under its primary key, so
 /// without these records a `READ COMMITTED` statement that waited for it would take it for deleted.
 ///
-/// Key: `table 1 | index 17 | hash of the old key (16)`. Value: `transaction (8) | step (4) | new
-/// key`. A transaction that moves very many rows writes one record for their table instead. Records
-/// expire. Owned by the session's thread.
+/// Key: `table 1 | index 17 | table id (4) | hash of the old key (16)`, distributed by the table
+/// id. Value: `transaction (8) | step (4) | new key`. A transaction that moves very many rows
+/// writes one record for their table instead. Records expire. Owned by the session's thread.
 final class MovedRows {
   /// As long as a statement may read by default.
   private static final Duration LIFE = Duration.ofDays(1);
@@ -64,7 +65,7 @@ final class MovedRows {
         return;
       }
       records++;
-      transaction.putFor(key(from.get(row)), value(to.get(row)), LIFE);
+      transaction.putFor(key(table, from.get(row)), value(to.get(row)), LIFE);
     }
   }
 
@@ -78,7 +79,7 @@ final class MovedRows {
   /// @throws io.halcyon.sql.error.SqlError 40001 if rows have moved without a record of their own
   static List<@Nullable Move> sinceSnapshot(
       StorageTransaction transaction, TableDescriptor table, List<byte[]> rows) {
-    List<byte[]> keys = new ArrayList<>(Lists.map(rows, MovedRows::key));
+    List<byte[]> keys = new ArrayList<>(Lists.map(rows, row -> key(table, row)));
     keys.add(keyOfTable(table));
     List<byte @Nullable []> now = transaction.peekLatest(keys);
     if (now.stream().allMatch(value -> value == null)) {
@@ -103,22 +104,23 @@ final class MovedRows {
   }
 
   private static byte[] keyOfTable(TableDescriptor table) {
-    return key(ByteBuffer.allocate(Integer.BYTES).putInt(table.id()).array());
+    return key(table, new byte[0]);
   }
 
   /// A primary key may be as long as a key can be, so it is hashed.
-  private static byte[] key(byte[] row) {
+  private static byte[] key(TableDescriptor table, byte[] row) {
     ByteBuffer hash;
     try {
       hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(row));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
-    return CatalogIndex.MOVED_ROWS
-        .key()
+    KeyEncoder key = CatalogIndex.MOVED_ROWS.key();
+    int prefix = key.length();
+    int part = key.appendInt4(table.id(), KeyOrder.ASC_NULLS_LAST).length() - prefix;
+    return key.appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
         .appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
-        .appendInt8(hash.getLong(), KeyOrder.ASC_NULLS_LAST)
-        .distributedBy(0, Long.BYTES)
+        .distributedBy(0, part)
         .toBytes();
   }
 }
