@@ -32,7 +32,7 @@ final class AnchorChoice {
   /// A lock is on its way.
   synchronized void mayBeChosenBy(CompletableFuture<?> answer) {
     if (fixed == null) {
-      known = CompletableFuture.allOf(known, answer).exceptionally(_ -> null);
+      known = CompletableFuture.allOf(known, answer).exceptionally(ignored -> null);
     }
   }
 

@@ -6,6 +6,7 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.TxnStatusRequest;
+import io.halcyon.rpc.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -166,10 +167,10 @@ public final class AsyncClient {
     }
     Begun begun = beginAhead(options, request, anchor, router, patience);
     AsyncTransaction transaction = begun.transaction();
-    CompletableFuture<AsyncTransaction> answer = begun.answer().thenApply(_ -> transaction);
+    CompletableFuture<AsyncTransaction> answer = begun.answer().thenApply(ignored -> transaction);
     // Also if the caller cancels it: nobody would ever close the session.
-    var _ =
-        answer.whenComplete((_, failed) -> {
+    var ignored =
+        answer.whenComplete((result, failed) -> {
           if (failed != null) {
             transaction.abandon();
           }
@@ -197,13 +198,13 @@ public final class AsyncClient {
     return new Begun(transaction, transaction.begin(options, anchor));
   }
 
-  /// Runs a transaction with retries, on a virtual thread; see {@link HalcyonClient#transact}.
+  /// Runs a transaction with retries, on a thread of its own; see {@link HalcyonClient#transact}.
   public <T> CompletableFuture<T> transact(
       TransactionOptions options, Function<TransactionContext, T> body) {
     CompletableFuture<T> future = new CompletableFuture<>();
-    Thread.ofVirtual()
-        .name("halcyon-transact")
-        .start(() -> {
+    Threads.start(
+        "halcyon-transact",
+        () -> {
           try {
             future.complete(new TransactRun<>(session, this, options, body).run());
           } catch (RuntimeException | Error e) {

@@ -62,7 +62,7 @@ public final class AsyncTransaction {
   }
 
   public CompletableFuture<Optional<Entry>> get(byte[] key) {
-    return getAll(List.of(key)).thenApply(List::getFirst);
+    return getAll(List.of(key)).thenApply(entries -> entries.get(0));
   }
 
   public CompletableFuture<List<Optional<Entry>>> getAll(List<byte[]> keys) {
@@ -118,7 +118,7 @@ public final class AsyncTransaction {
           if (!rows.getMore() || rows.getRowsCount() == 0 || found.size() >= scan.limit()) {
             return CompletableFuture.completedFuture(List.copyOf(found));
           }
-          byte[] last = found.getLast().key();
+          byte[] last = found.get(found.size() - 1).key();
           return scan.isReverse()
               ? page(scan, start, last, found)
               : page(scan, Arrays.copyOf(last, last.length + 1), end, found);
@@ -129,7 +129,7 @@ public final class AsyncTransaction {
     if (keys.isEmpty()) {
       return CompletableFuture.failedFuture(Limits.invalid("a lock needs at least one key"));
     }
-    byte[] first = keys.getFirst().clone();
+    byte[] first = keys.get(0).clone();
     CompletableFuture<TxnResponse> answered =
         said(
                 () -> {
@@ -138,7 +138,7 @@ public final class AsyncTransaction {
                   anchor.sent(first);
                   return message;
                 })
-            .whenComplete((_, thrown) -> {
+            .whenComplete((result, thrown) -> {
               if (thrown == null
                   || Failures.fromException(thrown) instanceof Failure.LockNotAvailable) {
                 anchor.locked(first);
@@ -215,7 +215,7 @@ public final class AsyncTransaction {
             .setAnswer(ByteString.copyFrom(answer))
             .setRemember(true)
             .setUnlessFailed(true);
-    return anchor.known().thenCompose(_ -> sendCommit(commit));
+    return anchor.known().thenCompose(ignored -> sendCommit(commit));
   }
 
   private CompletableFuture<CommitOutcome> sendCommit(TxnCommit.Builder commit) {
@@ -268,7 +268,7 @@ public final class AsyncTransaction {
   public CompletableFuture<Void> rollback() {
     // Whether it is answered or the session is broken: there is no commit.
     return said(() -> TxnRequest.newBuilder().setRollback(TxnRollback.getDefaultInstance()))
-        .handle((_, _) -> stream)
+        .handle((result, thrown) -> stream)
         .thenAccept(TransactionStream::close);
   }
 

@@ -2,7 +2,6 @@ package io.halcyon.client;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds the calls that are on the wire; the others wait here, in order.
@@ -25,7 +24,7 @@ final class CallWindow {
   private static final int BYTES_OF_A_PLACE = 4096;
 
   // With the places that each needs.
-  private final SequencedMap<Runnable, Integer> waiting = new LinkedHashMap<>();
+  private final Map<Runnable, Integer> waiting = new LinkedHashMap<>();
   private final int placesMax;
   private volatile int places;
   private volatile int halvings;
@@ -41,7 +40,7 @@ final class CallWindow {
   /// Returns how many places a call with a body of so many bytes takes: never so many that it would
   /// keep all others waiting by itself.
   int placesOf(int bytes) {
-    return Math.clamp(bytes / BYTES_OF_A_PLACE, 1, Math.max(1, places / 2));
+    return Math.max(1, Math.min(bytes / BYTES_OF_A_PLACE, places / 2));
   }
 
   int places() {
@@ -117,8 +116,10 @@ final class CallWindow {
       starting = false;
       return null;
     }
-    Map.Entry<Runnable, Integer> first = waiting.pollFirstEntry();
+    Map.Entry<Runnable, Integer> first = waiting.entrySet().iterator().next();
+    Runnable start = first.getKey();
     taken += first.getValue();
-    return first.getKey();
+    waiting.remove(start);
+    return start;
   }
 }

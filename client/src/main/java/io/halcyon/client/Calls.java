@@ -26,13 +26,15 @@ final class Calls {
 
   static Request<GetResult> get(byte[] key, ReadOptions options) {
     byte[] stored = StoredKey.kv(Limits.key(key));
-    byte[] body =
-        switch (options) {
-          case ReadOptions.Linearizable _ -> Bodies.get(stored, 0, 0);
-          case ReadOptions.At at -> Bodies.get(stored, at.timestamp().packed(), 0);
-          case ReadOptions.MaxStaleness max ->
-              Bodies.get(stored, 0, (int) max.staleness().toMillis());
-        };
+    byte[] body;
+    if (options instanceof ReadOptions.Linearizable) {
+      body = Bodies.get(stored, 0, 0);
+    } else if (options instanceof ReadOptions.At at) {
+      body = Bodies.get(stored, at.timestamp().packed(), 0);
+    } else {
+      body =
+          Bodies.get(stored, 0, (int) ((ReadOptions.MaxStaleness) options).staleness().toMillis());
+    }
     return new Request<>(OpKind.GET, body, answer -> Answers.get(key, answer));
   }
 

@@ -3,6 +3,7 @@ package io.halcyon.client;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.rpc.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -235,10 +236,11 @@ public final class HalcyonClient implements AutoCloseable {
     return watch;
   }
 
-  /// Watches changes; the listener is told of them, on a virtual thread, until the watch is closed.
+  /// Watches changes; the listener is told of them, on a thread of its own, until the watch is
+  /// closed.
   public Watch watch(WatchSpec spec, WatchListener listener) {
     Watch watch = watch(spec);
-    Thread.ofVirtual().name("halcyon-watch").start(() -> watch.run(listener));
+    Threads.start("halcyon-watch", () -> watch.run(listener));
     return watch;
   }
 

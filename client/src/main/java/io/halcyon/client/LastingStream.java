@@ -92,23 +92,19 @@ final class LastingStream<A> implements AutoCloseable {
     long silentAt = heardNanos + silenceNanos;
     long wait = Math.max(0, Math.min(patienceNanos, silentAt - now));
     ResponseStream.Item<A> item = current.next(Duration.ofNanos(wait));
-    return switch (item) {
-      case null -> {
-        if (silentAt - session.nowNanos() <= 0) {
-          broken(current, new Failure.Unavailable("the stream fell silent"));
-        }
-        yield null;
+    if (item == null) {
+      if (silentAt - session.nowNanos() <= 0) {
+        broken(current, new Failure.Unavailable("the stream fell silent"));
       }
-      case ResponseStream.Item.Message<A>(A response) -> {
-        heardNanos = session.nowNanos();
-        failures = 0;
-        yield response;
-      }
-      case ResponseStream.Item.Ended<A>(Failure failure) -> {
-        broken(current, failure);
-        yield null;
-      }
-    };
+      return null;
+    }
+    if (item instanceof ResponseStream.Item.Message<A> message) {
+      heardNanos = session.nowNanos();
+      failures = 0;
+      return message.response();
+    }
+    broken(current, ((ResponseStream.Item.Ended<A>) item).failure());
+    return null;
   }
 
   private void broken(ResponseStream<?, A> current, Failure failure) {
@@ -130,27 +126,11 @@ final class LastingStream<A> implements AutoCloseable {
   }
 
   private static boolean mayResume(Failure failure) {
-    return switch (failure) {
-      case Failure.Invalid _,
-          Failure.Denied _,
-          Failure.Unsupported _,
-          Failure.OutOfRange _,
-          Failure.WrongValue _ ->
-          false;
-      case Failure.NotLeader _,
-          Failure.NotOwner _,
-          Failure.Unavailable _,
-          Failure.Blocked _,
-          Failure.Overloaded _,
-          Failure.DeadlineExceeded _,
-          Failure.Ambiguous _,
-          Failure.RetryWindowPassed _,
-          Failure.ClockSkew _,
-          Failure.Corrupted _,
-          Failure.Internal _,
-          Failure.OfTransaction _ ->
-          true;
-    };
+    return !(failure instanceof Failure.Invalid
+        || failure instanceof Failure.Denied
+        || failure instanceof Failure.Unsupported
+        || failure instanceof Failure.OutOfRange
+        || failure instanceof Failure.WrongValue);
   }
 
   boolean isClosed() {

@@ -20,12 +20,15 @@ final class Messages {
 
   static io.halcyon.proto.v1.ReadOptions readOptions(ReadOptions options) {
     var message = io.halcyon.proto.v1.ReadOptions.newBuilder();
-    return switch (options) {
-      case ReadOptions.Linearizable _ -> message.build();
-      case ReadOptions.At at -> message.setAtTimestamp(at.timestamp().packed()).build();
-      case ReadOptions.MaxStaleness max ->
-          message.setMaxStalenessMillis(max.staleness().toMillis()).build();
-    };
+    if (options instanceof ReadOptions.Linearizable) {
+      return message.build();
+    }
+    if (options instanceof ReadOptions.At at) {
+      return message.setAtTimestamp(at.timestamp().packed()).build();
+    }
+    return message
+        .setMaxStalenessMillis(((ReadOptions.MaxStaleness) options).staleness().toMillis())
+        .build();
   }
 
   static io.halcyon.proto.v1.Write write(Write write) {
@@ -35,26 +38,27 @@ final class Messages {
   /// @param key as the message names it: stored in frames, the user's in programs
   static io.halcyon.proto.v1.Write write(Write write, ByteString key) {
     var message = io.halcyon.proto.v1.Write.newBuilder().setKey(key);
-    switch (write) {
-      case Write.Put put ->
-          message.setPut(
-              io.halcyon.proto.v1.Write.Put.newBuilder()
-                  .setValue(ByteString.copyFrom(Limits.value(put.value())))
-                  .setTtlMillis(Limits.ttlMillis(put.ttl())));
-      case Write.Delete _ ->
-          message.setDelete(io.halcyon.proto.v1.Write.Delete.getDefaultInstance());
-      case Write.Increment increment ->
-          message.setIncrement(
-              io.halcyon.proto.v1.Write.Increment.newBuilder().setDelta(increment.delta()));
+    if (write instanceof Write.Put put) {
+      message.setPut(
+          io.halcyon.proto.v1.Write.Put.newBuilder()
+              .setValue(ByteString.copyFrom(Limits.value(put.value())))
+              .setTtlMillis(Limits.ttlMillis(put.ttl())));
+    } else if (write instanceof Write.Delete) {
+      message.setDelete(io.halcyon.proto.v1.Write.Delete.getDefaultInstance());
+    } else {
+      message.setIncrement(
+          io.halcyon.proto.v1.Write.Increment.newBuilder()
+              .setDelta(((Write.Increment) write).delta()));
     }
     return message.build();
   }
 
   static Operation operation(Action action) {
-    return switch (action) {
-      case Action.Get get -> Operation.newBuilder().setGet(storedKey(get.key())).build();
-      case Write write -> Operation.newBuilder().setWrite(write(write)).build();
-    };
+    if (action instanceof Action.Get get) {
+      return Operation.newBuilder().setGet(storedKey(get.key())).build();
+    }
+    Write write = (Write) action;
+    return Operation.newBuilder().setWrite(write(write)).build();
   }
 
   static Compare compare(Condition condition) {
@@ -64,22 +68,22 @@ final class Messages {
   /// @param key as the message names it: stored in frames, the user's in programs
   static Compare compare(Condition condition, ByteString key) {
     Compare.Builder message = Compare.newBuilder().setKey(key);
-    switch (condition) {
-      case Condition.Existence existence ->
-          message
-              .setTarget(Compare.Target.EXISTS)
-              .setOperator(Compare.Operator.EQUAL)
-              .setExists(existence.exists());
-      case Condition.Value value ->
-          message
-              .setTarget(Compare.Target.VALUE)
-              .setOperator(operator(value.relation()))
-              .setValue(ByteString.copyFrom(Limits.value(value.value())));
-      case Condition.Timestamp timestamp ->
-          message
-              .setTarget(Compare.Target.TIMESTAMP)
-              .setOperator(operator(timestamp.relation()))
-              .setTimestamp(timestamp.timestamp().packed());
+    if (condition instanceof Condition.Existence existence) {
+      message
+          .setTarget(Compare.Target.EXISTS)
+          .setOperator(Compare.Operator.EQUAL)
+          .setExists(existence.exists());
+    } else if (condition instanceof Condition.Value value) {
+      message
+          .setTarget(Compare.Target.VALUE)
+          .setOperator(operator(value.relation()))
+          .setValue(ByteString.copyFrom(Limits.value(value.value())));
+    } else {
+      Condition.Timestamp timestamp = (Condition.Timestamp) condition;
+      message
+          .setTarget(Compare.Target.TIMESTAMP)
+          .setOperator(operator(timestamp.relation()))
+          .setTimestamp(timestamp.timestamp().packed());
     }
     return message.build();
   }

@@ -43,11 +43,8 @@ public record Program(List<ProgramStep> steps, String label) {
   private static boolean writes(List<ProgramStep> steps) {
     return steps.stream()
         .anyMatch(step ->
-            switch (step) {
-              case Write _ -> true;
-              case Action.Get _, ProgramStep.Require _ -> false;
-              case ProgramStep.Branch branch ->
-                  writes(branch.thenSteps()) || writes(branch.otherwiseSteps());
-            });
+            step instanceof Write
+                || (step instanceof ProgramStep.Branch branch
+                    && (writes(branch.thenSteps()) || writes(branch.otherwiseSteps()))));
   }
 }

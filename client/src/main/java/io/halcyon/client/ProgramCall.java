@@ -50,7 +50,7 @@ final class ProgramCall implements Session.Call {
     if (session.transactions().routers() > 1) {
       millis = Math.min(millis, session.retry().attemptTimeout().toMillis());
     }
-    var _ =
+    var ignored =
         session
             .transactions()
             .execute(router, request, Math.max(1, millis))

@@ -40,44 +40,41 @@ final class ProgramMessages {
 
   private static OneShotStep step(ProgramStep step, int depth) {
     OneShotStep.Builder message = OneShotStep.newBuilder();
-    switch (step) {
-      case Action.Get get -> message.setGet(TxnMessages.key(get.key()));
-      case Write write ->
-          message.setWrite(Messages.write(write, ByteString.copyFrom(Limits.key(write.key()))));
-      case ProgramStep.Branch branch -> {
-        if (depth == DEPTH_MAX) {
-          throw Limits.invalid("branches may be at most " + DEPTH_MAX + " deep");
-        }
-        OneShotStep.Branch.Builder both = OneShotStep.Branch.newBuilder();
-        branch.conditions().forEach(each -> both.addConditions(condition(each)));
-        branch.thenSteps().forEach(each -> both.addThen(step(each, depth + 1)));
-        branch.otherwiseSteps().forEach(each -> both.addOtherwise(step(each, depth + 1)));
-        message.setBranch(both);
+    if (step instanceof Action.Get get) {
+      message.setGet(TxnMessages.key(get.key()));
+    } else if (step instanceof Write write) {
+      message.setWrite(Messages.write(write, ByteString.copyFrom(Limits.key(write.key()))));
+    } else if (step instanceof ProgramStep.Branch branch) {
+      if (depth == DEPTH_MAX) {
+        throw Limits.invalid("branches may be at most " + DEPTH_MAX + " deep");
       }
-      case ProgramStep.Require require -> {
-        OneShotStep.Require.Builder all =
-            OneShotStep.Require.newBuilder().setOtherwiseMessage(require.refusal());
-        require.conditions().forEach(each -> all.addConditions(condition(each)));
-        message.setRequire(all);
-      }
+      OneShotStep.Branch.Builder both = OneShotStep.Branch.newBuilder();
+      branch.conditions().forEach(each -> both.addConditions(condition(each)));
+      branch.thenSteps().forEach(each -> both.addThen(step(each, depth + 1)));
+      branch.otherwiseSteps().forEach(each -> both.addOtherwise(step(each, depth + 1)));
+      message.setBranch(both);
+    } else {
+      ProgramStep.Require require = (ProgramStep.Require) step;
+      OneShotStep.Require.Builder all =
+          OneShotStep.Require.newBuilder().setOtherwiseMessage(require.refusal());
+      require.conditions().forEach(each -> all.addConditions(condition(each)));
+      message.setRequire(all);
     }
     return message.build();
   }
 
   private static TxnCondition condition(ProgramCondition condition) {
     ByteString key = TxnMessages.key(condition.key());
-    return switch (condition) {
-      case Condition compare ->
-          TxnCondition.newBuilder().setCompare(Messages.compare(compare, key)).build();
-      case ProgramCondition.NumberBound number -> {
-        TxnCondition.NumberBound bound =
-            TxnCondition.NumberBound.newBuilder().setKey(key).setBound(number.bound()).build();
-        TxnCondition.Builder message = TxnCondition.newBuilder();
-        yield number.least()
-            ? message.setNumberAtLeast(bound).build()
-            : message.setNumberAtMost(bound).build();
-      }
-    };
+    if (condition instanceof Condition compare) {
+      return TxnCondition.newBuilder().setCompare(Messages.compare(compare, key)).build();
+    }
+    ProgramCondition.NumberBound number = (ProgramCondition.NumberBound) condition;
+    TxnCondition.NumberBound bound =
+        TxnCondition.NumberBound.newBuilder().setKey(key).setBound(number.bound()).build();
+    TxnCondition.Builder message = TxnCondition.newBuilder();
+    return number.least()
+        ? message.setNumberAtLeast(bound).build()
+        : message.setNumberAtMost(bound).build();
   }
 
   static ProgramResult result(OneShotResponse response) {

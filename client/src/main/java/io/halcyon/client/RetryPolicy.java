@@ -25,7 +25,7 @@ public record RetryPolicy(
     if (attemptsMax < 1) {
       throw new IllegalArgumentException("attemptsMax must be at least 1: " + attemptsMax);
     }
-    if (!backoffMin.isPositive() || backoffMax.compareTo(backoffMin) < 0) {
+    if (backoffMin.compareTo(Duration.ZERO) <= 0 || backoffMax.compareTo(backoffMin) < 0) {
       throw new IllegalArgumentException(
           "backoff must be positive and ascending: " + backoffMin + " to " + backoffMax);
     }

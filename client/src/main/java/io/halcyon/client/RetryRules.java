@@ -9,27 +9,13 @@ final class RetryRules {
   /// Returns whether another attempt may succeed. Writes are always repeated under their request
   /// id, so that even an ambiguous one may be.
   static boolean mayRetry(Failure failure) {
-    return switch (failure) {
-      case Failure.NotLeader _,
-          Failure.NotOwner _,
-          Failure.Unavailable _,
-          Failure.Blocked _,
-          Failure.Overloaded _,
-          Failure.DeadlineExceeded _,
-          Failure.Ambiguous _ ->
-          true;
-      case Failure.RetryWindowPassed _,
-          Failure.Invalid _,
-          Failure.Denied _,
-          Failure.Unsupported _,
-          Failure.WrongValue _,
-          Failure.OutOfRange _,
-          Failure.ClockSkew _,
-          Failure.Corrupted _,
-          Failure.Internal _,
-          Failure.OfTransaction _ ->
-          false;
-    };
+    return failure instanceof Failure.NotLeader
+        || failure instanceof Failure.NotOwner
+        || failure instanceof Failure.Unavailable
+        || failure instanceof Failure.Blocked
+        || failure instanceof Failure.Overloaded
+        || failure instanceof Failure.DeadlineExceeded
+        || failure instanceof Failure.Ambiguous;
   }
 
   /// The same for a whole program, which is made again under its request id, also when the router
@@ -42,27 +28,12 @@ final class RetryRules {
 
   /// Returns whether the failure speaks for turning to another router.
   static boolean blamesRouter(Failure failure) {
-    return switch (failure) {
-      case Failure.Unavailable _,
-          Failure.Blocked _,
-          Failure.NotLeader _,
-          Failure.NotOwner _,
-          Failure.DeadlineExceeded _,
-          Failure.Ambiguous _ ->
-          true;
-      case Failure.Overloaded _,
-          Failure.RetryWindowPassed _,
-          Failure.Invalid _,
-          Failure.Denied _,
-          Failure.Unsupported _,
-          Failure.WrongValue _,
-          Failure.OutOfRange _,
-          Failure.ClockSkew _,
-          Failure.Corrupted _,
-          Failure.Internal _,
-          Failure.OfTransaction _ ->
-          false;
-    };
+    return failure instanceof Failure.Unavailable
+        || failure instanceof Failure.Blocked
+        || failure instanceof Failure.NotLeader
+        || failure instanceof Failure.NotOwner
+        || failure instanceof Failure.DeadlineExceeded
+        || failure instanceof Failure.Ambiguous;
   }
 
   /// Returns whether an attempt at a write leaves open what became of it.
@@ -76,35 +47,29 @@ final class RetryRules {
   /// @param open whether an attempt at a write may have been applied
   /// @param timedOut whether time, rather than the failure, is the reason to stop
   static Failure conclusion(Failure last, boolean open, boolean timedOut) {
-    return switch (last) {
-      case Failure.NotLeader _,
-          Failure.NotOwner _,
-          Failure.Unavailable _,
-          Failure.Blocked _,
-          Failure.DeadlineExceeded _ -> {
-        if (open) {
-          yield ambiguous(last);
-        }
-        yield timedOut && !(last instanceof Failure.DeadlineExceeded)
-            ? new Failure.DeadlineExceeded("not done before the deadline: " + last.message())
-            : last;
+    if (last instanceof Failure.NotLeader
+        || last instanceof Failure.NotOwner
+        || last instanceof Failure.Unavailable
+        || last instanceof Failure.Blocked
+        || last instanceof Failure.DeadlineExceeded) {
+      if (open) {
+        return ambiguous(last);
       }
+      return timedOut && !(last instanceof Failure.DeadlineExceeded)
+          ? new Failure.DeadlineExceeded("not done before the deadline: " + last.message())
+          : last;
+    }
+    if (last instanceof Failure.Overloaded
+        || last instanceof Failure.ClockSkew
+        || last instanceof Failure.Denied
+        || last instanceof Failure.Unsupported
+        || last instanceof Failure.WrongValue
+        || last instanceof Failure.OutOfRange
+        || last instanceof Failure.Corrupted) {
       // An earlier attempt may have met another router, other rights, or another value.
-      case Failure.Overloaded _,
-          Failure.ClockSkew _,
-          Failure.Denied _,
-          Failure.Unsupported _,
-          Failure.WrongValue _,
-          Failure.OutOfRange _,
-          Failure.Corrupted _ ->
-          open ? ambiguous(last) : last;
-      case Failure.Ambiguous _,
-          Failure.RetryWindowPassed _,
-          Failure.Invalid _,
-          Failure.Internal _,
-          Failure.OfTransaction _ ->
-          last;
-    };
+      return open ? ambiguous(last) : last;
+    }
+    return last;
   }
 
   private static Failure ambiguous(Failure last) {

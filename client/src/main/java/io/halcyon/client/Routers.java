@@ -28,7 +28,7 @@ final class Routers implements AutoCloseable {
 
     FrameConnection connection() {
       return connections.size() == 1
-          ? connections.getFirst()
+          ? connections.get(0)
           : connections.get(Math.floorMod(turn.getAndIncrement(), connections.size()));
     }
 
@@ -53,7 +53,8 @@ final class Routers implements AutoCloseable {
   private static List<FrameConnection> connect(
       String address, ClientConfig config, EventLoops loops, HlcExchange hlc) {
     return IntStream.range(0, config.connectionsPerRouter())
-        .mapToObj(_ -> FrameConnection.open(address, FrameHop.KV, FrameConfig.DEFAULT, loops, hlc))
+        .mapToObj(
+            ignored -> FrameConnection.open(address, FrameHop.KV, FrameConfig.DEFAULT, loops, hlc))
         .toList();
   }
 

@@ -142,7 +142,7 @@ final class Session implements AutoCloseable {
   void later(Call call, long pauseNanos) {
     pausing.add(call);
     try {
-      var _ = timers.schedule(() -> resume(call), pauseNanos, TimeUnit.NANOSECONDS);
+      var ignored = timers.schedule(() -> resume(call), pauseNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       abandon(call);
       return;
@@ -196,7 +196,7 @@ final class Session implements AutoCloseable {
   void within(Duration timeout, CompletableFuture<?> future, Runnable late) {
     try {
       Future<?> timer = timers.schedule(late, timeout.toNanos(), TimeUnit.NANOSECONDS);
-      var _ = future.whenComplete((_, _) -> timer.cancel(false));
+      var ignored = future.whenComplete((result, thrown) -> timer.cancel(false));
     } catch (RejectedExecutionException e) {
       late.run(); // the client is closed
     }

@@ -69,20 +69,17 @@ final class SqlAnswer {
       Thread.currentThread().interrupt();
       throw failure(new Failure.Unavailable("interrupted while the statement ran"));
     }
-    return switch (item) {
-      case SqlStream.Item.Message message -> {
-        if (message.response().getId() != id) {
-          broken();
-          throw new HalcyonException(
-              new Failure.Internal("answer " + message.response().getId() + " is out of order"));
-        }
-        yield message.response();
-      }
-      case SqlStream.Item.Ended ended -> {
+    if (item instanceof SqlStream.Item.Message message) {
+      if (message.response().getId() != id) {
         broken();
-        throw ended.orderly() ? new HalcyonException(ended.failure()) : failure(ended.failure());
+        throw new HalcyonException(
+            new Failure.Internal("answer " + message.response().getId() + " is out of order"));
       }
-    };
+      return message.response();
+    }
+    SqlStream.Item.Ended ended = (SqlStream.Item.Ended) item;
+    broken();
+    throw ended.orderly() ? new HalcyonException(ended.failure()) : failure(ended.failure());
   }
 
   private void broken() {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// long left = sql.transact(session -> {
 ///   session.update("UPDATE accounts SET balance = balance - 10 WHERE id = $1", 1);
-///   return session.query("SELECT balance FROM accounts WHERE id = $1", 1).getFirst().getLong(0);
+///   return session.query("SELECT balance FROM accounts WHERE id = $1", 1).get(0).getLong(0);
 /// });
 /// ```
 ///

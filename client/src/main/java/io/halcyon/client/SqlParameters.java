@@ -42,58 +42,96 @@ final class SqlParameters {
 
   /// @throws IllegalArgumentException if there is no type for it
   static SqlParameter of(@Nullable Object value) {
-    return switch (value) {
-      case null -> SqlParameter.getDefaultInstance();
-      case Boolean flag -> text(BOOL, flag.toString());
-      case Short number -> text(INT2, number.toString());
-      case Integer number -> text(INT4, number.toString());
-      case Long number -> text(INT8, number.toString());
-      case Float number -> text(FLOAT4, number.toString());
-      case Double number -> text(FLOAT8, number.toString());
-      case BigDecimal number -> text(NUMERIC, number.toPlainString());
-      case BigInteger number -> text(NUMERIC, number.toString());
-      case String string -> text(ANY, string);
-      case Character character -> text(ANY, character.toString());
-      case byte[] bytes ->
-          SqlParameter.newBuilder().setType(BYTEA).setBytes(ByteString.copyFrom(bytes)).build();
-      case UUID uuid -> text(UUID_OID, uuid.toString());
-      case Duration duration -> text(INTERVAL, duration.toString());
-      case Temporal time -> time(time);
-      case Collection<?> elements -> text(ANY, array(elements));
-      default ->
-          throw new IllegalArgumentException(
-              "no SQL type for a parameter of "
-                  + value.getClass().getName()
-                  + "; give it as text (a String), whose type is found by where it stands");
-    };
+    if (value == null) {
+      return SqlParameter.getDefaultInstance();
+    }
+    if (value instanceof Boolean flag) {
+      return text(BOOL, flag.toString());
+    }
+    if (value instanceof Short number) {
+      return text(INT2, number.toString());
+    }
+    if (value instanceof Integer number) {
+      return text(INT4, number.toString());
+    }
+    if (value instanceof Long number) {
+      return text(INT8, number.toString());
+    }
+    if (value instanceof Float number) {
+      return text(FLOAT4, number.toString());
+    }
+    if (value instanceof Double number) {
+      return text(FLOAT8, number.toString());
+    }
+    if (value instanceof BigDecimal number) {
+      return text(NUMERIC, number.toPlainString());
+    }
+    if (value instanceof BigInteger number) {
+      return text(NUMERIC, number.toString());
+    }
+    if (value instanceof String string) {
+      return text(ANY, string);
+    }
+    if (value instanceof Character character) {
+      return text(ANY, character.toString());
+    }
+    if (value instanceof byte[] bytes) {
+      return SqlParameter.newBuilder().setType(BYTEA).setBytes(ByteString.copyFrom(bytes)).build();
+    }
+    if (value instanceof UUID uuid) {
+      return text(UUID_OID, uuid.toString());
+    }
+    if (value instanceof Duration duration) {
+      return text(INTERVAL, duration.toString());
+    }
+    if (value instanceof Temporal time) {
+      return time(time);
+    }
+    if (value instanceof Collection<?> elements) {
+      return text(ANY, array(elements));
+    }
+    throw new IllegalArgumentException(
+        "no SQL type for a parameter of "
+            + value.getClass().getName()
+            + "; give it as text (a String), whose type is found by where it stands");
   }
 
   private static SqlParameter time(Temporal time) {
-    return switch (time) {
-      case LocalDate date -> text(DATE, date.toString());
-      case LocalTime ofDay -> text(TIME, ofDay.toString());
-      case LocalDateTime local -> text(TIMESTAMP, local.toString());
-      case OffsetDateTime moment -> text(TIMESTAMPTZ, moment.toString());
-      case ZonedDateTime moment -> text(TIMESTAMPTZ, moment.toOffsetDateTime().toString());
-      case Instant moment -> text(TIMESTAMPTZ, moment.atOffset(ZoneOffset.UTC).toString());
-      default ->
-          throw new IllegalArgumentException(
-              "no SQL type for a parameter of " + time.getClass().getName());
-    };
+    if (time instanceof LocalDate date) {
+      return text(DATE, date.toString());
+    }
+    if (time instanceof LocalTime ofDay) {
+      return text(TIME, ofDay.toString());
+    }
+    if (time instanceof LocalDateTime local) {
+      return text(TIMESTAMP, local.toString());
+    }
+    if (time instanceof OffsetDateTime moment) {
+      return text(TIMESTAMPTZ, moment.toString());
+    }
+    if (time instanceof ZonedDateTime moment) {
+      return text(TIMESTAMPTZ, moment.toOffsetDateTime().toString());
+    }
+    if (time instanceof Instant moment) {
+      return text(TIMESTAMPTZ, moment.atOffset(ZoneOffset.UTC).toString());
+    }
+    throw new IllegalArgumentException(
+        "no SQL type for a parameter of " + time.getClass().getName());
   }
 
   /// Returns an array as PostgreSQL writes it; its type is found by where it stands.
   private static String array(Collection<?> elements) {
     StringJoiner text = new StringJoiner(",", "{", "}");
     for (Object element : elements) {
-      switch (element) {
-        case null -> text.add("NULL");
-        case Collection<?> nested -> text.add(array(nested));
-        case byte[] _ -> throw new IllegalArgumentException("an array of bytea is not supported");
-        default -> {
-          String value = of(element).getText();
-          text.add('"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
-        }
+      if (element == null) {
+        text.add("NULL");
+      } else if (element instanceof Collection<?> nested) {
+        text.add(array(nested));
+      } else if (element instanceof byte[]) {
+        throw new IllegalArgumentException("an array of bytea is not supported");
+      } else {
+        String value = of(element).getText();
+        text.add('"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
       }
     }
     return text.toString();

@@ -75,7 +75,7 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
   ///
   /// @return false if there is none: then the text has been run to its end
   public boolean nextStatement() {
-    String _ = tag();
+    String ignored = tag();
     SqlResponse response = answer.next();
     if (response == null) {
       return false;

@@ -80,13 +80,16 @@ public final class SqlRow {
   /// Returns a value as text; null for NULL.
   public @Nullable String getString(int column) {
     Object value = get(column);
-    return switch (value) {
-      case null -> null;
-      case byte[] bytes -> "\\x" + java.util.HexFormat.of().formatHex(bytes);
-      case Double number when columns.get(column).typeName().equals("real") ->
-          Float.toString(number.floatValue());
-      default -> value.toString();
-    };
+    if (value == null) {
+      return null;
+    }
+    if (value instanceof byte[] bytes) {
+      return "\\x" + java.util.HexFormat.of().formatHex(bytes);
+    }
+    if (value instanceof Double number && columns.get(column).typeName().equals("real")) {
+      return Float.toString(number.floatValue());
+    }
+    return value.toString();
   }
 
   public @Nullable String getString(String column) {
@@ -95,12 +98,13 @@ public final class SqlRow {
 
   public long getLong(int column) {
     Object value = required(column);
-    return switch (value) {
-      case Long number -> number;
-      case String text ->
-          parsed(column, text, "a long", () -> new BigDecimal(text).longValueExact());
-      default -> throw wrong(column, "a long");
-    };
+    if (value instanceof Long number) {
+      return number;
+    }
+    if (value instanceof String text) {
+      return parsed(column, text, "a long", () -> new BigDecimal(text).longValueExact());
+    }
+    throw wrong(column, "a long");
   }
 
   public long getLong(String column) {
@@ -118,12 +122,16 @@ public final class SqlRow {
 
   public double getDouble(int column) {
     Object value = required(column);
-    return switch (value) {
-      case Double number -> number;
-      case Long number -> number;
-      case String text -> parsed(column, text, "a double", () -> Double.parseDouble(text));
-      default -> throw wrong(column, "a double");
-    };
+    if (value instanceof Double number) {
+      return number;
+    }
+    if (value instanceof Long number) {
+      return number;
+    }
+    if (value instanceof String text) {
+      return parsed(column, text, "a double", () -> Double.parseDouble(text));
+    }
+    throw wrong(column, "a double");
   }
 
   public double getDouble(String column) {

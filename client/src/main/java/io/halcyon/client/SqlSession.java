@@ -56,7 +56,7 @@ public final class SqlSession implements AutoCloseable {
   private final SqlOptions options;
   private final Map<String, String> settings = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private Transaction transaction = Transaction.NONE;
-  private Consumer<SqlNotice> notices = _ -> {};
+  private Consumer<SqlNotice> notices = ignored -> {};
   private volatile @Nullable SqlAnswer current;
   private long lastId;
   private boolean hasState;

@@ -65,11 +65,10 @@ final class TransactRun<T> {
   T run() {
     while (true) {
       Ending<T> ending = open ? statusThenSession() : session();
-      switch (ending) {
-        case Ending.Done<T> done -> {
-          return done.result();
-        }
-        case Ending.Lost<T> lost -> pauseOrGiveUp(lost.why(), nextPauseNanos());
+      if (ending instanceof Ending.Done<T> done) {
+        return done.result();
+      } else {
+        pauseOrGiveUp(((Ending.Lost<T>) ending).why(), nextPauseNanos());
       }
     }
   }
@@ -134,18 +133,18 @@ final class TransactRun<T> {
       results.remove(attempts);
       return lost(e);
     }
-    return switch (outcome) {
-      case CommitOutcome.Committed committed -> resultOf(committed);
-      case CommitOutcome.MustRestart lost -> {
-        results.remove(attempts);
-        yield new Ending.Lost<>(new Failure.MustRestart(lost.conflict()));
-      }
-      case CommitOutcome.Failed failed -> {
-        results.remove(attempts);
-        yield lost(new HalcyonException(failed.failure()));
-      }
-      case CommitOutcome.Ambiguous ambiguous -> unknown(ambiguous);
-    };
+    if (outcome instanceof CommitOutcome.Committed committed) {
+      return resultOf(committed);
+    }
+    if (outcome instanceof CommitOutcome.MustRestart lost) {
+      results.remove(attempts);
+      return new Ending.Lost<>(new Failure.MustRestart(lost.conflict()));
+    }
+    if (outcome instanceof CommitOutcome.Failed failed) {
+      results.remove(attempts);
+      return lost(new HalcyonException(failed.failure()));
+    }
+    return unknown((CommitOutcome.Ambiguous) outcome);
   }
 
   /// A commit that neither locked nor wrote has no anchor and is not remembered: it took no effect
@@ -176,43 +175,33 @@ final class TransactRun<T> {
   /// @throws HalcyonException if no other attempt can mend it
   private Ending<T> lost(HalcyonException thrown) {
     Failure failure = thrown.failure();
-    boolean again =
-        switch (failure) {
-          case Failure.MustRestart _,
-              Failure.Conflicted _,
-              Failure.Overloaded _,
-              Failure.NotOwner _ ->
-              true;
-          case Failure.NotLeader _,
-              Failure.Unavailable _,
-              Failure.Blocked _,
-              Failure.DeadlineExceeded _ -> {
-            moveOn();
-            yield !session.isClosed();
-          }
-          // Of a single statement: nothing was committed, so the whole may be said again.
-          case Failure.Ambiguous _ -> {
-            moveOn();
-            yield true;
-          }
-          case Failure.TxnEnded ended -> ended.cause() == Failure.EndCause.UNKNOWN;
-          case Failure.LockNotAvailable _,
-              Failure.TxnTooLarge _,
-              Failure.RetryWindowPassed _,
-              Failure.Invalid _,
-              Failure.Denied _,
-              Failure.Unsupported _,
-              Failure.WrongValue _,
-              Failure.OutOfRange _,
-              Failure.ClockSkew _,
-              Failure.Corrupted _,
-              Failure.Internal _ ->
-              false;
-        };
-    if (!again) {
+    if (!prepareRetry(failure)) {
       throw open ? ambiguous(failure) : thrown;
     }
     return new Ending.Lost<>(failure);
+  }
+
+  /// Returns whether another attempt may succeed, and turns to the next router if this one failed.
+  private boolean prepareRetry(Failure failure) {
+    if (failure instanceof Failure.NotLeader
+        || failure instanceof Failure.Unavailable
+        || failure instanceof Failure.Blocked
+        || failure instanceof Failure.DeadlineExceeded) {
+      moveOn();
+      return !session.isClosed();
+    }
+    if (failure instanceof Failure.Ambiguous) {
+      // Of a single statement: nothing was committed, so the whole may be said again.
+      moveOn();
+      return true;
+    }
+    if (failure instanceof Failure.TxnEnded ended) {
+      return ended.cause() == Failure.EndCause.UNKNOWN;
+    }
+    return failure instanceof Failure.MustRestart
+        || failure instanceof Failure.Conflicted
+        || failure instanceof Failure.Overloaded
+        || failure instanceof Failure.NotOwner;
   }
 
   private void moveOn() {

@@ -157,14 +157,17 @@ public final class Transaction implements TransactionContext, AutoCloseable {
   /// @throws HalcyonException `MustRestart` and other failures: nothing took effect; `Ambiguous`:
   ///   it may have, and {@link #tryCommit} tells what to ask for
   public HlcTimestamp commit() {
-    return switch (tryCommit()) {
-      case CommitOutcome.Committed committed -> committed.timestamp();
-      case CommitOutcome.MustRestart lost ->
-          throw new HalcyonException(new Failure.MustRestart(lost.conflict()));
-      case CommitOutcome.Failed failed -> throw new HalcyonException(failed.failure());
-      case CommitOutcome.Ambiguous ambiguous ->
-          throw new HalcyonException(new Failure.Ambiguous(ambiguous.detail()));
-    };
+    CommitOutcome outcome = tryCommit();
+    if (outcome instanceof CommitOutcome.Committed committed) {
+      return committed.timestamp();
+    }
+    if (outcome instanceof CommitOutcome.MustRestart lost) {
+      throw new HalcyonException(new Failure.MustRestart(lost.conflict()));
+    }
+    if (outcome instanceof CommitOutcome.Failed failed) {
+      throw new HalcyonException(failed.failure());
+    }
+    throw new HalcyonException(new Failure.Ambiguous(((CommitOutcome.Ambiguous) outcome).detail()));
   }
 
   /// Commits, and returns whatever comes of it.

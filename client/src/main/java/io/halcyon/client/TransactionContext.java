@@ -38,7 +38,7 @@ public interface TransactionContext {
 
   /// Locks a key for update and reads its newest version.
   default Optional<Entry> lock(byte[] key) {
-    return lock(KeyLock.FOR_UPDATE, List.of(key)).entries().getFirst();
+    return lock(KeyLock.FOR_UPDATE, List.of(key)).entries().get(0);
   }
 
   default Optional<Entry> lock(String key) {

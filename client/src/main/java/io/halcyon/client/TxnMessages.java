@@ -38,16 +38,13 @@ final class TxnMessages {
             .setLifetimeMillis(options.lifetime().toMillis())
             .setLabel(options.label());
     anchor.ifPresent(key -> begin.setAnchor(key(key)));
-    switch (options.readOnly()) {
-      case null -> {
-        // May write.
-      }
-      case ReadOptions.Linearizable _ -> begin.setReadOnly(TxnReadOnly.getDefaultInstance());
-      case ReadOptions.At at ->
-          begin.setReadOnly(TxnReadOnly.newBuilder().setAtTimestamp(at.timestamp().packed()));
-      case ReadOptions.MaxStaleness max ->
-          begin.setReadOnly(
-              TxnReadOnly.newBuilder().setMaxStalenessMillis(max.staleness().toMillis()));
+    ReadOptions readOnly = options.readOnly();
+    if (readOnly instanceof ReadOptions.Linearizable) {
+      begin.setReadOnly(TxnReadOnly.getDefaultInstance());
+    } else if (readOnly instanceof ReadOptions.At at) {
+      begin.setReadOnly(TxnReadOnly.newBuilder().setAtTimestamp(at.timestamp().packed()));
+    } else if (readOnly instanceof ReadOptions.MaxStaleness max) {
+      begin.setReadOnly(TxnReadOnly.newBuilder().setMaxStalenessMillis(max.staleness().toMillis()));
     }
     return begin.build();
   }

@@ -2,7 +2,7 @@ package io.halcyon.client;
 
 import io.halcyon.core.failure.Failure;
 
-/// Told what a watch sees, on a virtual thread of its own: it may block, and then the watch waits.
+/// Told what a watch sees, on a thread of its own: it may block, and then the watch waits.
 @FunctionalInterface
 public interface WatchListener {
   void changed(WatchBatch batch);

@@ -2,6 +2,7 @@ package io.halcyon.rpc;
 
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -65,11 +66,7 @@ public final class AddressBook {
 
   /// Returns the address that a text spells, or null; nothing is looked up.
   public static @Nullable InetAddress parse(String ip) {
-    try {
-      return ip.isEmpty() ? null : InetAddress.ofLiteral(ip);
-    } catch (IllegalArgumentException _) {
-      return null;
-    }
+    return NetUtil.createInetAddressFromIpAddressString(ip);
   }
 
   /// Returns where the node of a host name has said that it is; null if none has.
@@ -93,7 +90,7 @@ public final class AddressBook {
       List.of(InetAddress.getAllByName(host)).stream()
           .filter(each -> !known.containsValue(each))
           .forEach(places::add);
-    } catch (UnknownHostException _) {
+    } catch (UnknownHostException ignored) {
       // The name of a new pod is not known at once.
     }
     return places;

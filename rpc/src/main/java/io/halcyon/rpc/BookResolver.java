@@ -78,9 +78,9 @@ final class BookResolver extends NameResolver {
     }
     lookingUp = true;
     int asked = moves;
-    Thread.ofVirtual()
-        .name("halcyon-resolve")
-        .start(() -> {
+    Threads.start(
+        "halcyon-resolve",
+        () -> {
           StatusOr<List<EquivalentAddressGroup>> answer = lookUp();
           context.execute(() -> {
             lookingUp = false;
@@ -109,7 +109,7 @@ final class BookResolver extends NameResolver {
 
   private void tell(StatusOr<List<EquivalentAddressGroup>> addresses) {
     if (listener != null) {
-      var _ =
+      var ignored =
           listener.onResult2(ResolutionResult.newBuilder().setAddressesOrError(addresses).build());
     }
   }

@@ -146,7 +146,7 @@ final class BoundedCall {
     }
     Context.current()
         .addListener(
-            _ -> {
+            ignored -> {
               outgoing.close();
               incoming.close();
             },
@@ -155,11 +155,13 @@ final class BoundedCall {
   }
 
   private static long size(Object message) {
-    return switch (message) {
-      case MessageLite proto -> proto.getSerializedSize();
-      case byte[] frame -> frame.length;
-      default -> 0;
-    };
+    if (message instanceof MessageLite proto) {
+      return proto.getSerializedSize();
+    }
+    if (message instanceof byte[] frame) {
+      return frame.length;
+    }
+    return 0;
   }
 
   private final class Sending<Q, A> extends SimpleForwardingServerCall<Q, A> {

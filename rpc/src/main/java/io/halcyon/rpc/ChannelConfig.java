@@ -27,7 +27,7 @@ public record ChannelConfig(
       throw new IllegalArgumentException(
           "ChannelConfig.messageBytesMax must be at least 1024: " + messageBytesMax);
     }
-    if (!keepAlive.isPositive() || !keepAliveTimeout.isPositive()) {
+    if (keepAlive.compareTo(Duration.ZERO) <= 0 || keepAliveTimeout.compareTo(Duration.ZERO) <= 0) {
       throw new IllegalArgumentException(
           "ChannelConfig.keepAlive and keepAliveTimeout must be positive");
     }

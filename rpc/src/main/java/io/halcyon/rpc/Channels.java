@@ -78,10 +78,10 @@ public final class Channels {
     if (tls == null) {
       builder.usePlaintext();
     } else {
-      builder.sslContext(tls.grpcClient());
+      builder.sslContext(loops.clientContext());
       Login login = tls.login();
       if (login != null) {
-        builder.intercept(MetadataUtils.newAttachHeadersInterceptor(login.headers()));
+        builder.intercept(MetadataUtils.newAttachHeadersInterceptor(GrpcSecurity.headers(login)));
       }
     }
     return builder

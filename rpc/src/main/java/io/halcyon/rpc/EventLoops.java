@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Executor;
@@ -26,11 +27,13 @@ public final class EventLoops implements AutoCloseable {
 
   private final MultiThreadIoEventLoopGroup group;
   private final @Nullable Tls tls;
+  private final @Nullable SslContext clientContext;
   private final @Nullable AddressBook addresses;
 
   private EventLoops(int count, @Nullable Tls tls, @Nullable AddressBook addresses) {
     this.addresses = addresses;
     this.tls = tls;
+    this.clientContext = tls == null ? null : GrpcSecurity.clientContext(tls);
     this.group =
         new MultiThreadIoEventLoopGroup(
             count, new DefaultThreadFactory("halcyon-loop", true), NioIoHandler.newFactory());
@@ -61,6 +64,11 @@ public final class EventLoops implements AutoCloseable {
 
   @Nullable Tls tls() {
     return tls;
+  }
+
+  /// Returns the context that all channels on these loops share; null without TLS.
+  @Nullable SslContext clientContext() {
+    return clientContext;
   }
 
   /// Returns the next loop in turn: an executor that runs its tasks one after another, in order.

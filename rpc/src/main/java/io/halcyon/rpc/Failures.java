@@ -35,49 +35,108 @@ public final class Failures {
   }
 
   private static Status.Code code(Failure failure) {
-    return switch (failure) {
-      case Failure.NotLeader _, Failure.NotOwner _, Failure.Unavailable _, Failure.Blocked _ ->
-          Status.Code.UNAVAILABLE;
-      case Failure.Overloaded _ -> Status.Code.RESOURCE_EXHAUSTED;
-      case Failure.DeadlineExceeded _ -> Status.Code.DEADLINE_EXCEEDED;
-      case Failure.Ambiguous _ -> Status.Code.UNKNOWN;
-      case Failure.RetryWindowPassed _ -> Status.Code.ABORTED;
-      case Failure.Invalid _ -> Status.Code.INVALID_ARGUMENT;
-      case Failure.Denied _ -> Status.Code.PERMISSION_DENIED;
-      case Failure.Unsupported _ -> Status.Code.UNIMPLEMENTED;
-      case Failure.WrongValue _, Failure.ClockSkew _ -> Status.Code.FAILED_PRECONDITION;
-      case Failure.OutOfRange _ -> Status.Code.OUT_OF_RANGE;
-      case Failure.Corrupted _ -> Status.Code.DATA_LOSS;
-      case Failure.Internal _ -> Status.Code.INTERNAL;
-      case Failure.Conflicted _, Failure.MustRestart _, Failure.TxnEnded _ -> Status.Code.ABORTED;
-      // Not RESOURCE_EXHAUSTED: that invites everyone to try the same again.
-      case Failure.LockNotAvailable _, Failure.TxnTooLarge _ -> Status.Code.FAILED_PRECONDITION;
-    };
+    if (failure instanceof Failure.NotLeader
+        || failure instanceof Failure.NotOwner
+        || failure instanceof Failure.Unavailable
+        || failure instanceof Failure.Blocked) {
+      return Status.Code.UNAVAILABLE;
+    }
+    if (failure instanceof Failure.Overloaded) {
+      return Status.Code.RESOURCE_EXHAUSTED;
+    }
+    if (failure instanceof Failure.DeadlineExceeded) {
+      return Status.Code.DEADLINE_EXCEEDED;
+    }
+    if (failure instanceof Failure.Ambiguous) {
+      return Status.Code.UNKNOWN;
+    }
+    if (failure instanceof Failure.RetryWindowPassed) {
+      return Status.Code.ABORTED;
+    }
+    if (failure instanceof Failure.Invalid) {
+      return Status.Code.INVALID_ARGUMENT;
+    }
+    if (failure instanceof Failure.Denied) {
+      return Status.Code.PERMISSION_DENIED;
+    }
+    if (failure instanceof Failure.Unsupported) {
+      return Status.Code.UNIMPLEMENTED;
+    }
+    if (failure instanceof Failure.WrongValue || failure instanceof Failure.ClockSkew) {
+      return Status.Code.FAILED_PRECONDITION;
+    }
+    if (failure instanceof Failure.OutOfRange) {
+      return Status.Code.OUT_OF_RANGE;
+    }
+    if (failure instanceof Failure.Corrupted) {
+      return Status.Code.DATA_LOSS;
+    }
+    if (failure instanceof Failure.Internal) {
+      return Status.Code.INTERNAL;
+    }
+    if (failure instanceof Failure.Conflicted
+        || failure instanceof Failure.MustRestart
+        || failure instanceof Failure.TxnEnded) {
+      return Status.Code.ABORTED;
+    }
+    // Not RESOURCE_EXHAUSTED: that invites everyone to try the same again.
+    return Status.Code.FAILED_PRECONDITION;
   }
 
   /// Returns the five-character SQLSTATE, PostgreSQL's where it has one for the situation.
   public static String sqlState(Failure failure) {
-    return switch (failure) {
-      case Failure.NotLeader _, Failure.NotOwner _, Failure.Unavailable _, Failure.Blocked _ ->
-          "57P03"; // cannot_connect_now: nothing was applied, try again
-      case Failure.Overloaded _ -> "53000"; // insufficient_resources
-      case Failure.DeadlineExceeded _ -> "57014"; // query_canceled
-      case Failure.Ambiguous _, Failure.RetryWindowPassed _ ->
-          "40003"; // statement_completion_unknown
-      case Failure.Invalid _ -> "22023"; // invalid_parameter_value
-      case Failure.Denied _ -> "42501"; // insufficient_privilege
-      case Failure.Unsupported _ -> "0A000"; // feature_not_supported
-      case Failure.WrongValue _ -> "22P02"; // invalid_text_representation
-      case Failure.OutOfRange _ -> "72000"; // snapshot_too_old
-      case Failure.ClockSkew _ -> "58000"; // system_error
-      case Failure.Corrupted _ -> "XX001"; // data_corrupted
-      case Failure.Internal _ -> "XX000"; // internal_error
-      case Failure.Conflicted f -> f.conflict().cause().sqlState();
-      case Failure.MustRestart f -> f.conflict().cause().sqlState();
-      case Failure.LockNotAvailable f -> f.conflict().cause().sqlState();
-      case Failure.TxnEnded f -> sqlState(f.cause());
-      case Failure.TxnTooLarge _ -> "54000"; // program_limit_exceeded
-    };
+    if (failure instanceof Failure.NotLeader
+        || failure instanceof Failure.NotOwner
+        || failure instanceof Failure.Unavailable
+        || failure instanceof Failure.Blocked) {
+      return "57P03"; // cannot_connect_now: nothing was applied, try again
+    }
+    if (failure instanceof Failure.Overloaded) {
+      return "53000"; // insufficient_resources
+    }
+    if (failure instanceof Failure.DeadlineExceeded) {
+      return "57014"; // query_canceled
+    }
+    if (failure instanceof Failure.Ambiguous || failure instanceof Failure.RetryWindowPassed) {
+      return "40003"; // statement_completion_unknown
+    }
+    if (failure instanceof Failure.Invalid) {
+      return "22023"; // invalid_parameter_value
+    }
+    if (failure instanceof Failure.Denied) {
+      return "42501"; // insufficient_privilege
+    }
+    if (failure instanceof Failure.Unsupported) {
+      return "0A000"; // feature_not_supported
+    }
+    if (failure instanceof Failure.WrongValue) {
+      return "22P02"; // invalid_text_representation
+    }
+    if (failure instanceof Failure.OutOfRange) {
+      return "72000"; // snapshot_too_old
+    }
+    if (failure instanceof Failure.ClockSkew) {
+      return "58000"; // system_error
+    }
+    if (failure instanceof Failure.Corrupted) {
+      return "XX001"; // data_corrupted
+    }
+    if (failure instanceof Failure.Internal) {
+      return "XX000"; // internal_error
+    }
+    if (failure instanceof Failure.Conflicted f) {
+      return f.conflict().cause().sqlState();
+    }
+    if (failure instanceof Failure.MustRestart f) {
+      return f.conflict().cause().sqlState();
+    }
+    if (failure instanceof Failure.LockNotAvailable f) {
+      return f.conflict().cause().sqlState();
+    }
+    if (failure instanceof Failure.TxnEnded f) {
+      return sqlState(f.cause());
+    }
+    return "54000"; // program_limit_exceeded
   }
 
   private static String sqlState(Failure.EndCause cause) {
@@ -93,40 +152,55 @@ public final class Failures {
   public static FailureDetail detail(Failure failure) {
     FailureDetail.Builder detail =
         FailureDetail.newBuilder().setKind(failure.getClass().getSimpleName());
-    switch (failure) {
-      case Failure.NotLeader f -> {
-        detail.setShard(f.shard().value());
-        NodeId leader = f.leaderHint();
-        if (leader != null) {
-          detail.setLeaderNode(leader.value());
-        }
+    if (failure instanceof Failure.NotLeader f) {
+      detail.setShard(f.shard().value());
+      NodeId leader = f.leaderHint();
+      if (leader != null) {
+        detail.setLeaderNode(leader.value());
       }
-      case Failure.NotOwner f -> detail.setShard(f.shard().value()).setEpoch(f.known().value());
-      case Failure.Unavailable f -> detail.setDetail(f.detail());
-      case Failure.Blocked f ->
-          detail.setDetail(f.detail()).setBlockedBy(UnsafeByteOperations.unsafeWrap(f.by()));
-      case Failure.Overloaded f ->
-          detail
-              .setDetail(f.detail())
-              .setRetryAfterMillis(f.retryAfter().toMillis())
-              .setAnswerBytes(f.answerBytes());
-      case Failure.DeadlineExceeded f -> detail.setDetail(f.detail());
-      case Failure.Ambiguous f -> detail.setDetail(f.detail());
-      case Failure.RetryWindowPassed f -> detail.setDetail(f.detail());
-      case Failure.Invalid f -> detail.setDetail(f.detail());
-      case Failure.Denied f -> detail.setDetail(f.detail());
-      case Failure.Unsupported f -> detail.setDetail(f.detail());
-      case Failure.WrongValue f -> detail.setDetail(f.detail());
-      case Failure.OutOfRange f -> detail.setDetail(f.detail());
-      case Failure.ClockSkew f -> detail.setDetail(f.detail());
-      case Failure.Corrupted f -> detail.setShard(f.shard().value()).setDetail(f.detail());
-      case Failure.Internal f -> detail.setDetail(f.detail());
-      case Failure.Conflicted f -> detail.setConflict(TxnFailures.detail(f.conflict()));
-      case Failure.MustRestart f -> detail.setConflict(TxnFailures.detail(f.conflict()));
-      case Failure.LockNotAvailable f -> detail.setConflict(TxnFailures.detail(f.conflict()));
-      case Failure.TxnEnded f ->
-          detail.setDetail(f.detail()).setEndCause(TxnFailures.endCause(f.cause()));
-      case Failure.TxnTooLarge f -> detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.NotOwner f) {
+      detail.setShard(f.shard().value()).setEpoch(f.known().value());
+    } else if (failure instanceof Failure.Unavailable f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.Blocked f) {
+      detail.setDetail(f.detail()).setBlockedBy(UnsafeByteOperations.unsafeWrap(f.by()));
+    } else if (failure instanceof Failure.Overloaded f) {
+      detail
+          .setDetail(f.detail())
+          .setRetryAfterMillis(f.retryAfter().toMillis())
+          .setAnswerBytes(f.answerBytes());
+    } else if (failure instanceof Failure.DeadlineExceeded f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.Ambiguous f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.RetryWindowPassed f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.Invalid f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.Denied f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.Unsupported f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.WrongValue f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.OutOfRange f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.ClockSkew f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.Corrupted f) {
+      detail.setShard(f.shard().value()).setDetail(f.detail());
+    } else if (failure instanceof Failure.Internal f) {
+      detail.setDetail(f.detail());
+    } else if (failure instanceof Failure.Conflicted f) {
+      detail.setConflict(TxnFailures.detail(f.conflict()));
+    } else if (failure instanceof Failure.MustRestart f) {
+      detail.setConflict(TxnFailures.detail(f.conflict()));
+    } else if (failure instanceof Failure.LockNotAvailable f) {
+      detail.setConflict(TxnFailures.detail(f.conflict()));
+    } else if (failure instanceof Failure.TxnEnded f) {
+      detail.setDetail(f.detail()).setEndCause(TxnFailures.endCause(f.cause()));
+    } else {
+      detail.setDetail(((Failure.TxnTooLarge) failure).detail());
     }
     return detail.build();
   }
@@ -195,14 +269,22 @@ public final class Failures {
   /// Returns the failure behind an exception: a carried one if there is one, else the gRPC status
   /// read as one, else `Internal`. Unwraps what futures wrap.
   public static Failure fromException(Throwable thrown) {
-    return switch (thrown) {
-      case HalcyonException e -> e.failure();
-      case StatusRuntimeException e -> fromStatus(e.getStatus(), e.getTrailers());
-      case StatusException e -> fromStatus(e.getStatus(), e.getTrailers());
-      case CompletionException e when e.getCause() != null -> fromException(e.getCause());
-      case ExecutionException e when e.getCause() != null -> fromException(e.getCause());
-      default -> new Failure.Internal(thrown.toString());
-    };
+    if (thrown instanceof HalcyonException e) {
+      return e.failure();
+    }
+    if (thrown instanceof StatusRuntimeException e) {
+      return fromStatus(e.getStatus(), e.getTrailers());
+    }
+    if (thrown instanceof StatusException e) {
+      return fromStatus(e.getStatus(), e.getTrailers());
+    }
+    if (thrown instanceof CompletionException e && e.getCause() != null) {
+      return fromException(e.getCause());
+    }
+    if (thrown instanceof ExecutionException e && e.getCause() != null) {
+      return fromException(e.getCause());
+    }
+    return new Failure.Internal(thrown.toString());
   }
 
   /// Returns the failure that ended a call.

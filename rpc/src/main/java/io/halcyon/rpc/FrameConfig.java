@@ -52,7 +52,7 @@ public record FrameConfig(
       throw new IllegalArgumentException(
           "FrameConfig.outstandingBytesMax must be at least 4 MiB: " + outstandingBytesMax);
     }
-    if (!connectTimeout.isPositive() || !backoffMin.isPositive()) {
+    if (connectTimeout.compareTo(Duration.ZERO) <= 0 || backoffMin.compareTo(Duration.ZERO) <= 0) {
       throw new IllegalArgumentException(
           "FrameConfig.connectTimeout and backoffMin must be positive");
     }

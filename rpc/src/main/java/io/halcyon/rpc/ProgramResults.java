@@ -25,7 +25,7 @@ public final class ProgramResults {
   public static Optional<OneShotResponse> in(byte[] answer) {
     try {
       return Optional.of(OneShotResponse.parseFrom(answer)).filter(OneShotResponse::getSucceeded);
-    } catch (InvalidProtocolBufferException _) {
+    } catch (InvalidProtocolBufferException ignored) {
       return Optional.empty();
     }
   }

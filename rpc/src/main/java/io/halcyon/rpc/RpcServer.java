@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -116,9 +115,7 @@ public final class RpcServer implements AutoCloseable {
     /// except pipelines.
     public Builder blocking(ServerServiceDefinition service) {
       if (blockingExecutor == null) {
-        blockingExecutor =
-            Executors.newThreadPerTaskExecutor(
-                Thread.ofVirtual().name("halcyon-rpc-", 0).factory());
+        blockingExecutor = Threads.perTask("halcyon-rpc-");
       }
       services.add(BlockingService.on(blockingExecutor, service));
       return this;
@@ -177,7 +174,7 @@ public final class RpcServer implements AutoCloseable {
               .permitKeepAliveWithoutCalls(true)
               .addService(health.getHealthService())
               .addService(ProtoReflectionServiceV1.newInstance());
-      if (connectionAgeMax.isPositive()) {
+      if (connectionAgeMax.compareTo(Duration.ZERO) > 0) {
         builder.maxConnectionAge(connectionAgeMax.toNanos(), TimeUnit.NANOSECONDS);
       }
       services.forEach(builder::addService);
@@ -187,7 +184,7 @@ public final class RpcServer implements AutoCloseable {
       }
       Tls tls = loops.tls();
       if (tls != null) {
-        builder.sslContext(tls.grpcServer());
+        builder.sslContext(GrpcSecurity.serverContext(tls));
       }
       return new RpcServer(builder.build().start(), health, this);
     }

@@ -22,7 +22,9 @@ public record RpcServerConfig(
       throw new IllegalArgumentException(
           "RpcServerConfig.messageBytesMax must be at least 1024: " + messageBytesMax);
     }
-    if (!keepAlive.isPositive() || closeGrace.isNegative() || callsPerConnectionMax < 1) {
+    if (keepAlive.compareTo(Duration.ZERO) <= 0
+        || closeGrace.isNegative()
+        || callsPerConnectionMax < 1) {
       throw new IllegalArgumentException(
           "RpcServerConfig: keepAlive and callsPerConnectionMax must be positive, closeGrace not"
               + " negative");

@@ -151,7 +151,7 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
       inFlightOps++;
       inFlightBytes += request.bodyLength();
       operation.admitted = true;
-      if (request.kind() == OpKind.GET && config.convoyMax().isPositive()) {
+      if (request.kind() == OpKind.GET && config.convoyMax().compareTo(Duration.ZERO) > 0) {
         gets.join();
         operation.convoy = gets;
       }

@@ -80,15 +80,14 @@ public final class SqlStream implements AutoCloseable {
   /// Waits for the next item; after the end always the end.
   public Item next() throws InterruptedException {
     Item item = items.take();
-    switch (item) {
-      case Item.Message _ -> {
-        synchronized (lock) {
-          if (call != null) {
-            call.request(1);
-          }
+    if (item instanceof Item.Message) {
+      synchronized (lock) {
+        if (call != null) {
+          call.request(1);
         }
       }
-      case Item.Ended _ -> items.add(item);
+    } else {
+      items.add(item);
     }
     return item;
   }

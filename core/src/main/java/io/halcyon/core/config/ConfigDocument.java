@@ -25,7 +25,7 @@ public final class ConfigDocument {
   ///
   /// @param prefix and `defaults` as given to {@link ConfigLoader#of}
   public static String markdown(String prefix, Record defaults) {
-    return markdown(prefix, defaults, (_, _) -> "");
+    return markdown(prefix, defaults, (key, value) -> "");
   }
 
   /// The same, with what only the sources say.
@@ -39,9 +39,10 @@ public final class ConfigDocument {
     List<ConfigKey> own = new ArrayList<>();
     List<ConfigSchema.Member.Group> nested = new ArrayList<>();
     for (ConfigSchema.Member member : group.members()) {
-      switch (member) {
-        case ConfigSchema.Member.Leaf(ConfigKey key) -> own.add(key);
-        case ConfigSchema.Member.Group inner -> nested.add(inner);
+      if (member instanceof ConfigSchema.Member.Leaf leaf) {
+        own.add(leaf.key());
+      } else {
+        nested.add((ConfigSchema.Member.Group) member);
       }
     }
     if (!group.name().isEmpty() && (!own.isEmpty() || !group.description().isEmpty())) {

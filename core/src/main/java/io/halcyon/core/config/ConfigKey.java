@@ -28,7 +28,7 @@ record ConfigKey(
   ///
   /// @throws IllegalArgumentException saying what is wrong, without the value
   @Nullable Object read(RawValue raw) {
-    if (optional && raw instanceof RawValue.Text(String text) && text.isEmpty()) {
+    if (optional && raw instanceof RawValue.Text text && text.text().isEmpty()) {
       return null;
     }
     return type.read().apply(raw);

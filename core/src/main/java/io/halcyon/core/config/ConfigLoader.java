@@ -156,8 +156,8 @@ public final class ConfigLoader<T extends Record> {
   private void give(String key, Given value) {
     if (!known.containsKey(key)) {
       problems.add(unknown(value.source() + ": key " + key, key, known.keySet()));
-    } else if (value.value() instanceof RawValue.Text(String text)
-        && text.length() > VALUE_LENGTH_MAX) {
+    } else if (value.value() instanceof RawValue.Text text
+        && text.text().length() > VALUE_LENGTH_MAX) {
       problems.add(value.source() + ": value of " + key + " is too long");
     } else {
       given.put(key, value);
@@ -196,11 +196,14 @@ public final class ConfigLoader<T extends Record> {
     if (key.secret()) {
       return Secret.MASK;
     }
-    return switch (value) {
-      case RawValue.Text text -> text.text().contains(Secret.PEM) ? Secret.MASK : text.text();
-      case RawValue.Items items -> items.items().toString();
-      case RawValue.Entries entries -> entries.entries().toString();
-    };
+    if (value instanceof RawValue.Text text) {
+      return text.text().contains(Secret.PEM) ? Secret.MASK : text.text();
+    }
+    if (value instanceof RawValue.Items items) {
+      return items.items().toString();
+    }
+    RawValue.Entries entries = (RawValue.Entries) value;
+    return entries.entries().toString();
   }
 
   /// Returns the group's record; null if it, or a record inside, refused its values.
@@ -209,15 +212,13 @@ public final class ConfigLoader<T extends Record> {
     @Nullable Object[] values = new @Nullable Object[members.size()];
     boolean whole = true;
     for (int i = 0; i < values.length; i++) {
-      switch (members.get(i)) {
-        case ConfigSchema.Member.Leaf(ConfigKey key) -> {
-          Resolved value = resolved.get(key.name());
-          values[i] = value == null ? null : value.value();
-        }
-        case ConfigSchema.Member.Group nested -> {
-          values[i] = build(nested, resolved);
-          whole &= values[i] != null;
-        }
+      ConfigSchema.Member member = members.get(i);
+      if (member instanceof ConfigSchema.Member.Leaf leaf) {
+        Resolved value = resolved.get(leaf.key().name());
+        values[i] = value == null ? null : value.value();
+      } else {
+        values[i] = build((ConfigSchema.Member.Group) member, resolved);
+        whole &= values[i] != null;
       }
     }
     if (!whole) {

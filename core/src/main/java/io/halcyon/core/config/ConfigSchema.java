@@ -65,10 +65,10 @@ final class ConfigSchema {
 
   /// Returns the keys of a group and of the groups below it.
   static Stream<ConfigKey> leaves(Member member) {
-    return switch (member) {
-      case Member.Leaf leaf -> Stream.of(leaf.key());
-      case Member.Group group -> group.members().stream().flatMap(ConfigSchema::leaves);
-    };
+    if (member instanceof Member.Leaf leaf) {
+      return Stream.of(leaf.key());
+    }
+    return ((Member.Group) member).members().stream().flatMap(ConfigSchema::leaves);
   }
 
   /// Builds the record of a group.

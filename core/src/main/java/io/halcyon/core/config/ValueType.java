@@ -120,11 +120,10 @@ record ValueType(String name, Function<RawValue, Object> read, Function<Object, 
   }
 
   private static String text(RawValue raw) {
-    return switch (raw) {
-      case RawValue.Text text -> text.text();
-      case RawValue.Items _, RawValue.Entries _ ->
-          throw new IllegalArgumentException("one value is wanted, not a list or mapping");
-    };
+    if (raw instanceof RawValue.Text text) {
+      return text.text();
+    }
+    throw new IllegalArgumentException("one value is wanted, not a list or mapping");
   }
 
   private static Object number(String text, Function<String, Object> parse) {
@@ -171,31 +170,33 @@ record ValueType(String name, Function<RawValue, Object> read, Function<Object, 
   }
 
   private static Object list(RawValue raw) {
-    return switch (raw) {
-      case RawValue.Items items -> List.copyOf(items.items());
-      case RawValue.Text text -> split(text.text());
-      case RawValue.Entries _ -> throw new IllegalArgumentException("a list is wanted");
-    };
+    if (raw instanceof RawValue.Items items) {
+      return List.copyOf(items.items());
+    }
+    if (raw instanceof RawValue.Text text) {
+      return split(text.text());
+    }
+    throw new IllegalArgumentException("a list is wanted");
   }
 
   private static Object map(RawValue raw) {
-    return switch (raw) {
-      case RawValue.Entries entries -> ordered(entries.entries());
-      case RawValue.Text text -> {
-        Map<String, String> entries = new LinkedHashMap<>();
-        for (String item : split(text.text())) {
-          int equals = item.indexOf('=');
-          if (equals <= 0) {
-            throw new IllegalArgumentException("not a mapping such as a=1,b=2");
-          }
-          if (entries.put(item.substring(0, equals), item.substring(equals + 1)) != null) {
-            throw new IllegalArgumentException("a name is given twice in the mapping");
-          }
+    if (raw instanceof RawValue.Entries entries) {
+      return ordered(entries.entries());
+    }
+    if (raw instanceof RawValue.Text text) {
+      Map<String, String> entries = new LinkedHashMap<>();
+      for (String item : split(text.text())) {
+        int equals = item.indexOf('=');
+        if (equals <= 0) {
+          throw new IllegalArgumentException("not a mapping such as a=1,b=2");
         }
-        yield ordered(entries);
+        if (entries.put(item.substring(0, equals), item.substring(equals + 1)) != null) {
+          throw new IllegalArgumentException("a name is given twice in the mapping");
+        }
       }
-      case RawValue.Items _ -> throw new IllegalArgumentException("a mapping is wanted");
-    };
+      return ordered(entries);
+    }
+    throw new IllegalArgumentException("a mapping is wanted");
   }
 
   /// Keeps the order in which entries were written, which `Map.copyOf` would not.

@@ -122,52 +122,78 @@ public sealed interface Failure {
 
   /// Returns whether nothing was applied and the same request may succeed later.
   default boolean safeToRetry() {
-    return switch (this) {
-      case NotLeader _, NotOwner _, Unavailable _, Blocked _, Overloaded _ -> true;
-      case DeadlineExceeded _,
-          Ambiguous _,
-          RetryWindowPassed _,
-          Invalid _,
-          Denied _,
-          Unsupported _,
-          WrongValue _,
-          OutOfRange _,
-          ClockSkew _,
-          Corrupted _,
-          Internal _,
-          OfTransaction _ ->
-          false;
-    };
+    return this instanceof NotLeader
+        || this instanceof NotOwner
+        || this instanceof Unavailable
+        || this instanceof Blocked
+        || this instanceof Overloaded;
   }
 
   /// Returns a sentence for people: what happened and what to do.
   default String message() {
-    return switch (this) {
-      case NotLeader f ->
-          "shard "
-              + f.shard()
-              + " is led "
-              + (f.leaderHint() == null ? "elsewhere" : "by node " + f.leaderHint());
-      case NotOwner f -> "shard " + f.shard() + " does not own the key at ring epoch " + f.known();
-      case Unavailable f -> f.detail();
-      case Blocked f -> f.detail();
-      case Overloaded f -> f.detail() + "; retry after " + f.retryAfter().toMillis() + " ms";
-      case DeadlineExceeded f -> f.detail();
-      case Ambiguous f -> f.detail() + "; the write may have been applied";
-      case RetryWindowPassed f -> f.detail();
-      case Invalid f -> f.detail();
-      case Denied f -> f.detail();
-      case Unsupported f -> f.detail();
-      case WrongValue f -> f.detail();
-      case OutOfRange f -> f.detail();
-      case ClockSkew f -> f.detail();
-      case Corrupted f -> "shard " + f.shard() + ": " + f.detail();
-      case Internal f -> f.detail();
-      case Conflicted f -> f.conflict().explain();
-      case MustRestart f -> f.conflict().explain();
-      case LockNotAvailable f -> f.conflict().explain();
-      case TxnEnded f -> f.detail();
-      case TxnTooLarge f -> f.detail();
-    };
+    if (this instanceof NotLeader f) {
+      return "shard "
+          + f.shard()
+          + " is led "
+          + (f.leaderHint() == null ? "elsewhere" : "by node " + f.leaderHint());
+    }
+    if (this instanceof NotOwner f) {
+      return "shard " + f.shard() + " does not own the key at ring epoch " + f.known();
+    }
+    if (this instanceof Unavailable f) {
+      return f.detail();
+    }
+    if (this instanceof Blocked f) {
+      return f.detail();
+    }
+    if (this instanceof Overloaded f) {
+      return f.detail() + "; retry after " + f.retryAfter().toMillis() + " ms";
+    }
+    if (this instanceof DeadlineExceeded f) {
+      return f.detail();
+    }
+    if (this instanceof Ambiguous f) {
+      return f.detail() + "; the write may have been applied";
+    }
+    if (this instanceof RetryWindowPassed f) {
+      return f.detail();
+    }
+    if (this instanceof Invalid f) {
+      return f.detail();
+    }
+    if (this instanceof Denied f) {
+      return f.detail();
+    }
+    if (this instanceof Unsupported f) {
+      return f.detail();
+    }
+    if (this instanceof WrongValue f) {
+      return f.detail();
+    }
+    if (this instanceof OutOfRange f) {
+      return f.detail();
+    }
+    if (this instanceof ClockSkew f) {
+      return f.detail();
+    }
+    if (this instanceof Corrupted f) {
+      return "shard " + f.shard() + ": " + f.detail();
+    }
+    if (this instanceof Internal f) {
+      return f.detail();
+    }
+    if (this instanceof Conflicted f) {
+      return f.conflict().explain();
+    }
+    if (this instanceof MustRestart f) {
+      return f.conflict().explain();
+    }
+    if (this instanceof LockNotAvailable f) {
+      return f.conflict().explain();
+    }
+    if (this instanceof TxnEnded f) {
+      return f.detail();
+    }
+    return ((TxnTooLarge) this).detail();
   }
 }

@@ -38,7 +38,7 @@ public record IntervalKey(int months, int days, long micros) implements Comparab
   }
 
   private static int clamp(long value) {
-    return Math.clamp(value, Integer.MIN_VALUE, Integer.MAX_VALUE);
+    return (int) Math.max(Integer.MIN_VALUE, Math.min(value, Integer.MAX_VALUE));
   }
 
   /// PostgreSQL's order: by span. Not consistent with `equals`.

@@ -72,10 +72,10 @@ public final class KeyDecoder {
       throw malformed("column marker " + marker);
     }
     mask = order.descending() ? -1 : 0;
-    return switch (type) {
-      case KeyType.Scalar scalar -> payload(scalar);
-      case KeyType.ArrayOf(KeyType.Scalar element) -> array(element);
-    };
+    if (type instanceof KeyType.Scalar scalar) {
+      return payload(scalar);
+    }
+    return array(((KeyType.ArrayOf) type).element());
   }
 
   private List<@Nullable Object> array(KeyType.Scalar element) {

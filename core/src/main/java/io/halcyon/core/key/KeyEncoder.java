@@ -78,17 +78,16 @@ public final class KeyEncoder {
       return appendNull(order);
     }
     int start = begin();
-    switch (type) {
-      case KeyType.Scalar scalar -> payload(scalar, value);
-      case KeyType.ArrayOf(KeyType.Scalar element) -> {
-        for (Object item : (List<?>) value) {
-          putByte(item == null ? NULL_LAST : VALUE);
-          if (item != null) {
-            payload(element, item);
-          }
+    if (type instanceof KeyType.Scalar scalar) {
+      payload(scalar, value);
+    } else {
+      for (Object item : (List<?>) value) {
+        putByte(item == null ? NULL_LAST : VALUE);
+        if (item != null) {
+          payload(((KeyType.ArrayOf) type).element(), item);
         }
-        putByte(ARRAY_END);
       }
+      putByte(ARRAY_END);
     }
     return end(start, order);
   }

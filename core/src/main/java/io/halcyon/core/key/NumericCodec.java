@@ -36,11 +36,14 @@ final class NumericCodec {
   private NumericCodec() {}
 
   static void write(NumericKey key, KeyEncoder out) {
-    switch (key) {
-      case NumericKey.Special.NEGATIVE_INFINITY -> out.putByte(NEGATIVE_INFINITY);
-      case NumericKey.Special.POSITIVE_INFINITY -> out.putByte(POSITIVE_INFINITY);
-      case NumericKey.Special.NAN -> out.putByte(NAN);
-      case NumericKey.Finite(BigDecimal value) -> writeFinite(value, out);
+    if (key == NumericKey.Special.NEGATIVE_INFINITY) {
+      out.putByte(NEGATIVE_INFINITY);
+    } else if (key == NumericKey.Special.POSITIVE_INFINITY) {
+      out.putByte(POSITIVE_INFINITY);
+    } else if (key == NumericKey.Special.NAN) {
+      out.putByte(NAN);
+    } else {
+      writeFinite(((NumericKey.Finite) key).value(), out);
     }
   }
 

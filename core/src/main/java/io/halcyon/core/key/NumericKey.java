@@ -8,7 +8,7 @@ public sealed interface NumericKey {
   record Finite(BigDecimal value) implements NumericKey {
     @Override
     public boolean equals(Object other) {
-      return other instanceof Finite(BigDecimal number) && value.compareTo(number) == 0;
+      return other instanceof Finite finite && value.compareTo(finite.value) == 0;
     }
 
     @Override
@@ -30,18 +30,22 @@ public sealed interface NumericKey {
 
   /// PostgreSQL's order: -Infinity, the numbers, Infinity, NaN.
   static int compare(NumericKey left, NumericKey right) {
-    if (left instanceof Finite(BigDecimal a) && right instanceof Finite(BigDecimal b)) {
-      return a.compareTo(b);
+    if (left instanceof Finite a && right instanceof Finite b) {
+      return a.value().compareTo(b.value());
     }
     return Integer.compare(rank(left), rank(right));
   }
 
   private static int rank(NumericKey key) {
-    return switch (key) {
-      case Special.NEGATIVE_INFINITY -> 0;
-      case Finite _ -> 1;
-      case Special.POSITIVE_INFINITY -> 2;
-      case Special.NAN -> 3;
-    };
+    if (key == Special.NEGATIVE_INFINITY) {
+      return 0;
+    }
+    if (key instanceof Finite) {
+      return 1;
+    }
+    if (key == Special.POSITIVE_INFINITY) {
+      return 2;
+    }
+    return 3;
   }
 }

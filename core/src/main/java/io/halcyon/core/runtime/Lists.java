@@ -15,10 +15,10 @@ public final class Lists {
   /// Returns what a function makes of each element, in an immutable list.
   public static <T, R> List<R> map(List<T> list, Function<? super T, ? extends R> function) {
     if (list.size() <= 1) {
-      return list.isEmpty() ? List.of() : List.of(function.apply(list.getFirst()));
+      return list.isEmpty() ? List.of() : List.of(function.apply(list.get(0)));
     }
     if (list.size() == 2) {
-      return List.of(function.apply(list.getFirst()), function.apply(list.getLast()));
+      return List.of(function.apply(list.get(0)), function.apply(list.get(1)));
     }
     List<R> mapped = new ArrayList<>(list.size());
     for (T element : list) {

@@ -14,6 +14,7 @@ import io.halcyon.router.access.Area;
 import io.halcyon.router.access.Caller;
 import io.halcyon.rpc.EventLoops;
 import io.halcyon.rpc.Failures;
+import io.halcyon.rpc.GrpcSecurity;
 import io.halcyon.rpc.tls.Counterpart;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.sql.catalog.RoleDescriptor;
@@ -100,7 +101,7 @@ final class Doorkeeper implements ServerInterceptor {
 
   private Caller identify(ServerCall<?, ?> call, Metadata headers) {
     String from = ClientAddress.host(call);
-    Optional<Login> login = Login.of(headers);
+    Optional<Login> login = GrpcSecurity.login(headers);
     if (login.isPresent()) {
       return access.admit(login.get(), from);
     }

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.halcyon.rpc.Threads;
 import io.halcyon.rpc.tls.Login;
 import io.halcyon.rpc.tls.Tls;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -137,7 +137,7 @@ public final class HttpEndpoints implements AutoCloseable {
   public static final class Builder {
     private final Map<String, Supplier<HttpPage>> pages = new TreeMap<>();
     private final Map<String, Supplier<HttpPage>> actions = new TreeMap<>();
-    private Gate gate = (_, _) -> Optional.empty();
+    private Gate gate = (login, from) -> Optional.empty();
     private @Nullable Tls tls;
 
     private Builder() {
@@ -215,8 +215,7 @@ public final class HttpEndpoints implements AutoCloseable {
     /// @throws IOException if the address cannot be bound
     public HttpEndpoints start(InetSocketAddress address) throws IOException {
       HttpServer server = bind(address);
-      ExecutorService executor =
-          Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("halcyon-http-", 0).factory());
+      ExecutorService executor = Threads.perTask("halcyon-http-");
       HttpEndpoints endpoints = new HttpEndpoints(server, executor, this);
       server.createContext("/", endpoints::serve);
       server.setExecutor(executor);

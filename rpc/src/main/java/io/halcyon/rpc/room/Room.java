@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -53,13 +52,13 @@ public final class Room {
   private final Set<Share> holders = new HashSet<>();
 
   @GuardedBy("this")
-  private final SequencedSet<Share> growing = new LinkedHashSet<>();
+  private final Set<Share> growing = new LinkedHashSet<>();
 
   @GuardedBy("this")
-  private final SequencedSet<Share> little = new LinkedHashSet<>();
+  private final Set<Share> little = new LinkedHashSet<>();
 
   @GuardedBy("this")
-  private final SequencedSet<Share> large = new LinkedHashSet<>();
+  private final Set<Share> large = new LinkedHashSet<>();
 
   @GuardedBy("this")
   private long bytes;
@@ -167,7 +166,10 @@ public final class Room {
     }
     if (share.equals(overdrawing) && growing.contains(share)) {
       // The others wait for it.
-      growing.addFirst(share);
+      List<Share> behind = List.copyOf(growing);
+      growing.clear();
+      growing.add(share);
+      growing.addAll(behind);
     }
     share.waits.add(wait);
     grant();
@@ -198,7 +200,7 @@ public final class Room {
   }
 
   @GuardedBy("this")
-  private SequencedSet<Share> queue(Share share, long lacking) {
+  private Set<Share> queue(Share share, long lacking) {
     if (share.held > 0 || share.isAwaited()) {
       return growing;
     }
@@ -231,15 +233,15 @@ public final class Room {
   }
 
   @GuardedBy("this")
-  private void grant(SequencedSet<Share> queue) {
+  private void grant(Set<Share> queue) {
     while (!queue.isEmpty()) {
-      Share first = queue.getFirst();
+      Share first = queue.iterator().next();
       long count = first.waits.stream().mapToLong(Share.Wait::bytes).sum();
       long lacking = first.lacking(count);
       if (lacking > 0 && !admits(first, lacking)) {
         return;
       }
-      queue.removeFirst();
+      queue.remove(first);
       use(first, count);
       first.waits.forEach(wait -> soon(wait.granted(), Duration.ZERO));
       first.waits = List.of();
@@ -249,7 +251,7 @@ public final class Room {
   @GuardedBy("this")
   private void refuse(Share share) {
     if (!share.waits.isEmpty()) {
-      var _ = growing.remove(share) || little.remove(share) || large.remove(share);
+      var ignored = growing.remove(share) || little.remove(share) || large.remove(share);
       share.waits.forEach(wait -> soon(wait.refused(), Duration.ZERO));
       share.waits = List.of();
     }
@@ -266,9 +268,9 @@ public final class Room {
   private synchronized void sweep() {
     sweeping = false;
     long now = nowNanos();
-    for (SequencedSet<Share> queue : List.of(growing, little, large)) {
+    for (Set<Share> queue : List.of(growing, little, large)) {
       queue.stream()
-          .filter(share -> now - share.waits.getFirst().untilNanos() >= 0)
+          .filter(share -> now - share.waits.get(0).untilNanos() >= 0)
           .toList()
           .forEach(this::refuse);
     }
@@ -298,7 +300,7 @@ public final class Room {
 
   private void soon(Runnable task, Duration delay) {
     try {
-      var _ = timer.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      var ignored = timer.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException stopped) {
       log.atDebug().setCause(stopped).log("the timer has stopped");
     }

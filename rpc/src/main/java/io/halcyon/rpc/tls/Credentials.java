@@ -25,7 +25,7 @@ record Credentials(
       List<X509Certificate> trusted, List<X509Certificate> chain, @Nullable PrivateKey key)
       throws IOException {
     try {
-      if (key != null && !belongsTo(key, chain.getFirst().getPublicKey())) {
+      if (key != null && !belongsTo(key, chain.get(0).getPublicKey())) {
         throw new IOException("the private key is not that of the certificate");
       }
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());

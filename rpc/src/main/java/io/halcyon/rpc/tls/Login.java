@@ -1,6 +1,7 @@
 package io.halcyon.rpc.tls;
 
 import io.grpc.Metadata;
+import io.halcyon.rpc.GrpcSecurity;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
@@ -8,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A user with his password, as HTTP has them (RFC 7617). Travels over TLS only.
 public record Login(String user, String password) {
-  private static final Metadata.Key<String> KEY =
-      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
   private static final String SCHEME = "Basic ";
 
   public Login {
@@ -18,17 +17,20 @@ public record Login(String user, String password) {
     }
   }
 
-  /// Returns the headers that say it.
-  public Metadata headers() {
+  /// Returns the value of an `Authorization` header.
+  public String header() {
     byte[] both = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-    Metadata headers = new Metadata();
-    headers.put(KEY, SCHEME + Base64.getEncoder().encodeToString(both));
-    return headers;
+    return SCHEME + Base64.getEncoder().encodeToString(both);
+  }
+
+  /// Returns the headers of a call. In the client's jar their type is a relocated one.
+  public Metadata headers() {
+    return GrpcSecurity.headers(this);
   }
 
   /// Reads the headers of a call; empty if they say none, or nothing sensible.
   public static Optional<Login> of(Metadata headers) {
-    return ofHeader(headers.get(KEY));
+    return GrpcSecurity.login(headers);
   }
 
   /// The same of the value of an `Authorization` header.

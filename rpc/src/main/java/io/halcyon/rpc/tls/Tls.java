@@ -1,21 +1,18 @@
 package io.halcyon.rpc.tls;
 
-import io.grpc.netty.GrpcSslContexts;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.hlc.SystemClock;
-import io.netty.handler.ssl.ClientAuth;
+import io.halcyon.rpc.GrpcSecurity;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +27,7 @@ public final class Tls {
 
   private final RenewedCredentials credentials;
   private final Counterpart clients;
-  private final SslContext grpcClient;
+  private final Counterpart servers;
   private final SSLContext peers;
   private final SSLContext accepting;
 
@@ -40,19 +37,11 @@ public final class Tls {
       RenewedCredentials credentials,
       Counterpart clients,
       Counterpart servers,
-      @Nullable Login login)
-      throws SSLException {
+      @Nullable Login login) {
     this.login = login;
     this.credentials = credentials;
     this.clients = clients;
-    this.grpcClient =
-        GrpcSslContexts.configure(
-                SslContextBuilder.forClient()
-                    .keyManager(credentials)
-                    .trustManager(new CounterpartCheck(credentials, servers)),
-                SslProvider.JDK)
-            .protocols(servers.isMember() ? MEMBER_PROTOCOLS : PROTOCOLS)
-            .build();
+    this.servers = servers;
     this.peers = context(Counterpart.NODE);
     this.accepting = context(clients);
   }
@@ -109,25 +98,44 @@ public final class Tls {
     return credentials.files();
   }
 
-  /// Returns the context of a gRPC server.
+  /// One end of a connection, in the JDK's types.
+  ///
+  /// @param mutual whether the other end is a node or router, which must show a certificate
+  public record Side(KeyManager keys, TrustManager trust, List<String> protocols, boolean mutual) {}
+
+  /// Returns what this process dials servers with.
+  public Side clientSide() {
+    return side(servers);
+  }
+
+  /// Returns what this process accepts clients with.
   ///
   /// @throws IOException if there is no certificate to show
-  public SslContext grpcServer() throws IOException {
+  public Side serverSide() throws IOException {
     if (credentials.current().key() == null) {
       throw new IOException("a server needs a certificate and its key");
     }
-    return GrpcSslContexts.configure(
-            SslContextBuilder.forServer(credentials)
-                .trustManager(new CounterpartCheck(credentials, clients))
-                .clientAuth(clients.isMember() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL),
-            SslProvider.JDK)
-        .protocols(clients.isMember() ? MEMBER_PROTOCOLS : PROTOCOLS)
-        .build();
+    return side(clients);
   }
 
-  /// Returns the context of gRPC channels.
+  private Side side(Counterpart other) {
+    return new Side(
+        credentials,
+        new CounterpartCheck(credentials, other),
+        List.of(other.isMember() ? MEMBER_PROTOCOLS : PROTOCOLS),
+        other.isMember());
+  }
+
+  /// Returns the context of a gRPC server. In the client's jar its type is a relocated one.
+  ///
+  /// @throws IOException if there is no certificate to show
+  public SslContext grpcServer() throws IOException {
+    return GrpcSecurity.serverContext(this);
+  }
+
+  /// Returns a context for gRPC channels. In the client's jar its type is a relocated one.
   public SslContext grpcClient() {
-    return grpcClient;
+    return GrpcSecurity.clientContext(this);
   }
 
   /// Returns an engine for a connection between nodes that is not gRPC's.
