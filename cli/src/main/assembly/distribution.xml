@@ -15,5 +15,18 @@
     <fileSet><directory>${project.basedir}/../chaos/target/jars</directory><outputDirectory>lib/chaos</outputDirectory></fileSet>
     <fileSet><directory>${project.build.directory}/jars</directory><outputDirectory>lib</outputDirectory></fileSet>
     <fileSet><directory>${project.basedir}/../deploy/config</directory><outputDirectory>config</outputDirectory></fileSet>
+    <fileSet><directory>${project.basedir}/../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../examples</directory>
+      <outputDirectory>examples</outputDirectory>
+      <excludes><exclude>**/target/**</exclude><exclude>**/node_modules/**</exclude></excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../proto/src/main/proto</directory>
+      <outputDirectory>proto</outputDirectory>
+      <excludes><exclude>halcyon/internal/**</exclude></excludes>
+    </fileSet>
+    <!-- What bin/halcyon install copies; ./halcyon dist has put it there. -->
+    <fileSet><directory>${project.build.directory}/repository</directory><outputDirectory>repository</outputDirectory></fileSet>
   </fileSets>
 </assembly>
