@@ -9,6 +9,11 @@
   <artifactId>core</artifactId>
   <description>Vocabulary: clocks, tokens, ring, key codec, failures, configuration. No I/O, no threads.</description>
 
+  <properties>
+    <!-- It is part of the client's jar. -->
+    <maven.compiler.release>17</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
@@ -19,7 +24,14 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><id>test-support</id><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <id>test-support</id>
+            <goals><goal>test-jar</goal></goals>
+            <!-- Other modules resolve it even when no tests are compiled. -->
+            <configuration><skip>false</skip></configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -9,6 +9,11 @@
   <artifactId>proto</artifactId>
   <description>The .proto files and generated stubs; nothing else.</description>
 
+  <properties>
+    <!-- It is part of the client's jar. -->
+    <maven.compiler.release>17</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>

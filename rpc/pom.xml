@@ -9,6 +9,11 @@
   <artifactId>rpc</artifactId>
   <description>The gRPC plumbing both hops share: frames, multiplexed streams, status mapping.</description>
 
+  <properties>
+    <!-- It is part of the client's jar. -->
+    <maven.compiler.release>17</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>proto</artifactId></dependency>

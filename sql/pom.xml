@@ -26,7 +26,14 @@
         <!-- The recorded answers, which testkit asks of a cluster too. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><id>test-support</id><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <id>test-support</id>
+            <goals><goal>test-jar</goal></goals>
+            <!-- Other modules resolve it even when no tests are compiled. -->
+            <configuration><skip>false</skip></configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

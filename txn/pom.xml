@@ -19,7 +19,14 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><id>test-support</id><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <id>test-support</id>
+            <goals><goal>test-jar</goal></goals>
+            <!-- Other modules resolve it even when no tests are compiled. -->
+            <configuration><skip>false</skip></configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

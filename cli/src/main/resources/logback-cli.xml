@@ -6,7 +6,9 @@
   </appender>
   <!-- The command itself says what went wrong. -->
   <logger name="io.grpc" level="OFF"/>
+  <logger name="io.halcyon.client.shaded.io.grpc" level="OFF"/>
   <logger name="io.netty" level="ERROR"/>
+  <logger name="io.halcyon.client.shaded.io.netty" level="ERROR"/>
   <logger name="org.testcontainers" level="ERROR"/>
   <!-- It would log signed headers, a session token among them. -->
   <logger name="software.amazon.awssdk" level="WARN"/>

@@ -6,6 +6,8 @@
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <logger name="io.halcyon.client.shaded.io.grpc" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
+  <logger name="io.halcyon.client.shaded.io.netty" level="WARN"/>
   <root level="${HALCYON_LOG_LEVEL:-INFO}"><appender-ref ref="out"/></root>
 </configuration>

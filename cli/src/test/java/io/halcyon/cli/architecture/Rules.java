@@ -115,6 +115,17 @@ final class Rules {
               touches("a thread sleeps", Map.of("java.lang.Thread", Set.of("sleep"))))
           .because("waiting goes through the clock or a condition");
 
+  static final ArchRule RELOCATED =
+      noClasses()
+          .should()
+          .accessTargetWhere(
+              touches(
+                  "a method with a type of gRPC or Netty is called on the client's API",
+                  Map.of(
+                      "io.halcyon.rpc.tls.Tls", Set.of("grpcClient", "grpcServer"),
+                      "io.halcyon.rpc.tls.Login", Set.of("headers", "of"))))
+          .because("the copies in the client's jar have relocated types; use GrpcSecurity");
+
   static final ArchRule NAMES =
       noClasses()
           .should(

@@ -29,6 +29,7 @@ class RulesTest {
         Rules.CLOCKS,
         Rules.RANDOM,
         Rules.SLEEP,
+        Rules.RELOCATED,
         Rules.NAMES,
         Rules.PACKAGES);
   }
