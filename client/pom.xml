@@ -31,7 +31,6 @@
         <configuration>
           <!-- Else a second build would take the shaded jar for its input. -->
           <forceCreation>true</forceCreation>
-          <archive><manifestEntries><Automatic-Module-Name>io.halcyon.client</Automatic-Module-Name></manifestEntries></archive>
         </configuration>
       </plugin>
       <plugin>
