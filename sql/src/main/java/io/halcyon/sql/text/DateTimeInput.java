@@ -10,7 +10,7 @@ public final class DateTimeInput {
 
   /// Reads a `date`.
   public static Integer date(String text, SessionContext session) {
-    DateTimeParts parts = DateTimeDecoder.decode(text, "date", session.dateOrder(), false);
+    WrittenDateTime parts = new WrittenDateTime(text, "date", session.dateOrder(), false);
     if (parts.special != null) {
       long micros = special(parts, session);
       return Calendar.isFinite(micros)
@@ -19,18 +19,18 @@ public final class DateTimeInput {
     }
     requireDate(parts);
     var _ = parts.timeOfDay();
-    return parts.days("date");
+    return parts.date.days("date");
   }
 
-  private static void requireDate(DateTimeParts parts) {
-    parts.validateDate();
-    if (!parts.hasDate()) {
-      throw parts.invalid();
+  private static void requireDate(WrittenDateTime parts) {
+    parts.date.requireValid();
+    if (!parts.date.isComplete()) {
+      throw parts.errors.invalid();
     }
   }
 
   /// Returns the local moment that a word means.
-  private static long special(DateTimeParts parts, SessionContext session) {
+  private static long special(WrittenDateTime parts, SessionContext session) {
     long now = Calendar.toLocal(session.transactionMicros(), session.zone());
     long midnight = (long) Calendar.day(now) * Calendar.MICROS_PER_DAY;
     return switch (parts.special) {
@@ -41,37 +41,37 @@ public final class DateTimeInput {
       case EPOCH -> -Calendar.EPOCH_SECONDS * Calendar.MICROS_PER_SECOND;
       case INFINITY -> Calendar.INFINITY;
       case MINUS_INFINITY -> Calendar.MINUS_INFINITY;
-      case null, default -> throw parts.invalid();
+      case null, default -> throw parts.errors.invalid();
     };
   }
 
   /// Reads a `timestamp`; a zone in it is ignored.
   public static Long timestamp(String text, SessionContext session) {
-    DateTimeParts parts = DateTimeDecoder.decode(text, "timestamp", session.dateOrder(), false);
+    WrittenDateTime parts = new WrittenDateTime(text, "timestamp", session.dateOrder(), false);
     if (parts.special != null) {
       return special(parts, session);
     }
     requireDate(parts);
     long micros = local(parts);
     if (!Calendar.isValidTimestamp(micros)) {
-      throw parts.outOfRange("timestamp");
+      throw parts.errors.outOfRange("timestamp");
     }
     return micros;
   }
 
-  private static long local(DateTimeParts parts) {
-    long days = parts.days("timestamp");
+  private static long local(WrittenDateTime parts) {
+    long days = parts.date.days("timestamp");
     // beyond the bounds of timestamps before the product can overflow
     if (days > Calendar.TIMESTAMP_END / Calendar.MICROS_PER_DAY + 1) {
-      throw parts.outOfRange("timestamp");
+      throw parts.errors.outOfRange("timestamp");
     }
     return days * Calendar.MICROS_PER_DAY + parts.timeOfDay();
   }
 
   /// Reads a `timestamp with time zone`.
   public static Long timestampWithZone(String text, SessionContext session) {
-    DateTimeParts parts =
-        DateTimeDecoder.decode(text, "timestamp with time zone", session.dateOrder(), false);
+    WrittenDateTime parts =
+        new WrittenDateTime(text, "timestamp with time zone", session.dateOrder(), false);
     if (parts.special != null) {
       long local = special(parts, session);
       boolean universal = !Calendar.isFinite(local) || parts.special == DateTimeWords.Kind.EPOCH;
@@ -80,12 +80,12 @@ public final class DateTimeInput {
     requireDate(parts);
     long micros = toUtc(local(parts), parts, session);
     if (!Calendar.isValidTimestamp(micros)) {
-      throw parts.outOfRange("timestamp");
+      throw parts.errors.outOfRange("timestamp");
     }
     return micros;
   }
 
-  private static long toUtc(long local, DateTimeParts parts, SessionContext session) {
+  private static long toUtc(long local, WrittenDateTime parts, SessionContext session) {
     @Nullable Integer offset = parts.offset;
     if (offset != null) {
       return local - offset * Calendar.MICROS_PER_SECOND;
@@ -93,39 +93,39 @@ public final class DateTimeInput {
     return Calendar.toUtc(local, parts.zone == null ? session.zone() : parts.zone);
   }
 
-  private static DateTimeParts timeOnly(String text, String typeName, SessionContext session) {
-    DateTimeParts parts;
+  private static WrittenDateTime timeOnly(String text, String typeName, SessionContext session) {
+    WrittenDateTime parts;
     boolean dated =
         text.matches("(?s).*\\d[-/.]\\w+[-/.]\\d.*")
             || text.matches("(?i)(?s).*(now|today|[a-z]{3} \\d).*");
     if (dated) {
-      parts = DateTimeDecoder.decode(text, typeName, session.dateOrder(), false);
-      parts.validateDate();
+      parts = new WrittenDateTime(text, typeName, session.dateOrder(), false);
+      parts.date.requireValid();
     } else {
-      parts = DateTimeDecoder.decode(text, typeName, session.dateOrder(), true);
+      parts = new WrittenDateTime(text, typeName, session.dateOrder(), true);
     }
     boolean now = parts.special == DateTimeWords.Kind.NOW;
-    if ((!parts.hasTime && !now) || (parts.special != null && !now)) {
-      throw parts.invalid();
+    if ((!parts.hasTime() && !now) || (parts.special != null && !now)) {
+      throw parts.errors.invalid();
     }
     return parts;
   }
 
   /// Reads a `time`.
   public static Long time(String text, SessionContext session) {
-    DateTimeParts parts = timeOnly(text, "time", session);
+    WrittenDateTime parts = timeOnly(text, "time", session);
     if (parts.special != null) {
       return Calendar.timeOfDay(Calendar.toLocal(session.transactionMicros(), session.zone()));
     }
-    if (parts.zone != null && !parts.hasDate()) {
-      throw parts.invalid();
+    if (parts.zone != null && !parts.date.isComplete()) {
+      throw parts.errors.invalid();
     }
     return parts.timeOfDay();
   }
 
   /// Reads a `time with time zone`.
   public static TimeWithZone timeWithZone(String text, SessionContext session) {
-    DateTimeParts parts = timeOnly(text, "time with time zone", session);
+    WrittenDateTime parts = timeOnly(text, "time with time zone", session);
     if (parts.special != null) {
       long local = Calendar.toLocal(session.transactionMicros(), session.zone());
       int offset = Calendar.offsetSeconds(session.transactionMicros(), session.zone());
@@ -136,15 +136,15 @@ public final class DateTimeInput {
     if (offset != null) {
       return new TimeWithZone(micros, -offset);
     }
-    if (parts.zone != null && !parts.hasDate()) {
+    if (parts.zone != null && !parts.date.isComplete()) {
       if (!parts.zone.getRules().isFixedOffset()) {
-        throw parts.invalid();
+        throw parts.errors.invalid();
       }
     }
     java.time.ZoneId zone = parts.zone == null ? session.zone() : parts.zone;
     long day =
-        parts.hasDate()
-            ? parts.days("time with time zone")
+        parts.date.isComplete()
+            ? parts.date.days("time with time zone")
             : Calendar.day(Calendar.toLocal(session.transactionMicros(), session.zone()));
     int east = Calendar.localOffsetSeconds(day * Calendar.MICROS_PER_DAY + micros, zone);
     return new TimeWithZone(micros, -east);

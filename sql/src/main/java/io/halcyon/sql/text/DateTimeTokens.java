@@ -4,168 +4,116 @@ import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Parts the text of a date, time or interval into fields: `ParseDateTime` of PostgreSQL's
-/// `datetime.c`.
+/// Splits the text of a date, time or interval into tokens (PostgreSQL manual, B.1). Spaces and
+/// other ASCII punctuation only separate them.
 final class DateTimeTokens {
-  private static final int FIELDS_MAX = 25;
+  private static final int TOKENS_MAX = 25;
+  private static final String NAME_TAIL = "[-+/_.:a-z0-9]*+";
 
-  private final String text;
-  private final List<Field> fields = new ArrayList<>();
-  private int at;
+  /// The first that fits counts.
+  private static final List<Shape> NUMERIC =
+      List.of(
+          new Shape(Kind.COMPOUND, joinedBy('-') + "|" + joinedBy('/') + "|" + joinedBy('.')),
+          new Shape(Kind.CLOCK, "\\d++:[\\d:.]*+"),
+          new Shape(Kind.NUMBER, "\\d++(?:\\.\\d++)?+|\\.\\d*+"));
 
-  private DateTimeTokens(String text) {
-    this.text = text;
-  }
+  private static final List<Shape> SIGNED =
+      List.of(
+          new Shape(Kind.SIGNED, "[-+]\\s*+\\d[\\d:.-]*+"),
+          new Shape(Kind.WORD, "[-+]\\s*+[a-z]++"));
+  private static final List<Shape> AFTER_KEYWORD =
+      List.of(
+          new Shape(Kind.COMPOUND, "[a-z]++[-/.]" + NAME_TAIL), new Shape(Kind.WORD, "[a-z]++"));
 
-  /// What a field looks like.
+  /// Only a word that is no keyword can begin a zone such as `EST5EDT` or `UTC+3`.
+  private static final List<Shape> AFTER_NAME =
+      List.of(
+          new Shape(Kind.COMPOUND, "[a-z]++[-/.+\\d]" + NAME_TAIL),
+          new Shape(Kind.WORD, "[a-z]++"));
+
+  private DateTimeTokens() {}
+
   enum Kind {
+    /// `12`, `12.5`
     NUMBER,
-    DATE,
-    TIME,
-    ZONE,
-    WORD,
-    SPECIAL
+    /// `-8`, `+05:30`, `-1-2`
+    SIGNED,
+    /// `04:05:06.7`
+    CLOCK,
+    /// `1999-01-08`, `8/jan/99`, `europe/rome`
+    COMPOUND,
+    /// `jan`, `-infinity`
+    WORD
   }
 
-  /// A field; words are in lower case.
-  record Field(Kind kind, String text) {}
+  /// @param text in lower case, without spaces
+  record Token(Kind kind, String text) {}
 
-  /// Returns the fields, or null if a character fits none.
-  static @Nullable List<Field> of(String text) {
-    ValueLimit.requireParts(text.length());
-    DateTimeTokens tokens = new DateTimeTokens(text);
-    return tokens.scan() ? tokens.fields : null;
+  private record Shape(Kind kind, Pattern pattern) {
+    Shape(Kind kind, String pattern) {
+      this(kind, Pattern.compile(pattern));
+    }
   }
 
-  private boolean scan() {
-    while (at < text.length()) {
-      char c = text.charAt(at);
-      if (Spaces.isSpace(c)) {
-        at++;
-        continue;
-      }
-      if (fields.size() >= FIELDS_MAX) {
-        return false;
-      }
-      if (Spaces.isDigit(c)) {
-        number();
-      } else if (c == '.') {
-        int start = at++;
-        digits();
-        add(Kind.NUMBER, start);
-      } else if (isLetter(c)) {
-        word();
-      } else if (c == '+' || c == '-') {
-        if (!signed()) {
-          return false;
-        }
-      } else if (c > ' ' && c < 0x7f) {
-        at++;
-      } else {
-        return false;
+  /// Two numbers with a point between them are one number, not a compound.
+  private static String joinedBy(char delimiter) {
+    return "\\d++[%1$c](?:\\d++(?:[%1$c][\\d%1$c]*+)%2$s|(?!\\d)[a-z\\d%1$c]*+)"
+        .formatted(delimiter, delimiter == '.' ? "" : "?+");
+  }
+
+  /// Returns the tokens; none if the text is malformed.
+  static List<Token> of(String written) {
+    ValueLimit.requireParts(written.length());
+    for (int i = 0; i < written.length(); i++) {
+      char c = written.charAt(i);
+      if (c >= 0x7f || (c < ' ' && !Spaces.isSpace(c))) {
+        return List.of();
       }
     }
-    return true;
-  }
-
-  private static boolean isLetter(char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  }
-
-  private void add(Kind kind, int start) {
-    fields.add(new Field(kind, text.substring(start, at).toLowerCase(Locale.ROOT)));
-  }
-
-  private void digits() {
-    while (at < text.length() && Spaces.isDigit(text.charAt(at))) {
-      at++;
-    }
-  }
-
-  private char next() {
-    return at < text.length() ? text.charAt(at) : 0;
-  }
-
-  private void number() {
-    int start = at;
-    digits();
-    char c = next();
-    if (c == ':') {
-      while (Spaces.isDigit(next()) || next() == ':' || next() == '.') {
-        at++;
+    String text = written.toLowerCase(Locale.ROOT);
+    List<Token> tokens = new ArrayList<>();
+    for (int at = 0; at < text.length(); ) {
+      List<Shape> shapes = shapesAt(text, at);
+      at = shapes == null ? at + 1 : take(shapes, text, at, tokens);
+      if (at < 0 || tokens.size() > TOKENS_MAX) {
+        return List.of();
       }
-      add(Kind.TIME, start);
-    } else if (c == '-' || c == '/' || c == '.') {
-      at++;
-      date(start, c);
-    } else {
-      add(Kind.NUMBER, start);
     }
+    return tokens;
   }
 
-  /// Goes on behind a number and what parts it from the next.
-  private void date(int start, char delimiter) {
-    if (Spaces.isDigit(next())) {
-      Kind kind = delimiter == '.' ? Kind.NUMBER : Kind.DATE;
-      digits();
-      if (next() == delimiter) {
-        kind = Kind.DATE;
-        while (Spaces.isDigit(next()) || next() == delimiter) {
-          at++;
-        }
-      }
-      add(kind, start);
-      return;
+  /// Returns null at a separator.
+  private static @Nullable List<Shape> shapesAt(String text, int at) {
+    char first = text.charAt(at);
+    if (Spaces.isDigit(first) || first == '.') {
+      return NUMERIC;
     }
-    while (isLetter(next()) || Spaces.isDigit(next()) || next() == delimiter) {
-      at++;
+    if (!Character.isLetter(first)) {
+      return first == '+' || first == '-' ? SIGNED : null;
     }
-    add(Kind.DATE, start);
+    int end = at;
+    while (end < text.length() && Character.isLetter(text.charAt(end))) {
+      end++;
+    }
+    return DateTimeWords.isKnown(text.substring(at, end)) ? AFTER_KEYWORD : AFTER_NAME;
   }
 
-  private void word() {
-    int start = at;
-    while (isLetter(next())) {
-      at++;
-    }
-    char c = next();
-    boolean date = c == '-' || c == '/' || c == '.';
-    if (c == '+' || Spaces.isDigit(c)) {
-      date = !DateTimeWords.isKnown(text.substring(start, at).toLowerCase(Locale.ROOT));
-    }
-    if (!date) {
-      add(Kind.WORD, start);
-      return;
-    }
-    while (isLetter(next())
-        || Spaces.isDigit(next())
-        || (next() != 0 && "+-/_.:".indexOf(next()) >= 0)) {
-      at++;
-    }
-    add(Kind.DATE, start);
-  }
-
-  private boolean signed() {
-    char sign = text.charAt(at++);
-    at = Spaces.skip(text, at);
-    int start = at;
-    Kind kind;
-    if (Spaces.isDigit(next())) {
-      kind = Kind.ZONE;
-      while (Spaces.isDigit(next()) || next() == ':' || next() == '.' || next() == '-') {
-        at++;
+  /// Adds the next token and returns its end; -1 if no shape fits.
+  private static int take(List<Shape> shapes, String text, int at, List<Token> tokens) {
+    for (Shape shape : shapes) {
+      Matcher matcher = shape.pattern().matcher(text).region(at, text.length());
+      if (matcher.lookingAt()) {
+        String token = matcher.group();
+        boolean spaced = token.length() > 1 && Spaces.isSpace(token.charAt(1));
+        tokens.add(
+            new Token(shape.kind(), spaced ? token.charAt(0) + token.substring(1).strip() : token));
+        return matcher.end();
       }
-    } else if (isLetter(next())) {
-      kind = Kind.SPECIAL;
-      while (isLetter(next())) {
-        at++;
-      }
-    } else {
-      return false;
     }
-    fields.add(new Field(kind, sign + text.substring(start, at).toLowerCase(Locale.ROOT)));
-    return true;
+    return -1;
   }
 }

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The words in dates and times, as PostgreSQL's `datetktbl` has them.
+/// The key words in dates and times (PostgreSQL manual, B.3).
 final class DateTimeWords {
   /// What a word stands for.
   enum Kind {

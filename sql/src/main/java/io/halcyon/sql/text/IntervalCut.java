@@ -5,7 +5,7 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.type.IntervalFields;
 import io.halcyon.sql.value.Interval;
 
-/// Makes intervals fit a type modifier: `AdjustIntervalForTypmod` of PostgreSQL's `timestamp.c`.
+/// Makes intervals fit a type modifier (PostgreSQL manual, 8.5).
 public final class IntervalCut {
   private static final long[] SCALES = {1_000_000, 100_000, 10_000, 1000, 100, 10, 1};
 
@@ -16,29 +16,38 @@ public final class IntervalCut {
     if (modifier < 0) {
       return interval;
     }
-    int range = IntervalFields.range(modifier);
     int months = interval.months();
     int days = interval.days();
     long micros = interval.micros();
-    boolean full = range == IntervalFields.FULL_RANGE;
-    if (!full && (range & IntervalFields.SECOND) == 0) {
-      if ((range & IntervalFields.MINUTE) != 0) {
-        micros -= micros % Calendar.MICROS_PER_MINUTE;
-      } else if ((range & IntervalFields.HOUR) != 0) {
-        micros -= micros % Calendar.MICROS_PER_HOUR;
-      } else {
-        micros = 0;
-        if ((range & IntervalFields.DAY) == 0) {
-          days = 0;
-          months = (range & IntervalFields.MONTH) != 0 ? months : months / 12 * 12;
-        }
-      }
-    }
     int precision = IntervalFields.precision(modifier);
-    if (precision != IntervalFields.FULL_PRECISION) {
-      micros = rounded(micros, precision);
+    return switch (lastField(IntervalFields.range(modifier))) {
+      case YEAR -> new Interval(months - months % 12, 0, 0);
+      case MONTH -> new Interval(months, 0, 0);
+      case DAY -> new Interval(months, days, 0);
+      case HOUR -> new Interval(months, days, micros - micros % Calendar.MICROS_PER_HOUR);
+      case MINUTE -> new Interval(months, days, micros - micros % Calendar.MICROS_PER_MINUTE);
+      default ->
+          precision == IntervalFields.FULL_PRECISION
+              ? interval
+              : new Interval(months, days, rounded(micros, precision));
+    };
+  }
+
+  /// Returns the finest field of a type's range of fields.
+  static IntervalUnits lastField(int range) {
+    if ((range & IntervalFields.SECOND) != 0) {
+      return IntervalUnits.SECOND;
     }
-    return new Interval(months, days, micros);
+    if ((range & IntervalFields.MINUTE) != 0) {
+      return IntervalUnits.MINUTE;
+    }
+    if ((range & IntervalFields.HOUR) != 0) {
+      return IntervalUnits.HOUR;
+    }
+    if ((range & IntervalFields.DAY) != 0) {
+      return IntervalUnits.DAY;
+    }
+    return (range & IntervalFields.MONTH) != 0 ? IntervalUnits.MONTH : IntervalUnits.YEAR;
   }
 
   /// Rounds microseconds to digits of seconds, halves away from zero.

@@ -2,24 +2,44 @@ package io.halcyon.sql.text;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
-import io.halcyon.sql.text.DateTimeTokens.Field;
+import io.halcyon.sql.text.DateTimeTokens.Kind;
+import io.halcyon.sql.text.DateTimeTokens.Token;
 import io.halcyon.sql.type.IntervalFields;
 import io.halcyon.sql.value.Interval;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads intervals: `DecodeInterval` of PostgreSQL's `datetime.c`, which reads from the end.
+/// Reads intervals (PostgreSQL manual, 8.5.4). Each unit may be given once.
+///
+/// ```
+/// interval = term {term} ["ago"]
+/// term     = quantity [unit] | years "-" months | clock
+/// ```
 final class IntervalInput {
+  private static final Pattern QUANTITY = Pattern.compile("(\\d*)(\\.\\d*)?");
+  private static final Pattern YEARS_AND_MONTHS = Pattern.compile("(\\d+)-(\\d{1,9})");
+  private static final Pattern CLOCK = Pattern.compile("(\\d+):(\\d*)(?::(\\d+))?(\\.\\d*)?");
+
   private final String text;
   private final int range;
   private final IntervalSum sum = new IntervalSum();
-  private final Set<IntervalUnits> seen = EnumSet.noneOf(IntervalUnits.class);
-  private @Nullable IntervalUnits unit;
-  private boolean unitWaits;
-  private boolean ago;
-  private boolean allNegative;
+  private final Set<IntervalUnits> given = EnumSet.noneOf(IntervalUnits.class);
+
+  /// @param sign `+` or `-` as written; a space if there is none
+  private record Term(char sign, String digits, @Nullable IntervalUnits unit) {
+    boolean isClock() {
+      return digits.contains(":");
+    }
+
+    boolean isYearsAndMonths() {
+      return digits.contains("-");
+    }
+  }
 
   private IntervalInput(String text, int range) {
     this.text = text;
@@ -32,195 +52,147 @@ final class IntervalInput {
     IntervalInput input = new IntervalInput(text, IntervalFields.range(modifier));
     Interval interval;
     try {
-      interval = input.decode(style);
-    } catch (ArithmeticException overflow) {
+      interval = text.startsWith("P") ? IsoInterval.read(text) : input.sumOfTerms(style);
+    } catch (ArithmeticException | NumberFormatException overflow) {
       throw input.fieldOutOfRange();
     }
+    if (interval == null) {
+      throw input.invalid();
+    }
     return IntervalCut.to(interval, modifier);
+  }
+
+  private Interval sumOfTerms(IntervalStyle style) {
+    List<Token> tokens = DateTimeTokens.of(text);
+    boolean ago = !tokens.isEmpty() && tokens.getLast().text().equals("ago");
+    List<Term> terms = terms(ago ? tokens.subList(0, tokens.size() - 1) : tokens);
+    // In the SQL standard a leading minus is the sign of the whole.
+    boolean negated =
+        style == IntervalStyle.SQL_STANDARD
+            && terms.getFirst().sign() == '-'
+            && terms.stream().skip(1).allMatch(term -> term.sign() == ' ');
+    for (int i = 0; i < terms.size(); i++) {
+      Term term = terms.get(i);
+      int sign = negated || term.sign() == '-' ? -1 : 1;
+      if (term.isClock()) {
+        clock(term.digits(), sign);
+      } else if (term.isYearsAndMonths()) {
+        yearsAndMonths(term.digits(), sign);
+      } else {
+        quantity(term.digits(), sign, unitOf(terms, i));
+      }
+    }
+    return sum.total(ago);
+  }
+
+  private List<Term> terms(List<Token> tokens) {
+    List<Term> terms = new ArrayList<>();
+    for (Token token : tokens) {
+      String word = token.text();
+      if (token.kind() == Kind.SIGNED) {
+        terms.add(new Term(word.charAt(0), word.substring(1), null));
+      } else if (token.kind() != Kind.WORD) {
+        terms.add(new Term(' ', word, null));
+      } else {
+        IntervalUnits unit = IntervalUnits.find(word);
+        require(unit != null && unit != IntervalUnits.QUARTER && !terms.isEmpty());
+        Term last = terms.removeLast();
+        require(last.unit() == null && !last.isClock());
+        terms.add(new Term(last.sign(), last.digits(), unit));
+      }
+    }
+    require(!terms.isEmpty());
+    return terms;
+  }
+
+  /// A number without a unit counts the type's last field at the end, and days before hours.
+  private IntervalUnits unitOf(List<Term> terms, int index) {
+    IntervalUnits written = terms.get(index).unit();
+    if (written != null) {
+      return written;
+    }
+    if (index == terms.size() - 1) {
+      return IntervalCut.lastField(range);
+    }
+    Term next = terms.get(index + 1);
+    require(
+        next.isClock()
+            || (!next.isYearsAndMonths() && unitOf(terms, index + 1) == IntervalUnits.HOUR));
+    return IntervalUnits.DAY;
+  }
+
+  private void quantity(String digits, int sign, IntervalUnits unit) {
+    Matcher number = matched(QUANTITY, digits);
+    long whole = integer(number.group(1));
+    double fraction = number.group(2) == null ? 0 : Double.parseDouble("0" + number.group(2));
+    give(unit);
+    if (unit == IntervalUnits.SECOND && fraction != 0) {
+      give(IntervalUnits.MILLISECOND, IntervalUnits.MICROSECOND);
+    }
+    sum.add(unit, sign * whole, sign * fraction);
+  }
+
+  private void yearsAndMonths(String digits, int sign) {
+    Matcher fields = matched(YEARS_AND_MONTHS, digits);
+    sum.add(IntervalUnits.YEAR, sign * integer(fields.group(1)), 0);
+    sum.add(IntervalUnits.MONTH, sign * atMost(11, fields.group(2)), 0);
+    give(IntervalUnits.MONTH);
+  }
+
+  /// Two fields are minutes and seconds if they have a fraction or the type says so.
+  private void clock(String digits, int sign) {
+    Matcher fields = matched(CLOCK, digits);
+    String fraction = fields.group(4);
+    boolean withoutHours =
+        fields.group(3) == null
+            && (fraction != null || range == (IntervalFields.MINUTE | IntervalFields.SECOND));
+    int minutes = withoutHours ? 1 : 2;
+    sum.add(IntervalUnits.HOUR, withoutHours ? 0 : sign * integer(fields.group(1)), 0);
+    sum.add(IntervalUnits.MINUTE, sign * atMost(59, fields.group(minutes)), 0);
+    sum.add(IntervalUnits.SECOND, sign * atMost(60, fields.group(minutes + 1)), 0);
+    if (fraction != null) {
+      long micros = WrittenTime.scaled(fraction, Calendar.MICROS_PER_SECOND);
+      sum.add(IntervalUnits.MICROSECOND, sign * micros, 0);
+    }
+    give(IntervalUnits.HOUR, IntervalUnits.MINUTE, IntervalUnits.SECOND);
+  }
+
+  private void give(IntervalUnits... units) {
+    for (IntervalUnits unit : units) {
+      require(given.add(unit));
+    }
+  }
+
+  private Matcher matched(Pattern pattern, String digits) {
+    Matcher matcher = pattern.matcher(digits);
+    require(matcher.matches());
+    return matcher;
+  }
+
+  private static long integer(@Nullable String digits) {
+    return digits == null || digits.isEmpty() ? 0 : Long.parseLong(digits);
+  }
+
+  private long atMost(int max, @Nullable String digits) {
+    long value = integer(digits);
+    if (value > max) {
+      throw fieldOutOfRange();
+    }
+    return value;
+  }
+
+  private void require(boolean wellFormed) {
+    if (!wellFormed) {
+      throw invalid();
+    }
+  }
+
+  private SqlError invalid() {
+    return new DateTimeErrors(text, "interval").invalid();
   }
 
   private SqlError fieldOutOfRange() {
     return new SqlError(
         SqlState.INTERVAL_FIELD_OVERFLOW, "interval field value out of range: \"" + text + "\"");
-  }
-
-  private SqlError invalid() {
-    return new SqlError(
-        SqlState.INVALID_DATETIME_FORMAT,
-        "invalid input syntax for type interval: \"" + text + "\"");
-  }
-
-  private Interval decode(IntervalStyle style) {
-    if (text.startsWith("P")) {
-      @Nullable Interval iso = IsoInterval.read(text);
-      if (iso == null) {
-        throw invalid();
-      }
-      return iso;
-    }
-    @Nullable List<Field> fields = DateTimeTokens.of(text);
-    if (fields == null || fields.isEmpty()) {
-      throw invalid();
-    }
-    allNegative =
-        style == IntervalStyle.SQL_STANDARD
-            && fields.getFirst().text().startsWith("-")
-            && fields.stream().skip(1).noneMatch(field -> field.text().matches("[+-].*"));
-    for (int i = fields.size() - 1; i >= 0; i--) {
-      Field field = fields.get(i);
-      switch (field.kind()) {
-        case TIME -> time(field.text());
-        case ZONE -> {
-          if (field.text().indexOf(':') >= 0) {
-            time(field.text());
-          } else {
-            number(field.text());
-          }
-        }
-        case DATE, NUMBER -> number(field.text());
-        case WORD, SPECIAL -> word(field.text(), i == fields.size() - 1);
-      }
-    }
-    if (seen.isEmpty() || unitWaits) {
-      throw invalid();
-    }
-    return sum.total(ago);
-  }
-
-  private void once(IntervalUnits field) {
-    if (!seen.add(field)) {
-      throw invalid();
-    }
-  }
-
-  /// Reads `[sign]hh:mm[:ss[.fraction]]`; behind it, days are what a number means.
-  private void time(String field) {
-    boolean negative = allNegative || field.startsWith("-");
-    String digits = field.startsWith("-") || field.startsWith("+") ? field.substring(1) : field;
-    if (!digits.matches("\\d+:\\d*(:\\d+)?(\\.\\d*)?") || unitWaits) {
-      throw invalid();
-    }
-    int point = digits.indexOf('.');
-    String[] numbers = (point < 0 ? digits : digits.substring(0, point)).split(":", -1);
-    long hours = parse(numbers[0]);
-    long minutes = numbers[1].isEmpty() ? 0 : parse(numbers[1]);
-    long seconds = numbers.length > 2 ? parse(numbers[2]) : 0;
-    boolean minutesAndSeconds =
-        numbers.length == 2
-            && (point >= 0 || range == (IntervalFields.MINUTE | IntervalFields.SECOND));
-    if (minutesAndSeconds) {
-      seconds = minutes;
-      minutes = hours;
-      hours = 0;
-    }
-    if (minutes > 59 || seconds > 60) {
-      throw fieldOutOfRange();
-    }
-    once(IntervalUnits.HOUR);
-    once(IntervalUnits.MINUTE);
-    once(IntervalUnits.SECOND);
-    long micros =
-        Math.multiplyExact(hours, Calendar.MICROS_PER_HOUR)
-            + minutes * Calendar.MICROS_PER_MINUTE
-            + seconds * Calendar.MICROS_PER_SECOND
-            + (point < 0 ? 0 : DateTimeDecoder.fraction(digits.substring(point)));
-    sum.addMicros(negative ? -micros : micros);
-    unit = IntervalUnits.DAY;
-  }
-
-  private long parse(String digits) {
-    try {
-      return Long.parseLong(digits);
-    } catch (NumberFormatException tooLong) {
-      throw fieldOutOfRange();
-    }
-  }
-
-  private void number(String field) {
-    IntervalUnits meant = unit == null ? defaultUnit() : unit;
-    boolean negative = allNegative || field.startsWith("-");
-    String digits = field.startsWith("-") || field.startsWith("+") ? field.substring(1) : field;
-    int end = 0;
-    while (end < digits.length() && Spaces.isDigit(digits.charAt(end))) {
-      end++;
-    }
-    String rest = digits.substring(end);
-    long whole = end == 0 ? 0 : parse(digits.substring(0, end));
-    double fraction = 0;
-    if (rest.startsWith("-")) {
-      whole = yearsAndMonths(whole, rest.substring(1));
-      meant = IntervalUnits.MONTH;
-    } else if (rest.startsWith(".")) {
-      if (!rest.matches("\\.\\d*")) {
-        throw invalid();
-      }
-      fraction = rest.length() == 1 ? 0 : Double.parseDouble("0" + rest);
-    } else if (!rest.isEmpty() || end == 0) {
-      throw invalid();
-    }
-    note(meant, fraction);
-    sum.add(meant, negative ? -whole : whole, negative ? -fraction : fraction);
-    unitWaits = false;
-    if (meant == IntervalUnits.HOUR) {
-      // what stands before it without a unit is days
-      unit = IntervalUnits.DAY;
-    }
-  }
-
-  private void note(IntervalUnits meant, double fraction) {
-    switch (meant) {
-      case MICROSECOND, MILLISECOND -> once(meant);
-      case SECOND -> {
-        once(meant);
-        if (fraction != 0) {
-          once(IntervalUnits.MILLISECOND);
-          once(IntervalUnits.MICROSECOND);
-        }
-      }
-      default -> once(meant);
-    }
-  }
-
-  private long yearsAndMonths(long years, String months) {
-    if (!months.matches("\\d{1,9}")) {
-      throw invalid();
-    }
-    int value = Integer.parseInt(months);
-    if (value >= 12) {
-      throw fieldOutOfRange();
-    }
-    return Math.addExact(Math.multiplyExact(years, 12), value);
-  }
-
-  private IntervalUnits defaultUnit() {
-    if ((range & IntervalFields.SECOND) != 0) {
-      return IntervalUnits.SECOND;
-    }
-    if ((range & IntervalFields.MINUTE) != 0) {
-      return IntervalUnits.MINUTE;
-    }
-    if ((range & IntervalFields.HOUR) != 0) {
-      return IntervalUnits.HOUR;
-    }
-    if ((range & IntervalFields.DAY) != 0) {
-      return IntervalUnits.DAY;
-    }
-    return (range & IntervalFields.MONTH) != 0 ? IntervalUnits.MONTH : IntervalUnits.YEAR;
-  }
-
-  private void word(String word, boolean last) {
-    if (word.equals("ago")) {
-      if (!last || unitWaits) {
-        throw invalid();
-      }
-      ago = true;
-      return;
-    }
-    @Nullable IntervalUnits found = IntervalUnits.find(word);
-    if (found == null || found == IntervalUnits.QUARTER || unitWaits) {
-      throw invalid();
-    }
-    unit = found;
-    unitWaits = true;
   }
 }

@@ -3,7 +3,7 @@ package io.halcyon.sql.text;
 import io.halcyon.sql.value.Interval;
 import java.util.Arrays;
 
-/// Writes an interval: `EncodeInterval` of PostgreSQL's `datetime.c`.
+/// Writes an interval in each of the styles (PostgreSQL manual, 8.5.5).
 final class IntervalOutput {
   private final StringBuilder text = new StringBuilder();
   private final Interval interval;

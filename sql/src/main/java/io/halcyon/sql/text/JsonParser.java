@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads JSON as PostgreSQL's `jsonapi.c` does, with its errors. Owned by one call.
+/// Reads JSON (RFC 8259), with PostgreSQL's error messages. Owned by one call.
 public final class JsonParser {
   /// Deeper nesting is refused, so that what goes through values by recursion fits a thread's
   /// stack.

@@ -33,7 +33,7 @@ final class RangeText {
     this.session = session;
   }
 
-  /// PostgreSQL's `range_in` and `multirange_in`.
+  /// Reads a range or multirange (PostgreSQL manual, 8.17.5).
   static Ranges read(SqlType type, String text, SessionContext session) {
     RangeText reader = new RangeText(type, text, session);
     return reader.several ? reader.multirange() : reader.only();
