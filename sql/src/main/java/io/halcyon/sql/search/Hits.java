@@ -28,12 +28,23 @@ final class Hits {
     positions.add(position);
   }
 
-  int size() {
-    return positions.size();
+  /// Returns the first place up to which those from `first` on match the query; -1 if none.
+  int earliestEnd(int first) {
+    for (int last = first; last < positions.size(); last++) {
+      if (cover(first, last)) {
+        return last;
+      }
+    }
+    return -1;
   }
 
-  int position(int place) {
-    return positions.get(place);
+  /// Returns the last place from which those up to an {@link #earliestEnd} match the query.
+  int latestStart(int last) {
+    int first = last;
+    while (!cover(first, last)) {
+      first--;
+    }
+    return first;
   }
 
   /// Returns whether the query matches the places from one to another, both included.
