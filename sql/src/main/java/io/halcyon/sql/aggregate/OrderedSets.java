@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Aggregates with `WITHIN GROUP`: PostgreSQL's `orderedsetaggs.c`.
+/// Aggregates with `WITHIN GROUP` (PostgreSQL manual, 9.21).
 ///
 /// They have no state, but are given all rows of a group, which may be on disk. Stateless.
 public final class OrderedSets {

@@ -3,8 +3,7 @@ package io.halcyon.sql.aggregate;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `regr_…`, `corr` and `covar_…` of pairs of floats: `float8_regr_accum` and `float8_regr_combine`
-/// of PostgreSQL's `float.c`.
+/// `regr_…`, `corr` and `covar_…` of pairs of floats, in one pass (PostgreSQL manual, 9.21).
 final class Regression implements Accumulator {
   /// What is asked of the pairs.
   enum Result {
@@ -23,12 +22,13 @@ final class Regression implements Accumulator {
   }
 
   private final Result wanted;
-  private double n;
-  private double sx;
-  private double sxx;
-  private double sy;
-  private double syy;
-  private double sxy;
+  private final RunningSum xs = new RunningSum();
+  private final RunningSum ys = new RunningSum();
+
+  // The sums of the squares and of the products of the distances from the means.
+  private double squaresX;
+  private double squaresY;
+  private double products;
 
   Regression(Result wanted) {
     this.wanted = wanted;
@@ -37,54 +37,19 @@ final class Regression implements Accumulator {
   /// @param arguments first Y, then X
   @Override
   public void add(@Nullable Object[] arguments) {
-    if (!(arguments[0] instanceof Double boxedY) || !(arguments[1] instanceof Double boxedX)) {
-      return;
+    if (arguments[0] instanceof Double y && arguments[1] instanceof Double x) {
+      double deviationX = xs.add(x);
+      double deviationY = ys.add(y);
+      double weight = 1 / xs.divisor();
+      squaresX = RunningSum.checked(squaresX + deviationX * deviationX * weight);
+      squaresY = RunningSum.checked(squaresY + deviationY * deviationY * weight);
+      products = RunningSum.checked(products + deviationX * deviationY * weight);
     }
-    double x = boxedX;
-    double y = boxedY;
-    double before = n;
-    double sxBefore = sx;
-    double syBefore = sy;
-    n += 1;
-    sx += x;
-    sy += y;
-    if (before > 0) {
-      double dx = x * n - sx;
-      double dy = y * n - sy;
-      double scale = 1.0 / (n * before);
-      sxx += dx * dx * scale;
-      syy += dy * dy * scale;
-      sxy += dx * dy * scale;
-      checkOverflow(sxBefore, x, syBefore, y);
-    } else {
-      if (!Double.isFinite(x)) {
-        sxx = Double.NaN;
-        sxy = Double.NaN;
-      }
-      if (!Double.isFinite(y)) {
-        syy = Double.NaN;
-        sxy = Double.NaN;
-      }
-    }
-  }
-
-  private void checkOverflow(double sxBefore, double x, double syBefore, double y) {
-    boolean xInfinite = Double.isInfinite(sxBefore) || Double.isInfinite(x);
-    boolean yInfinite = Double.isInfinite(syBefore) || Double.isInfinite(y);
-    boolean xOverflows = (Double.isInfinite(sx) || Double.isInfinite(sxx)) && !xInfinite;
-    boolean yOverflows = (Double.isInfinite(sy) || Double.isInfinite(syy)) && !yInfinite;
-    boolean bothOverflow = Double.isInfinite(sxy) && !xInfinite && !yInfinite;
-    if (xOverflows || yOverflows || bothOverflow) {
-      throw FloatMoments.overflow();
-    }
-    sxx = Double.isInfinite(sxx) ? Double.NaN : sxx;
-    syy = Double.isInfinite(syy) ? Double.NaN : syy;
-    sxy = Double.isInfinite(sxy) ? Double.NaN : sxy;
   }
 
   @Override
   public @Nullable Object[] partial() {
-    return new @Nullable Object[] {n, sx, sxx, sy, syy, sxy};
+    return new @Nullable Object[] {xs.count(), xs.sum(), squaresX, ys.sum(), squaresY, products};
   }
 
   @Override
@@ -93,23 +58,17 @@ final class Regression implements Accumulator {
     for (int i = 0; i < other.length; i++) {
       other[i] = (Double) Objects.requireNonNull(partial[i]);
     }
-    if (other[0] == 0) {
-      return;
-    }
-    double dx = n == 0 ? 0 : sx / n - other[1] / other[0];
-    double dy = n == 0 ? 0 : sy / n - other[3] / other[0];
-    double total = n + other[0];
-    double weight = n * other[0] / total;
-    sxx += other[2] + weight * dx * dx;
-    syy += other[4] + weight * dy * dy;
-    sxy += other[5] + weight * dx * dy;
-    sx += other[1];
-    sy += other[3];
-    n = total;
+    double weight = xs.count() * other[0] / Math.max(1, xs.count() + other[0]);
+    double distanceX = xs.merge(other[0], other[1]);
+    double distanceY = ys.merge(other[0], other[3]);
+    squaresX += other[2] + weight * distanceX * distanceX;
+    squaresY += other[4] + weight * distanceY * distanceY;
+    products += other[5] + weight * distanceX * distanceY;
   }
 
   @Override
   public @Nullable Object result() {
+    double n = xs.count();
     if (wanted == Result.COUNT) {
       return (long) n;
     }
@@ -119,24 +78,24 @@ final class Regression implements Accumulator {
     }
     return switch (wanted) {
       case COUNT -> (long) n;
-      case SXX -> sxx;
-      case SYY -> syy;
-      case SXY -> sxy;
-      case AVERAGE_X -> sx / n;
-      case AVERAGE_Y -> sy / n;
-      case R2 -> syy == 0 ? 1.0 : sxy * sxy / (sxx * syy);
-      case SLOPE -> sxy / sxx;
-      case INTERCEPT -> (sy - sx * sxy / sxx) / n;
-      case CORRELATION -> sxy / Math.sqrt(sxx * syy);
-      case COVARIANCE_POPULATION -> sxy / n;
-      case COVARIANCE_SAMPLE -> sxy / (n - 1);
+      case SXX -> squaresX;
+      case SYY -> squaresY;
+      case SXY -> products;
+      case AVERAGE_X -> xs.mean();
+      case AVERAGE_Y -> ys.mean();
+      case R2 -> squaresY == 0 ? 1.0 : products * products / (squaresX * squaresY);
+      case SLOPE -> products / squaresX;
+      case INTERCEPT -> (ys.sum() - xs.sum() * products / squaresX) / n;
+      case CORRELATION -> products / Math.sqrt(squaresX * squaresY);
+      case COVARIANCE_POPULATION -> products / n;
+      case COVARIANCE_SAMPLE -> products / (n - 1);
     };
   }
 
   private boolean isFlat() {
     return switch (wanted) {
-      case R2, SLOPE, INTERCEPT -> sxx == 0;
-      case CORRELATION -> sxx == 0 || syy == 0;
+      case R2, SLOPE, INTERCEPT -> squaresX == 0;
+      case CORRELATION -> squaresX == 0 || squaresY == 0;
       default -> false;
     };
   }
