@@ -1,7 +1,7 @@
 package io.halcyon.sql.kernel;
 
-import io.halcyon.sql.error.SqlError;
 import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.Base64;
 
 /// Base 64 as PostgreSQL writes it, 76 characters a line, and reads it.
@@ -14,63 +14,49 @@ final class Base64Text {
     return Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(bytes);
   }
 
+  /// As in PostgreSQL, symbols may follow padding; each group from there on is as short as the
+  /// padded one.
   static byte[] decode(String text) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    int buffer = 0;
-    int position = 0;
-    int end = 0;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == ' ' || c == '\t' || c == '\n' || c == '\r') {
-        continue;
-      }
-      int value;
-      if (c == '=') {
-        if (end == 0) {
-          if (position < 2) {
-            throw Failures.invalidParameter("unexpected \"=\" while decoding base64 sequence");
-          }
-          end = position == 2 ? 1 : 2;
-        }
-        value = 0;
-      } else {
-        value = value(c);
-        if (value < 0) {
-          throw Failures.invalidParameter(
-              "invalid symbol \"" + c + "\" found while decoding base64 sequence");
-        }
-      }
-      buffer = buffer << 6 | value;
-      if (++position == 4) {
-        bytes.write(buffer >> 16);
-        if (end == 0 || end > 1) {
-          bytes.write(buffer >> 8);
-        }
-        if (end == 0) {
-          bytes.write(buffer);
-        }
-        buffer = 0;
-        position = 0;
+    byte[] symbols = symbols(text);
+    int padding = symbols.length;
+    for (int i = symbols.length - 1; i >= 0; i--) {
+      if (symbols[i] == '=') {
+        symbols[i] = 'A';
+        padding = i;
       }
     }
-    if (position != 0) {
-      SqlError error = Failures.invalidParameter("invalid base64 end sequence");
-      throw error.withHint(
-          "Input data is missing padding, is truncated, or is otherwise corrupted.");
+    byte[] groups = Base64.getDecoder().decode(symbols);
+    int whole = padding / 4 * 3;
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(groups.length);
+    bytes.write(groups, 0, whole);
+    for (int at = whole; at < groups.length; at += 3) {
+      bytes.write(groups, at, padding % 4 - 1);
     }
     return bytes.toByteArray();
   }
 
-  private static int value(char c) {
-    if (c >= 'A' && c <= 'Z') {
-      return c - 'A';
+  /// Returns the text without white space, checked to be whole groups of four symbols.
+  private static byte[] symbols(String text) {
+    byte[] symbols = new byte[text.length()];
+    int count = 0;
+    boolean padded = false;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == '=' && !padded && count % 4 < 2) {
+        throw Failures.invalidParameter("unexpected \"=\" while decoding base64 sequence");
+      }
+      padded |= c == '=';
+      if (c < 0x80 && (Character.isLetterOrDigit(c) || "+/=".indexOf(c) >= 0)) {
+        symbols[count++] = (byte) c;
+      } else if (" \t\n\r".indexOf(c) < 0) {
+        throw Failures.invalidParameter(
+            "invalid symbol \"" + c + "\" found while decoding base64 sequence");
+      }
     }
-    if (c >= 'a' && c <= 'z') {
-      return c - 'a' + 26;
+    if (count % 4 != 0) {
+      throw Failures.invalidParameter("invalid base64 end sequence")
+          .withHint("Input data is missing padding, is truncated, or is otherwise corrupted.");
     }
-    if (c >= '0' && c <= '9') {
-      return c - '0' + 52;
-    }
-    return c == '+' ? 62 : c == '/' ? 63 : -1;
+    return Arrays.copyOf(symbols, count);
   }
 }

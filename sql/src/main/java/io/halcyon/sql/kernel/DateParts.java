@@ -108,11 +108,17 @@ final class DateParts {
           case WEEK -> date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
           // there is no year 0
           case YEAR -> year > 0 ? year : year - 1;
-          case DECADE -> year >= 0 ? year / 10 : -((8 - (year - 1)) / 10);
-          case CENTURY -> year > 0 ? (year + 99) / 100 : -((99 - (year - 1)) / 100);
-          case MILLENNIUM -> year > 0 ? (year + 999) / 1000 : -((999 - (year - 1)) / 1000);
+          case DECADE -> Math.floorDiv(year, 10);
+          case CENTURY -> period(year, 100);
+          case MILLENNIUM -> period(year, 1000);
           default -> throw new IllegalStateException("a unit of time: " + unit);
         });
+  }
+
+  /// Returns the number of a year's century or millennium; there is none with the number 0.
+  private static int period(int year, int length) {
+    int number = Math.ceilDiv(year, length);
+    return number > 0 ? number : number - 1;
   }
 
   /// Returns null if the unit is not one of a date.

@@ -56,15 +56,9 @@ final class DateTrunc {
       case MONTH -> date.withDayOfMonth(1);
       case QUARTER -> LocalDate.of(year, (date.getMonthValue() - 1) / 3 * 3 + 1, 1);
       case YEAR -> LocalDate.of(year, 1, 1);
-      case DECADE -> LocalDate.of(year > 0 ? year / 10 * 10 : -((8 - (year - 1)) / 10) * 10, 1, 1);
-      case CENTURY ->
-          LocalDate.of(
-              year > 0 ? (year + 99) / 100 * 100 - 99 : -((99 - (year - 1)) / 100) * 100 + 1, 1, 1);
-      case MILLENNIUM ->
-          LocalDate.of(
-              year > 0 ? (year + 999) / 1000 * 1000 - 999 : -((999 - (year - 1)) / 1000) * 1000 + 1,
-              1,
-              1);
+      case DECADE -> LocalDate.of(year - Math.floorMod(year, 10), 1, 1);
+      case CENTURY -> LocalDate.of(year - Math.floorMod(year - 1, 100), 1, 1);
+      case MILLENNIUM -> LocalDate.of(year - Math.floorMod(year - 1, 1000), 1, 1);
       default -> date;
     };
   }

@@ -169,7 +169,7 @@ final class DecimalMath {
     return negative ? result.negate() : result;
   }
 
-  /// `power_var_int`.
+  /// Raises by repeated squaring.
   private static BigDecimal integerPower(BigDecimal base, int exponent) {
     double weight = 0;
     if (base.signum() != 0) {

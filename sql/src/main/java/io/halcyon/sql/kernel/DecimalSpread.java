@@ -5,8 +5,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/// Variance and standard deviation from sums: `numeric_stddev_internal` of PostgreSQL's
-/// `numeric.c`.
+/// Variance and standard deviation from the count, the sum and the sum of squares.
 public final class DecimalSpread {
   private DecimalSpread() {}
 

@@ -5,8 +5,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 
-/// The scales that PostgreSQL's `numeric.c` chooses for results. It counts in digits of base 10000,
-/// which shows in them.
+/// The scales of results of `numeric`: at least 16 significant digits, estimated in digits of base
+/// 10000 so that results have as many digits as PostgreSQL's.
 final class Decimals {
   static final int SIGNIFICANT_DIGITS_MIN = 16;
   static final int DISPLAY_SCALE_MAX = 1000;
@@ -38,7 +38,7 @@ final class Decimals {
     return Math.min(Math.max(atLeast, 0), DISPLAY_SCALE_MAX);
   }
 
-  /// `select_div_scale`.
+  /// Returns the scale of a quotient.
   static int divisionScale(BigDecimal dividend, BigDecimal divisor) {
     int weight = weight(dividend) - weight(divisor);
     if (firstDigit(dividend) <= firstDigit(divisor)) {
@@ -52,7 +52,7 @@ final class Decimals {
     return bounded(SIGNIFICANT_DIGITS_MIN - weight, value, value);
   }
 
-  /// `estimate_ln_dweight`: the power of ten of the logarithm.
+  /// Estimates the power of ten of the logarithm.
   static int logarithmWeight(BigDecimal value) {
     if (value.signum() <= 0) {
       return 0;

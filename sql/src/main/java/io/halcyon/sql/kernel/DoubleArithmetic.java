@@ -7,7 +7,7 @@ import io.halcyon.sql.value.Vector;
 import org.jspecify.annotations.Nullable;
 
 /// `double precision` and `real` arithmetic with PostgreSQL's checks: a result that is infinite or
-/// zero must come from operands that allow it (`float.h`).
+/// zero must come from operands that allow it.
 ///
 /// @param real whether results are rounded to `real`
 record DoubleArithmetic(Operation operation, boolean real) implements Kernel {

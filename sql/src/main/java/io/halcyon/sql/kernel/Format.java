@@ -2,12 +2,16 @@ package io.halcyon.sql.kernel;
 
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.session.SessionContext;
 import io.halcyon.sql.text.Spaces;
+import io.halcyon.sql.text.TextFormats;
+import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.ValueLimit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `format`: `text_format` of PostgreSQL's `varlena.c`. Used once.
+/// `format`, whose specifiers are `%[position$][-][width]type` (PostgreSQL manual, 9.4.1). Used
+/// once.
 final class Format {
   private final String format;
   private final List<@Nullable String> arguments;
@@ -49,59 +53,55 @@ final class Format {
   }
 
   private void specifier() {
-    int position = -1;
-    int width = 0;
+    int position = position();
     boolean left = false;
-    int digits = digits();
-    if (digits >= 0) {
-      if (peek() == '$') {
-        at++;
-        position = digits;
-        requirePosition(position);
-        digits = -1;
-      } else {
-        width = digits;
-      }
-    }
-    if (digits < 0) {
-      while (peek() == '-') {
-        at++;
-        left = true;
-      }
-      if (peek() == '*') {
-        at++;
-        int widthPosition = digits();
-        if (widthPosition >= 0) {
-          if (peek() != '$') {
-            throw Failures.invalidParameter("width argument position must be ended by \"$\"");
-          }
-          at++;
-          requirePosition(widthPosition);
-        }
-        @Nullable String given = argument(widthPosition);
-        width = given == null ? 0 : Integer.parseInt(given);
-      } else {
-        width = Math.max(0, digits());
-      }
-    }
-    char type = peek();
-    at++;
-    if (type != 's' && type != 'I' && type != 'L') {
-      throw Failures.invalidParameter("unrecognized format() type specifier \"" + type + "\"")
-          .withHint("For a single \"%\" use \"%%\".");
-    }
-    if (width < 0) {
+    while (accept('-')) {
       left = true;
-      width = -width;
     }
-    append(converted(type, argument(position)), width, left);
+    long width = accept('*') ? widthFromArgument() : Math.max(0, digits());
+    char type = type();
+    append(converted(type, argument(position)), Math.abs(width), left || width < 0);
   }
 
-  private static void requirePosition(int position) {
+  /// Reads `n$` if that is next; returns -1 otherwise.
+  private int position() {
+    int start = at;
+    int position = digits();
+    if (position < 0 || !accept('$')) {
+      at = start;
+      return -1;
+    }
     if (position == 0) {
       throw Failures.invalidParameter(
           "format specifies argument 0, but arguments are numbered from 1");
     }
+    return position;
+  }
+
+  private int widthFromArgument() {
+    int position = position();
+    if (position < 0 && Spaces.isDigit(peek())) {
+      throw Failures.invalidParameter("width argument position must be ended by \"$\"");
+    }
+    String given = argument(position);
+    return given == null
+        ? 0
+        : (Integer) TextFormats.read(Types.INT4, -1, given, SessionContext.FOR_TEXTS);
+  }
+
+  private char type() {
+    char type = peek();
+    if (!accept('s') && !accept('I') && !accept('L')) {
+      throw Failures.invalidParameter("unrecognized format() type specifier \"" + type + "\"")
+          .withHint("For a single \"%\" use \"%%\".");
+    }
+    return type;
+  }
+
+  private boolean accept(char wanted) {
+    boolean found = peek() == wanted;
+    at += found ? 1 : 0;
+    return found;
   }
 
   private int digits() {
@@ -141,9 +141,9 @@ final class Format {
     };
   }
 
-  private void append(String text, int width, boolean left) {
-    ValueLimit.require((long) result.length() + Math.max(width, text.length()));
-    String padding = " ".repeat(Math.max(0, width - Strings.length(text)));
+  private void append(String text, long width, boolean left) {
+    ValueLimit.require(result.length() + Math.max(width, text.length()));
+    String padding = " ".repeat(Math.max(0, (int) width - Strings.length(text)));
     result.append(left ? text + padding : padding + text);
   }
 }

@@ -5,9 +5,17 @@ import io.halcyon.sql.text.Spaces;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Qualified names as text.
 final class Identifiers {
+  /// A quoted name and its closing quote, or a plain one; then the dot if another part follows.
+  private static final Pattern PART =
+      Pattern.compile(
+          "\\s*+(?:\"(?<quoted>(?:[^\"]++|\"\")*+)(?<closed>\")?"
+              + "|(?<plain>[a-zA-Z_\\P{ASCII}][\\w$\\P{ASCII}]*+))\\s*+(?<dot>\\.)?");
+
   private Identifiers() {}
 
   private static SqlError invalid(String text) {
@@ -19,41 +27,33 @@ final class Identifiers {
   /// @param strict whether nothing may follow it
   static List<String> parse(String text, boolean strict) {
     List<String> parts = new ArrayList<>();
-    int at = Spaces.skip(text, 0);
-    while (true) {
-      if (at < text.length() && text.charAt(at) == '"') {
-        int end = text.indexOf('"', at + 1);
-        while (end >= 0 && end + 1 < text.length() && text.charAt(end + 1) == '"') {
-          end = text.indexOf('"', end + 2);
-        }
-        if (end < 0) {
-          throw invalid(text).withDetail("String has unclosed double quotes.");
-        }
-        if (end == at + 1) {
-          throw invalid(text).withDetail("Quoted identifier must not be empty.");
-        }
-        parts.add(text.substring(at + 1, end).replace("\"\"", "\""));
-        at = end + 1;
-      } else {
-        int start = at;
-        while (at < text.length() && isPart(text.charAt(at), at == start)) {
-          at++;
-        }
-        if (at == start) {
-          throw missing(text, at, parts.isEmpty());
-        }
-        parts.add(text.substring(start, at).toLowerCase(Locale.ROOT));
+    Matcher part = PART.matcher(text);
+    int at = 0;
+    do {
+      if (!part.region(at, text.length()).lookingAt()) {
+        throw missing(text, Spaces.skip(text, at), parts.isEmpty());
       }
-      at = Spaces.skip(text, at);
-      if (at >= text.length() || text.charAt(at) != '.') {
-        break;
-      }
-      at = Spaces.skip(text, at + 1);
-    }
+      parts.add(name(part, text));
+      at = part.end();
+    } while (part.group("dot") != null);
     if (strict && at < text.length()) {
       throw invalid(text);
     }
     return parts;
+  }
+
+  private static String name(Matcher part, String text) {
+    String quoted = part.group("quoted");
+    if (quoted == null) {
+      return part.group("plain").toLowerCase(Locale.ROOT);
+    }
+    if (part.group("closed") == null) {
+      throw invalid(text).withDetail("String has unclosed double quotes.");
+    }
+    if (quoted.isEmpty()) {
+      throw invalid(text).withDetail("Quoted identifier must not be empty.");
+    }
+    return quoted.replace("\"\"", "\"");
   }
 
   private static SqlError missing(String text, int at, boolean first) {
@@ -61,10 +61,5 @@ final class Identifiers {
       return invalid(text).withDetail("No valid identifier before \".\".");
     }
     return first ? invalid(text) : invalid(text).withDetail("No valid identifier after \".\".");
-  }
-
-  private static boolean isPart(char c, boolean first) {
-    boolean letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c >= 0x80;
-    return letter || (!first && (Spaces.isDigit(c) || c == '$'));
   }
 }

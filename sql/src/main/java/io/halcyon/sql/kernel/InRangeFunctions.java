@@ -81,17 +81,13 @@ final class InRangeFunctions {
     if (Double.isNaN(offset) || offset < 0) {
       throw invalidOffset();
     }
-    if (Double.isNaN(val)) {
-      return Double.isNaN(base) || !less;
-    }
-    if (Double.isNaN(base)) {
-      return less;
-    }
-    if (Double.isInfinite(offset) && Double.isInfinite(base) && (sub ? base > 0 : base < 0)) {
+    double bound = sub ? base - offset : base + offset;
+    if (Double.isNaN(bound) && !Double.isNaN(base) && !Double.isNaN(val)) {
+      // An infinite step back from infinity covers every number.
       return true;
     }
-    double moved = sub ? base - offset : base + offset;
-    return less ? val <= moved : val >= moved;
+    // NaN sorts last, and -0 equals 0.
+    return side(Double.compare(val + 0.0, (Double.isNaN(bound) ? base : bound) + 0.0), less);
   }
 
   private static boolean numerics(
@@ -99,19 +95,11 @@ final class InRangeFunctions {
     if (offset.isNan() || offset.signum() < 0) {
       throw invalidOffset();
     }
-    if (val.isNan()) {
-      return base.isNan() || !less;
-    }
-    if (base.isNan()) {
-      return less;
-    }
-    if (offset.isInfinite() && base.isInfinite() && (sub ? base.signum() > 0 : base.signum() < 0)) {
+    Numeric bound = NumericArithmetic.add(base, sub ? offset.negate() : offset);
+    if (bound.isNan() && !base.isNan() && !val.isNan()) {
       return true;
     }
-    Numeric moved =
-        sub ? NumericArithmetic.subtract(base, offset) : NumericArithmetic.add(base, offset);
-    int compared = val.compareTo(moved);
-    return less ? compared <= 0 : compared >= 0;
+    return side(val.compareTo(bound.isNan() ? base : bound), less);
   }
 
   private static void times(KernelTable table) {

@@ -3,8 +3,9 @@ package io.halcyon.sql.kernel;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.text.Calendar;
 import io.halcyon.sql.value.Interval;
+import java.util.function.DoubleUnaryOperator;
 
-/// Arithmetic of intervals: PostgreSQL's `timestamp.c`.
+/// Arithmetic of intervals (PostgreSQL manual, 9.9), with months of 30 days and days of 24 hours.
 public final class Intervals {
   private static final int DAYS_PER_MONTH = 30;
   private static final double SECONDS_PER_DAY = 86_400.0;
@@ -54,7 +55,7 @@ public final class Intervals {
 
   /// Multiplies; fractions of months become days, fractions of days become time.
   public static Interval multiply(Interval span, double factor) {
-    return scaled(span, factor, false);
+    return scaled(span, field -> field * factor);
   }
 
   /// Divides likewise.
@@ -62,109 +63,74 @@ public final class Intervals {
     if (divisor == 0) {
       throw Failures.divisionByZero();
     }
-    return scaled(span, divisor, true);
+    return scaled(span, field -> field / divisor);
   }
 
-  private static Interval scaled(Interval span, double factor, boolean division) {
-    double exactMonths = division ? span.months() / factor : span.months() * factor;
-    double exactDays = division ? span.days() / factor : span.days() * factor;
-    double exactMicros = division ? span.micros() / factor : span.micros() * factor;
-    int months = toInt(exactMonths);
-    int days = toInt(exactDays);
-    double monthDays = rounded((exactMonths - months) * DAYS_PER_MONTH);
-    double seconds = rounded((exactDays - days + monthDays - (int) monthDays) * SECONDS_PER_DAY);
-    if (Math.abs(seconds) >= SECONDS_PER_DAY) {
-      int more = (int) (seconds / SECONDS_PER_DAY);
-      days = exactAdd(days, more);
-      seconds -= more * SECONDS_PER_DAY;
-    }
-    days = exactAdd(days, (int) monthDays);
-    double micros = Math.rint(exactMicros + seconds * Calendar.MICROS_PER_SECOND);
-    if (!(micros >= Long.MIN_VALUE && micros < -(double) Long.MIN_VALUE)) {
+  private static Interval scaled(Interval span, DoubleUnaryOperator scaling) {
+    double months = scaling.applyAsDouble(span.months());
+    double days = scaling.applyAsDouble(span.days());
+    // What spills over is rounded, so that a third of a month is exactly ten days.
+    double spilledDays = toMillionths(months % 1 * DAYS_PER_MONTH);
+    double spilledSeconds =
+        toMillionths((days % 1 + spilledDays - (int) spilledDays) * SECONDS_PER_DAY);
+    double micros =
+        Math.rint(
+            scaling.applyAsDouble((double) span.micros())
+                + spilledSeconds % SECONDS_PER_DAY * Calendar.MICROS_PER_SECOND);
+    if (!(micros >= -0x1p63 && micros < 0x1p63)) {
       throw outOfRange();
     }
-    return new Interval(months, days, (long) micros);
+    long wholeDays =
+        (long) field(days) + (int) spilledDays + (int) (spilledSeconds / SECONDS_PER_DAY);
+    return new Interval(field(months), field((double) wholeDays), (long) micros);
   }
 
-  private static int exactAdd(int a, int b) {
-    try {
-      return Math.addExact(a, b);
-    } catch (ArithmeticException overflow) {
-      throw outOfRange();
-    }
+  private static double toMillionths(double value) {
+    return Math.rint(value * 1e6) / 1e6;
   }
 
-  private static int toInt(double value) {
+  /// Returns the whole part of a number of months or days.
+  private static int field(double value) {
     if (!(value >= Integer.MIN_VALUE && value <= Integer.MAX_VALUE)) {
       throw outOfRange();
     }
     return (int) value;
   }
 
-  private static double rounded(double value) {
-    return Math.rint(value * 1_000_000.0) / 1_000_000.0;
-  }
-
   /// Makes days of 24 hours each.
   static Interval justifyHours(Interval span) {
-    long whole = span.micros() / Calendar.MICROS_PER_DAY;
-    int days = exactAdd(span.days(), (int) whole);
-    long micros = span.micros() - whole * Calendar.MICROS_PER_DAY;
-    if (days > 0 && micros < 0) {
-      micros += Calendar.MICROS_PER_DAY;
-      days--;
-    } else if (days < 0 && micros > 0) {
-      micros -= Calendar.MICROS_PER_DAY;
-      days++;
-    }
-    return new Interval(span.months(), days, micros);
+    DaysAndTime total = DaysAndTime.of(span.days(), span.micros());
+    return new Interval(span.months(), field((double) total.days()), total.micros());
   }
 
   /// Makes months of 30 days each.
   static Interval justifyDays(Interval span) {
-    int whole = span.days() / DAYS_PER_MONTH;
-    int days = span.days() - whole * DAYS_PER_MONTH;
-    int months = exactAdd(span.months(), whole);
-    if (months > 0 && days < 0) {
-      days += DAYS_PER_MONTH;
-      months--;
-    } else if (months < 0 && days > 0) {
-      days -= DAYS_PER_MONTH;
-      months++;
-    }
-    return new Interval(months, days, span.micros());
+    return inMonths(totalDays(span), span.micros());
   }
 
   /// Does both, and gives all parts the same sign.
   static Interval justify(Interval span) {
-    int months = span.months();
-    int days = span.days();
-    long micros = span.micros();
-    if ((days > 0 && micros > 0) || (days < 0 && micros < 0)) {
-      int whole = days / DAYS_PER_MONTH;
-      days -= whole * DAYS_PER_MONTH;
-      months = exactAdd(months, whole);
+    DaysAndTime total = DaysAndTime.of(totalDays(span), span.micros());
+    return inMonths(total.days(), total.micros());
+  }
+
+  private static long totalDays(Interval span) {
+    return (long) span.months() * DAYS_PER_MONTH + span.days();
+  }
+
+  private static Interval inMonths(long days, long micros) {
+    long months = days / DAYS_PER_MONTH;
+    return new Interval(field((double) months), (int) (days % DAYS_PER_MONTH), micros);
+  }
+
+  /// Whole days and less than a day, both with the sign of their sum.
+  private record DaysAndTime(long days, long micros) {
+    static DaysAndTime of(long days, long micros) {
+      long floor = days + Math.floorDiv(micros, Calendar.MICROS_PER_DAY);
+      long rest = Math.floorMod(micros, Calendar.MICROS_PER_DAY);
+      return floor < 0 && rest > 0
+          ? new DaysAndTime(floor + 1, rest - Calendar.MICROS_PER_DAY)
+          : new DaysAndTime(floor, rest);
     }
-    long wholeDays = micros / Calendar.MICROS_PER_DAY;
-    micros -= wholeDays * Calendar.MICROS_PER_DAY;
-    days = exactAdd(days, (int) wholeDays);
-    int wholeMonths = days / DAYS_PER_MONTH;
-    days -= wholeMonths * DAYS_PER_MONTH;
-    months = exactAdd(months, wholeMonths);
-    if (months > 0 && (days < 0 || (days == 0 && micros < 0))) {
-      days += DAYS_PER_MONTH;
-      months--;
-    } else if (months < 0 && (days > 0 || (days == 0 && micros > 0))) {
-      days -= DAYS_PER_MONTH;
-      months++;
-    }
-    if (days > 0 && micros < 0) {
-      micros += Calendar.MICROS_PER_DAY;
-      days--;
-    } else if (days < 0 && micros > 0) {
-      micros -= Calendar.MICROS_PER_DAY;
-      days++;
-    }
-    return new Interval(months, days, micros);
   }
 }

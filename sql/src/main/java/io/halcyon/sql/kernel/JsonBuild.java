@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Makes `json` and `jsonb` of values of any type, as `to_json` and `to_jsonb` do.
+/// Makes `json` and `jsonb` of values of any type, as `to_json` does (PostgreSQL manual, 9.16.1).
 public final class JsonBuild {
   private JsonBuild() {}
 

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Functions and operators of `jsonb`: PostgreSQL's `jsonfuncs.c`.
+/// Functions and operators of `jsonb` (PostgreSQL manual, 9.16.1).
 final class JsonbFunctions {
   private static final int UNHASHED_MAX = 16;
 

@@ -7,7 +7,6 @@ import io.halcyon.sql.value.Interval;
 import io.halcyon.sql.value.Order;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// `OVERLAPS` of two periods, each given by its ends or by its begin and how long it lasts.
@@ -65,38 +64,37 @@ final class OverlapsFunctions {
         : Timestamps.add(from, span);
   }
 
-  /// A missing end leaves what its other end says.
+  /// A period in order. If only one of its ends is known, that counts as its start.
+  private record Period(Object start, @Nullable Object end) {
+    static @Nullable Period of(@Nullable Object a, @Nullable Object b, Comparator<Object> order) {
+      if (a != null && b != null) {
+        return order.compare(a, b) <= 0 ? new Period(a, b) : new Period(b, a);
+      }
+      Object known = a == null ? b : a;
+      return known == null ? null : new Period(known, null);
+    }
+  }
+
+  /// Periods overlap if one starts inside the other, or both start together. Unless the first is
+  /// certain, a missing end makes the result unknown.
   private static @Nullable Boolean overlaps(@Nullable Object[] ends, Comparator<Object> order) {
-    @Nullable Object from1 = ends[0];
-    @Nullable Object to1 = ends[1];
-    @Nullable Object from2 = ends[2];
-    @Nullable Object to2 = ends[3];
-    if ((from1 == null && to1 == null) || (from2 == null && to2 == null)) {
+    Period one = Period.of(ends[0], ends[1], order);
+    Period other = Period.of(ends[2], ends[3], order);
+    if (one == null || other == null) {
       return null;
     }
-    if (from1 == null || (to1 != null && order.compare(from1, to1) > 0)) {
-      @Nullable Object swapped = from1;
-      from1 = to1;
-      to1 = swapped;
-    }
-    if (from2 == null || (to2 != null && order.compare(from2, to2) > 0)) {
-      @Nullable Object swapped = from2;
-      from2 = to2;
-      to2 = swapped;
-    }
-    int compared = order.compare(Objects.requireNonNull(from1), Objects.requireNonNull(from2));
-    if (compared == 0) {
-      return (to1 == null || to2 == null) ? null : (Boolean) true;
-    }
-    @Nullable Object earlierEnd = compared > 0 ? to2 : to1;
-    Object laterStart = Objects.requireNonNull(compared > 0 ? from1 : from2);
-    @Nullable Object laterEnd = compared > 0 ? to1 : to2;
-    if (earlierEnd == null) {
-      return null;
-    }
-    if (order.compare(laterStart, earlierEnd) < 0) {
+    if (startsInside(one, other, order) || startsInside(other, one, order)) {
       return true;
     }
-    return laterEnd == null ? null : (Boolean) false;
+    return one.end() == null || other.end() == null
+        ? null
+        : (Boolean) (order.compare(one.start(), other.start()) == 0);
+  }
+
+  private static boolean startsInside(Period inner, Period outer, Comparator<Object> order) {
+    Object end = outer.end();
+    return end != null
+        && order.compare(outer.start(), inner.start()) < 0
+        && order.compare(inner.start(), end) < 0;
   }
 }

@@ -7,7 +7,7 @@ import io.halcyon.sql.value.Interval;
 import java.time.LocalDate;
 import java.time.ZoneId;
 
-/// Arithmetic of timestamps: PostgreSQL's `timestamp.c`.
+/// Arithmetic of timestamps (PostgreSQL manual, 9.9).
 final class Timestamps {
   private Timestamps() {}
 
@@ -110,7 +110,7 @@ final class Timestamps {
     return Calendar.isFinite(utc) ? checked(Calendar.toLocal(utc, zone)) : utc;
   }
 
-  /// Returns years, months, days and time between: `timestamp_age`.
+  /// Returns years, months, days and time between two timestamps.
   static Interval age(long a, long b) {
     if (!Calendar.isFinite(a) || !Calendar.isFinite(b)) {
       throw outOfRange();
@@ -125,11 +125,9 @@ final class Timestamps {
       micros += Calendar.MICROS_PER_DAY;
       days--;
     }
-    // a borrowed month is as long as the one in which the earlier of the two operands is, or, of a
-    // negative difference, as the later's
-    LocalDate lender = from;
-    while (days < 0) {
-      days += lender.lengthOfMonth();
+    if (days < 0) {
+      // A borrowed month is as long as that of the earlier timestamp.
+      days += from.lengthOfMonth();
       months--;
     }
     return negative ? new Interval(-months, -days, -micros) : new Interval(months, days, micros);
