@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes plans down, as text and as JSON: PostgreSQL's `explain.c`. Stateless.
+/// Writes plans as text and as JSON, in the layout of PostgreSQL's `EXPLAIN`. Stateless.
 final class Explainer {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String OUTPUT = "Output";

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads paths by recursive descent: the grammar of PostgreSQL's `jsonpath_gram.y`. Used once.
+/// Reads paths by recursive descent (PostgreSQL manual, 8.14.7 and 9.16.2). Used once.
 final class PathParser {
   private static final int DEPTH_MAX = 200;
   private static final List<String> METHODS =

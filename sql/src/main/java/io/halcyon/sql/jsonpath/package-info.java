@@ -1,5 +1,5 @@
-/// SQL/JSON paths: parsing, writing and evaluation, as PostgreSQL's `jsonpath.c` and
-/// `jsonpath_exec.c` do it. Without the method `datetime()`. Start with `JsonPath`.
+/// SQL/JSON paths: parsing, writing and evaluation (PostgreSQL manual, 9.16.2). Without the method
+/// `datetime()`. Start with `JsonPath`.
 @NullMarked
 package io.halcyon.sql.jsonpath;
 

@@ -11,12 +11,12 @@ import static io.halcyon.sql.lexer.Characters.isSpace;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a text into tokens by the rules of PostgreSQL 15 (`scan.l`, with
+/// Cuts a text into tokens by the rules of PostgreSQL 15 (its manual, 4.1, with
 /// `standard_conforming_strings` on). One pass, linear in the text.
 ///
 /// Never throws: an error becomes the last token, see [TokenList#fail].
 public final class Lexer {
-  /// Longest name in bytes, `NAMEDATALEN - 1`; longer ones are cut, with a notice.
+  /// Longest name in bytes; longer ones are cut, with a notice.
   static final int NAME_BYTES_MAX = 63;
 
   private static final String[] SELF = new String[128];

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Bound expressions as SQL, for people to read: PostgreSQL's `ruleutils.c`, in part. Stateless.
+/// Bound expressions as SQL, for people to read in plans. Stateless.
 final class ExpressionText {
   private ExpressionText() {}
 

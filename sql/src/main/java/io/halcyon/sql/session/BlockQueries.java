@@ -341,8 +341,7 @@ final class BlockQueries {
     variables.set(target, converted(value, column.type(), column.modifier()));
   }
 
-  /// Converts as for storing, or else by way of text: `exec_cast_value` of PostgreSQL's
-  /// `pl_exec.c`.
+  /// Converts as for storing, or else by way of text (PostgreSQL manual, 43.5.1).
   @Nullable Object converted(Typed given, SqlType type, int modifier) {
     SqlType plain = type.declaredAs(null);
     SessionContext context = session.context();

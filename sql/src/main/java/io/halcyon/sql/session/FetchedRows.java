@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a cursor as `FETCH` and `MOVE` go through them: `DoPortalRunFetch` of PostgreSQL's
-/// `pquery.c`. One that scrolls keeps the rows that it has read. Owned by the session's thread.
+/// The rows of a cursor as `FETCH` and `MOVE` go through them. One that scrolls keeps the rows that
+/// it has read. Owned by the session's thread.
 final class FetchedRows {
   private final Cursor cursor;
   private final @Nullable ReadRows read;

@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What one of the {@link OwnStatements} has returned beyond its portal's limit of rows. As in
-/// PostgreSQL (`FillPortalStore` of `pquery.c`) it runs once and to its end, so that a `FETCH`
-/// moves its cursor all the way. Owned by the session's thread.
+/// PostgreSQL it runs once and to its end, so that a `FETCH` moves its cursor all the way. Owned by
+/// the session's thread.
 public final class UnsentRows implements AutoCloseable {
   private final SqlSession session;
   private @Nullable List<OutputColumn> columns;

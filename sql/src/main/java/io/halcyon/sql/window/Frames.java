@@ -24,8 +24,8 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Where the frames of a partition's rows begin and end, before anything is excluded: PostgreSQL's
-/// `update_frameheadpos` and `update_frametailpos`, for a batch of rows at once. Serves one call.
+/// Where the frames of a partition's rows begin and end, before anything is excluded, for a batch
+/// of rows at once (PostgreSQL manual, 4.2.8). Serves one call.
 final class Frames {
   private static final int[] NO_ROWS = {};
 

@@ -27,7 +27,7 @@ final class Ranks {
 
   /// As many rows in each part as possible, the first ones one more; how many parts the first row
   /// says that says anything, and what comes before it is in none. The parts are as large as if
-  /// they were to hold the whole partition (PostgreSQL's `window_ntile`).
+  /// they were to hold the whole partition.
   static IntFunction<@Nullable Integer> tiles(WindowPartition partition, int counts) {
     for (int first = 0; first < partition.size(); first++) {
       if (partition.value(counts, first) instanceof Integer parts) {

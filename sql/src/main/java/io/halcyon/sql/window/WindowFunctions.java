@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What a window function makes of a partition: PostgreSQL's `windowfuncs.c`, and its aggregates
-/// over frames. None keeps anything for each row, so that a partition may have any size.
+/// What a window function, or an aggregate over frames, makes of a partition (PostgreSQL manual,
+/// 9.22). None keeps anything for each row, so that a partition may have any size.
 public interface WindowFunctions {
   /// Begins with a partition.
   Run over(WindowPartition partition);

@@ -27,4 +27,19 @@ class DifferentialTest {
       assertThat(run.differences()).isEmpty();
     }
   }
+
+  @Test
+  @Tag("manual")
+  @EnabledIfSystemProperty(
+      named = Servers.POSTGRES,
+      matches = "\\d+",
+      disabledReason = "needs a PostgreSQL 15: bench/differential.sh starts one")
+  void randomPatternsAndTemplatesHavePostgresqlsAnswers() throws IOException {
+    try (Servers servers = new Servers()) {
+      assertThat(
+              PatternDifferential.differences(
+                  servers.postgres(), servers.halcyon(), Servers.firstSeed(), Servers.queries()))
+          .isEmpty();
+    }
+  }
 }
