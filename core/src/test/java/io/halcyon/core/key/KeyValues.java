@@ -272,7 +272,7 @@ final class KeyValues {
     return left < right ? -1 : left > right ? 1 : 0;
   }
 
-  /// PostgreSQL's `interval_cmp_value`, in arithmetic without bounds.
+  /// The length by which intervals are ordered, in arithmetic without bounds.
   private static BigInteger span(IntervalKey interval) {
     return BigInteger.valueOf(interval.months())
         .multiply(BigInteger.valueOf(30))

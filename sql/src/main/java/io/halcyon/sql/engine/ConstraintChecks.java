@@ -43,7 +43,7 @@ record ConstraintChecks(EngineTransaction now, SessionContext above, SessionCont
     now.callers().ofTriggers(above, () -> checks.accept(Executor.contextWithoutTables(served)));
   }
 
-  /// Returns the ids of deferrable constraints, as PostgreSQL's `AfterTriggerSetState` finds them:
+  /// Returns the ids of deferrable constraints, as `SET CONSTRAINTS` finds them:
   /// all of a name in the first schema of the search path that has one.
   ///
   /// @param searchPath the schemas to look in for a name without one

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Names as SQL needs them written: PostgreSQL's `quote_identifier`. Stateless.
+/// Names as SQL needs them written, as by `quote_ident`. Stateless.
 public final class QuotedName {
   private QuotedName() {}
 

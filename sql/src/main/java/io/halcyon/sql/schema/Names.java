@@ -5,8 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 
-/// Names that the system chooses (PostgreSQL's `ChooseRelationName` and `makeObjectName`).
-/// Stateless.
+/// Names that the system chooses, the same as PostgreSQL would. Stateless.
 final class Names {
   private static final int BYTES_MAX = 63;
 

@@ -97,7 +97,7 @@ final class TableMaker {
   }
 
   /// Returns the keys among constraints. Of those that say the same the primary or else the first
-  /// one is made, with the first name that any has: PostgreSQL's `transformIndexConstraints`.
+  /// one is made, with the first name that any has.
   private static List<Constraint> distinctKeys(List<Constraint> constraints) {
     List<Constraint> keys =
         new ArrayList<>(
