@@ -43,8 +43,8 @@ record ConstraintChecks(EngineTransaction now, SessionContext above, SessionCont
     now.callers().ofTriggers(above, () -> checks.accept(Executor.contextWithoutTables(served)));
   }
 
-  /// Returns the ids of deferrable constraints, as `SET CONSTRAINTS` finds them:
-  /// all of a name in the first schema of the search path that has one.
+  /// Returns the ids of deferrable constraints, as `SET CONSTRAINTS` finds them: all of a name in
+  /// the first schema of the search path that has one.
   ///
   /// @param searchPath the schemas to look in for a name without one
   /// @throws SqlError if there is none of a name, or one that is to be deferred cannot be

@@ -84,7 +84,10 @@ final class NumberLayout {
     for (int i = 0; i < unused; i++) {
       cells.add(i < firstShown ? padding : "0");
     }
-    (whole + kept).chars().forEach(c -> cells.add(Character.toString(c)));
+    String shown = whole + kept;
+    for (int i = 0; i < shown.length(); i++) {
+      cells.add(shown.substring(i, i + 1));
+    }
     if (bareFraction) {
       cells.set(firstShown++, padding);
     }

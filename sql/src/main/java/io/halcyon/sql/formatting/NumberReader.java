@@ -41,7 +41,7 @@ public final class NumberReader {
     if (format.isEmpty()) {
       return null;
     }
-    NumberReader reader = new NumberReader(text, new NumberTemplate(format));
+    NumberReader reader = new NumberReader(text, NumberTemplate.of(format));
     if (reader.template.has(NumberSymbol.EXPONENT)) {
       throw new SqlError(SqlState.FEATURE_NOT_SUPPORTED, "\"EEEE\" not supported for input");
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// A parsed template for numbers. Immutable once constructed.
 final class NumberTemplate {
@@ -53,6 +54,10 @@ final class NumberTemplate {
   private static final Set<NumberSymbol> NOT_WITH_EXPONENT =
       Set.of(FILL, ANCHORED_SIGN, BRACKETS, MINUS, PLUS, SIGN, ROMAN, SHIFT);
 
+  private static final int KEPT_LENGTH_MAX = 256;
+  private static volatile @Nullable NumberTemplate last;
+
+  private final String source;
   private final List<Item> items = new ArrayList<>();
   private final Set<NumberSymbol> present = EnumSet.noneOf(NumberSymbol.class);
   private int wholeDigits;
@@ -70,7 +75,18 @@ final class NumberTemplate {
   /// A symbol that must not come after certain others.
   private record Conflict(NumberSymbol symbol, String message, Set<NumberSymbol> earlier) {}
 
-  NumberTemplate(String template) {
+  /// Returns a template parsed. The rows of a query mostly share one, so the last is kept.
+  static NumberTemplate of(String template) {
+    NumberTemplate known = last;
+    if (known == null || !known.source.equals(template)) {
+      known = new NumberTemplate(template);
+      last = template.length() <= KEPT_LENGTH_MAX ? known : null;
+    }
+    return known;
+  }
+
+  private NumberTemplate(String template) {
+    source = template;
     TemplateScanner scanner = new TemplateScanner(template);
     while (scanner.hasMore()) {
       String spelling = scanner.keyword(KEYWORDS);

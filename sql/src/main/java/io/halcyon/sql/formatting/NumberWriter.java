@@ -15,7 +15,7 @@ public final class NumberWriter {
   private NumberWriter() {}
 
   public static String numeric(Numeric value, String format) {
-    return numeric(value, new NumberTemplate(format));
+    return numeric(value, NumberTemplate.of(format));
   }
 
   private static String numeric(Numeric value, NumberTemplate template) {
@@ -53,7 +53,7 @@ public final class NumberWriter {
 
   /// Writes an `integer`, whose scientific notation is that of a float.
   public static String integer(int value, String format) {
-    NumberTemplate template = new NumberTemplate(format);
+    NumberTemplate template = NumberTemplate.of(format);
     return template.has(NumberSymbol.EXPONENT)
         ? scientific(value, template)
         : numeric(Numeric.of(value), template);
@@ -63,7 +63,7 @@ public final class NumberWriter {
   ///
   /// @param real whether it has single precision
   public static String floating(double value, boolean real, String format) {
-    NumberTemplate template = new NumberTemplate(format);
+    NumberTemplate template = NumberTemplate.of(format);
     int digitsMax = real ? REAL_DIGITS : DOUBLE_DIGITS;
     double factor = Math.pow(10, template.shift());
     double shifted = real ? (float) value * (float) factor : value * factor;

@@ -160,7 +160,7 @@ final class RegexParser {
     List<Node> parts = new ArrayList<>();
     skipSpace();
     while (at < text.length && text[at] != '|' && text[at] != ')') {
-      parts.add(quantified(atom()));
+      parts.add(quantified(text[at] == '(' ? group() : atom()));
       skipSpace();
     }
     if (peek() == ')' && depth == 1) {
@@ -253,7 +253,6 @@ final class RegexParser {
   private Node atom() {
     int c = next();
     return switch (c) {
-      case '(' -> group();
       case '[' -> brackets.bracket();
       case '.' -> new Node.One(flags.newlineStops() ? x -> x != '\n' : _ -> true);
       case '^' ->
@@ -286,6 +285,7 @@ final class RegexParser {
   }
 
   private Node group() {
+    at++;
     if (peek() != '?') {
       if (lookDepth > 0) {
         return uncaptured();

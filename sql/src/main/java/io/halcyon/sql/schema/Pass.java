@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// When an action of `ALTER TABLE` is taken, wherever it stands among the others. Statements written
-/// for PostgreSQL rely on this order.
+/// When an action of `ALTER TABLE` is taken, wherever it stands among the others. Statements
+/// written for PostgreSQL rely on this order.
 enum Pass {
   DROP,
   ALTER_TYPE,

@@ -5,6 +5,7 @@ import io.halcyon.sql.search.TsQuery.Pair;
 import io.halcyon.sql.search.TsQuery.Term;
 import io.halcyon.sql.search.TsVector.Lexeme;
 import io.halcyon.sql.value.Order;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,7 +46,8 @@ public final class Relevance {
     }
     Map<String, Term> distinct = new TreeMap<>(Order::strings);
     query.terms().forEach(term -> distinct.put(term.lexeme(), term));
-    List<List<Lexeme>> matches = distinct.values().stream().map(vector::meantBy).toList();
+    List<List<Lexeme>> matches = new ArrayList<>(distinct.size());
+    distinct.values().forEach(term -> matches.add(vector.meantBy(term)));
     boolean conjunction = query instanceof Pair pair && pair.joint() != Joint.OR;
     TermScores scores = new TermScores(weights);
     float score =

@@ -4,8 +4,6 @@ import io.halcyon.sql.search.TsVector.Lexeme;
 import io.halcyon.sql.search.TsVector.Place;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalDouble;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /// The two scores of `ts_rank`, over the lexemes that each term of a query matches. Their constants
@@ -29,18 +27,30 @@ final class TermScores {
   private final RankWeights weights;
   private final Matching work = new Matching();
 
+  /// The probability that any of some independent events holds.
+  private static final class Evidence {
+    private float probability = NO_PAIRS;
+    private boolean empty = true;
+
+    void add(float event) {
+      probability = empty ? event : (float) (1 - (1.0 - probability) * (1.0 - event));
+      empty = false;
+    }
+  }
+
   TermScores(RankWeights weights) {
     this.weights = weights;
   }
 
   /// Returns the mean over the terms of what their occurrences count.
   float frequency(List<List<Lexeme>> matches) {
-    double total =
-        matches.stream()
-            .flatMap(List::stream)
-            .mapToDouble(lexeme -> diminishing(places(lexeme)) / SERIES_LIMIT)
-            .reduce(0, (sum, next) -> (float) (sum + next));
-    return (float) total / matches.size();
+    float total = 0;
+    for (List<Lexeme> ofTerm : matches) {
+      for (Lexeme lexeme : ofTerm) {
+        total = (float) (total + diminishing(places(lexeme)) / SERIES_LIMIT);
+      }
+    }
+    return total / matches.size();
   }
 
   /// The n-th occurrence counts its weight divided by n², but the heaviest counts in full.
@@ -59,33 +69,33 @@ final class TermScores {
   }
 
   private int heaviest(List<Place> places) {
-    return IntStream.range(1, places.size())
-        .reduce(0, (a, b) -> weights.of(places.get(b)) > weights.of(places.get(a)) ? b : a);
+    int heaviest = 0;
+    for (int i = 1; i < places.size(); i++) {
+      heaviest = weights.of(places.get(i)) > weights.of(places.get(heaviest)) ? i : heaviest;
+    }
+    return heaviest;
   }
 
   /// Treats each pair of occurrences of two terms as independent evidence, and returns the
   /// probability that any holds.
   float proximity(List<List<Lexeme>> matches) {
-    OptionalDouble any = OptionalDouble.empty();
+    Evidence evidence = new Evidence();
     // Towards later terms, a prefix is represented by the last lexeme that it matches.
     List<Lexeme> representatives = new ArrayList<>();
     for (List<Lexeme> ofTerm : matches) {
       for (Lexeme lexeme : ofTerm) {
         for (Lexeme other : representatives) {
-          DoubleStream.Builder evidence = DoubleStream.builder();
-          any.ifPresent(evidence);
           addPairs(lexeme, other, evidence);
-          any = evidence.build().reduce((p, q) -> (float) (1 - (1 - p) * (1 - q)));
         }
       }
       if (!ofTerm.isEmpty()) {
         representatives.add(ofTerm.getLast());
       }
     }
-    return (float) any.orElse(NO_PAIRS);
+    return evidence.probability;
   }
 
-  private void addPairs(Lexeme one, Lexeme other, DoubleStream.Builder evidence) {
+  private void addPairs(Lexeme one, Lexeme other, Evidence evidence) {
     boolean stripped = one.places().isEmpty() || other.places().isEmpty();
     work.spend((long) places(one).size() * places(other).size());
     for (Place a : places(one)) {

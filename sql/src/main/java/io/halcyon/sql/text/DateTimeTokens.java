@@ -4,6 +4,7 @@ import io.halcyon.sql.value.ValueLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +15,16 @@ final class DateTimeTokens {
   private static final int TOKENS_MAX = 25;
   private static final String NAME_TAIL = "[-+/_.:a-z0-9]*+";
 
-  /// The first that fits counts.
-  private static final List<Shape> NUMERIC =
-      List.of(
-          new Shape(Kind.COMPOUND, joinedBy('-') + "|" + joinedBy('/') + "|" + joinedBy('.')),
-          new Shape(Kind.CLOCK, "\\d++:[\\d:.]*+"),
-          new Shape(Kind.NUMBER, "\\d++(?:\\.\\d++)?+|\\.\\d*+"));
+  // Of each list the first shape that fits counts.
+  private static final Shape NUMBER = new Shape(Kind.NUMBER, "\\d++(?:\\.\\d++)?+|\\.\\d*+");
+
+  /// By the character that follows the first digits.
+  private static final Map<Character, List<Shape>> NUMERIC =
+      Map.of(
+          ':', List.of(new Shape(Kind.CLOCK, "[\\d:.]++")),
+          '-', List.of(new Shape(Kind.COMPOUND, joinedBy('-'))),
+          '/', List.of(new Shape(Kind.COMPOUND, joinedBy('/'))),
+          '.', List.of(new Shape(Kind.COMPOUND, joinedBy('.')), NUMBER));
 
   private static final List<Shape> SIGNED =
       List.of(
@@ -90,7 +95,11 @@ final class DateTimeTokens {
   private static @Nullable List<Shape> shapesAt(String text, int at) {
     char first = text.charAt(at);
     if (Spaces.isDigit(first) || first == '.') {
-      return NUMERIC;
+      int end = at;
+      while (end < text.length() - 1 && Spaces.isDigit(text.charAt(end))) {
+        end++;
+      }
+      return NUMERIC.getOrDefault(text.charAt(end), List.of(NUMBER));
     }
     if (!Character.isLetter(first)) {
       return first == '+' || first == '-' ? SIGNED : null;

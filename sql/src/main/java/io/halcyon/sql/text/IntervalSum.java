@@ -34,6 +34,9 @@ final class IntervalSum {
         Math.multiplyExact(whole, length.months()),
         Math.multiplyExact(whole, length.days()),
         Math.multiplyExact(whole, length.micros()));
+    if (fraction == 0) {
+      return;
+    }
     int years = length.months() / 12;
     double inDays = fraction * (length.months() % 12 * 30 + length.days());
     double inMicros = inDays % 1 * Calendar.MICROS_PER_DAY + fraction * length.micros();

@@ -10,11 +10,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Time zones by name, abbreviation or offset.
 public final class TimeZones {
   private static final int HOURS_MAX = 15;
+  private static final Pattern DIGITS = Pattern.compile("\\d{1,9}");
+  private static final Pattern CLOCK = Pattern.compile("\\d{1,9}(:\\d{1,9}){1,2}");
 
   /// PostgreSQL's default set, as each is meant today: hours east of Greenwich, in quarters.
   private static final Map<String, Integer> ABBREVIATIONS = new HashMap<>();
@@ -129,7 +132,7 @@ public final class TimeZones {
   /// Returns the zone of letters and an offset west of Greenwich, as in `EST5`; null if it is none.
   public static @Nullable ZoneId posix(String name) {
     java.util.regex.Matcher matcher =
-        java.util.regex.Pattern.compile(
+        Pattern.compile(
                 "(?:[A-Za-z]{3,}|<[A-Za-z0-9:+-]+>)?([+-]?)(\\d{1,3})(?::(\\d{1,2}))?(?::(\\d{1,2}))?")
             .matcher(name);
     if (!matcher.matches()) {
@@ -156,14 +159,14 @@ public final class TimeZones {
     int seconds = 0;
     if (digits.indexOf(':') >= 0) {
       String[] parts = digits.split(":", -1);
-      if (parts.length > 3 || !digits.matches("\\d{1,9}(:\\d{1,9}){1,2}")) {
+      if (parts.length > 3 || !CLOCK.matcher(digits).matches()) {
         return null;
       }
       hours = Integer.parseInt(parts[0]);
       minutes = Integer.parseInt(parts[1]);
       seconds = parts.length > 2 ? Integer.parseInt(parts[2]) : 0;
     } else {
-      if (!digits.matches("\\d{1,9}")) {
+      if (!DIGITS.matcher(digits).matches()) {
         return null;
       }
       int number = Integer.parseInt(digits);

@@ -17,6 +17,7 @@ final class WrittenDate {
   private final DateTimeErrors errors;
   private final List<Numeral> numerals = new ArrayList<>(3);
   private DateOrder order;
+  private String roles;
   private int namedMonth = ABSENT;
   private long julianDay = ABSENT;
   private boolean beforeChrist;
@@ -30,12 +31,14 @@ final class WrittenDate {
   WrittenDate(DateTimeErrors errors, DateOrder order) {
     this.errors = errors;
     this.order = order;
+    this.roles = layout();
   }
 
   void addNumber(String digits) {
     Numeral numeral = new Numeral(errors.integer(digits), digits.length());
     errors.require(!isComplete());
     numerals.add(numeral);
+    roles = layout();
   }
 
   void addMonthName(int month) {
@@ -44,6 +47,7 @@ final class WrittenDate {
     int earlier = value('M');
     errors.require(earlier == ABSENT || (earlier >= 1 && earlier <= 31));
     namedMonth = month;
+    roles = layout();
   }
 
   /// Takes `yyyymmdd` or `yymmdd`.
@@ -80,7 +84,7 @@ final class WrittenDate {
   }
 
   private int value(char role) {
-    int index = layout().indexOf(role);
+    int index = roles.indexOf(role);
     return index >= 0 && index < numerals.size() ? numerals.get(index).value() : ABSENT;
   }
 
@@ -89,7 +93,7 @@ final class WrittenDate {
   }
 
   boolean isComplete() {
-    return julianDay != ABSENT || numerals.size() == layout().length();
+    return julianDay != ABSENT || numerals.size() == roles.length();
   }
 
   boolean hasMonthAndDay() {
@@ -102,7 +106,7 @@ final class WrittenDate {
 
   /// Returns the astronomical year, in which 1 BC is 0. Two digits mean 1970 to 2069.
   private int year() {
-    Numeral year = numerals.get(layout().indexOf('Y'));
+    Numeral year = numerals.get(roles.indexOf('Y'));
     if (!year.mustBeYear() && !beforeChrist) {
       return 1970 + Math.floorMod(year.value() - 70, 100);
     }
