@@ -24,12 +24,15 @@ final class PatternDifferential {
         var _ = postgres.apply("SET TIME ZONE '" + zone + "'");
         var _ = halcyon.apply("SET TIME ZONE '" + zone + "'");
       }
-      for (String sql : List.of(regexes.next(), formats.next())) {
+      String regex = regexes.next();
+      for (String sql : List.of(regex, formats.next())) {
         List<String> theirs = postgres.apply(sql).lines();
         List<String> ours = halcyon.apply(sql).lines();
         // Which expressions are too large depends on the engine.
         boolean unanswered = theirs.getFirst().endsWith("regular expression is too complex");
-        if (!unanswered && !theirs.equals(ours)) {
+        if (!unanswered
+            && !theirs.equals(ours)
+            && !(sql.equals(regex) && postgres.apply(regexes.endProbe()).lines().contains("= t"))) {
           differences.add(
               "%s -- in %s%n  PostgreSQL %s%n  Halcyon    %s".formatted(sql, zone, theirs, ours));
         }

@@ -42,6 +42,7 @@ final class RandomRegexes {
   private final RandomGenerator random;
   private final List<Integer> closedGroups = new ArrayList<>();
   private int groups;
+  private String endProbe = "";
 
   RandomRegexes(long seed) {
     random = Randomness.seeded(seed);
@@ -50,8 +51,14 @@ final class RandomRegexes {
   String next() {
     groups = 0;
     closedGroups.clear();
-    String text = "'" + text() + "'";
-    String both = text + ", '" + alternatives(3) + "'";
+    String letters = text();
+    String text = "'" + letters + "'";
+    String regex = alternatives(3);
+    String both = text + ", '" + regex + "'";
+    endProbe =
+        regex.matches(".*\\\\\\d.*")
+            ? "SELECT regexp_count(%s, %d) > 0".formatted(both, letters.length() + 1)
+            : "SELECT false";
     return "SELECT "
         + switch (random.nextInt(14)) {
           case 0, 1 -> "regexp_matches(%s, 'g')".formatted(both);
@@ -67,6 +74,12 @@ final class RandomRegexes {
                   .formatted(text, similar());
           default -> "regexp_match(%s)".formatted(both);
         };
+  }
+
+  /// Returns a query for whether the last expression has back references and an empty match at the
+  /// end of its text. PostgreSQL's search sometimes stops just before such a match.
+  String endProbe() {
+    return endProbe;
   }
 
   private String text() {
