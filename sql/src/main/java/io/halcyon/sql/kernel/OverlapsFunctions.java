@@ -86,7 +86,7 @@ final class OverlapsFunctions {
     if (startsInside(one, other, order) || startsInside(other, one, order)) {
       return true;
     }
-    return one.end() == null || other.end() == null
+    return (one.end() == null || other.end() == null)
         ? null
         : (Boolean) (order.compare(one.start(), other.start()) == 0);
   }
