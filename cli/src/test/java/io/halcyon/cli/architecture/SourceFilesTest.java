@@ -6,12 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// Style sections 1 and 3: package descriptions and the hard limit of a file's length.
 class SourceFilesTest {
   private static final int LINES_MAX = 800;
+
+  /// The name of a C, Yacc or Lex file; not a call such as `point.y()`.
+  private static final Pattern C_SOURCE =
+      Pattern.compile("\\b\\w{3,}\\.(?:[chly]|dat)\\b(?![(.]\\w|\\(\\))");
 
   @Test
   void noFileExceedsTheHardLimit() {
@@ -21,6 +26,19 @@ class SourceFilesTest {
       if (lines > LINES_MAX) {
         wrong.add(SourceTree.ROOT.relativize(file) + " has " + lines + " lines");
       }
+    }
+    assertThat(wrong).isEmpty();
+  }
+
+  /// Behaviour is described by PostgreSQL's manual and by recorded answers, never by its code.
+  @Test
+  void noCommentNamesASourceFileOfPostgresql() {
+    Set<String> wrong = new TreeSet<>();
+    for (Path file : SourceTree.sources()) {
+      SourceTree.read(file)
+          .lines()
+          .filter(line -> line.strip().startsWith("//") && C_SOURCE.matcher(line).find())
+          .forEach(line -> wrong.add(SourceTree.ROOT.relativize(file) + ": " + line.strip()));
     }
     assertThat(wrong).isEmpty();
   }
