@@ -74,6 +74,9 @@ public interface ClusterDriver extends AutoCloseable {
   ///   ended by itself
   void awaitReady(Duration patience);
 
+  /// Returns the servers that should run and are not ready, and what each says why.
+  Map<ServerId, String> unready();
+
   /// Returns the network between the servers; empty if this kind of cluster cannot disturb it.
   Optional<Network> network();
 

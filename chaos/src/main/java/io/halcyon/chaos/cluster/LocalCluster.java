@@ -259,7 +259,7 @@ public final class LocalCluster implements ClusterDriver {
     }
   }
 
-  /// Returns the servers that should run and are not ready, and what each says why.
+  @Override
   public Map<ServerId, String> unready() {
     Map<ServerId, String> reasons = new LinkedHashMap<>();
     for (LocalServer server : servers.values()) {

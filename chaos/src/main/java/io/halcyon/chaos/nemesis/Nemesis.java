@@ -31,9 +31,6 @@ public final class Nemesis {
   /// How long somebody is given to write to a shard whose entries are held up.
   private static final Duration WRITE_PATIENCE = Duration.ofSeconds(10);
 
-  /// About what a server needs until it reads its clock.
-  private static final Duration START_TIME = Duration.ofSeconds(4);
-
   /// A node without space may delete something.
   private static final Duration REFILL = Duration.ofMillis(200);
 
@@ -323,9 +320,21 @@ public final class Nemesis {
     elapse(leap.length());
     if (leap.restart()) {
       kill(List.of(leap.server()), Duration.ZERO);
-      elapse(leap.length().plus(START_TIME));
+      awaitComplaintAboutClock(leap.server());
+      elapse(leap.length());
     }
     cluster.machine(leap.server()).clock(Duration.ZERO, 0);
+  }
+
+  /// A start may take longer than the fault, which the server would then never meet.
+  private void awaitComplaintAboutClock(ServerId server) {
+    long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
+    while (!cluster.unready().getOrDefault(server, "").contains("wall clock")) {
+      if (SystemClock.INSTANCE.monotonicNanos() - deadline >= 0) {
+        throw new IllegalStateException(server + " does not say that its clock is wrong");
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
   }
 
   private void fillDisk(Fault.FullDisk full) throws InterruptedException {

@@ -240,6 +240,11 @@ class NemesisTest {
     }
 
     @Override
+    public Map<ServerId, String> unready() {
+      return Map.of();
+    }
+
+    @Override
     public void dumpThreads() {}
 
     @Override
