@@ -57,10 +57,10 @@ groups:
           summary: Forcing the log to disk takes over 100 ms on {{ $labels.pod }}.
           runbook: docs/operations.md#halcyonslowdisk
       - alert: HalcyonClockRefused
-        expr: increase(halcyon_clock_refused_total[5m]) > 0
+        expr: increase(halcyon_clock_refused_total[5m]) > 0 or abs(halcyon_clock_step_seconds) > 1.5 or abs(halcyon_router_clock_step_seconds) > 1.5
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} refuses timestamps that are too far ahead: a clock is wrong."
+          summary: "{{ $labels.pod }} refuses timestamps or its own wall clock: a clock is wrong."
           runbook: docs/operations.md#halcyonclockrefused
       - alert: HalcyonSheddingWrites
         expr: rate(halcyon_replica_writes_shed_total[5m]) > 0
