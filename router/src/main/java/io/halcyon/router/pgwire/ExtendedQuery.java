@@ -54,11 +54,13 @@ final class ExtendedQuery {
 
   /// A prepared statement.
   ///
+  /// @param oids the types of the parameters as the client is told them
   /// @param statement null if the text has none
   /// @param prepared null for what the session itself runs
   /// @param shelved whether nothing is kept but its text and the types of its parameters
   private record Parsed(
       NamedStatement named,
+      List<Integer> oids,
       @Nullable Statement statement,
       @Nullable Prepared prepared,
       boolean shelved) {
@@ -112,17 +114,18 @@ final class ExtendedQuery {
     String sql = message.text();
     text = sql;
     int count = message.int16();
-    List<SqlType> declared = new ArrayList<>();
+    List<Integer> oids = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      declared.add(ClientParameters.type(message.int32(), session));
+      oids.add(message.int32());
     }
-    Parsed parsed = parse(name, sql, declared);
+    List<SqlType> declared = oids.stream().map(oid -> ClientParameters.type(oid, session)).toList();
+    Parsed parsed = parse(name, sql, oids, declared);
     untold = name.isEmpty() ? parsed : null;
     fresh = parsed;
     client.plain('1');
   }
 
-  private Parsed parse(String name, String sql, List<SqlType> declared) {
+  private Parsed parse(String name, String sql, List<Integer> oids, List<SqlType> declared) {
     open.room().awaitParsing(sql);
     Script script = Scripts.parse(sql);
     if (script.parts().size() > 1) {
@@ -146,7 +149,8 @@ final class ExtendedQuery {
           prepared == null ? session.own().parameters(statement, declared) : prepared.parameters();
     }
     NamedStatement named = new NamedStatement(name, sql, session.statementMicros(), types, false);
-    Parsed parsed = new Parsed(named, statement, prepared, false);
+    Parsed parsed =
+        new Parsed(named, ClientParameters.described(oids, types), statement, prepared, false);
     // What is made of the unnamed one has the room of its request.
     statements.put(name, parsed, name.isEmpty() ? sql.length() : PreparedMemory.estimate(sql));
     return parsed;
@@ -219,7 +223,9 @@ final class ExtendedQuery {
               : "prepared statement \"%s\" does not exist".formatted(name));
     }
     text = parsed.sql();
-    return parsed.shelved() ? parse(name, parsed.sql(), parsed.parameters()) : parsed;
+    return parsed.shelved()
+        ? parse(name, parsed.sql(), parsed.oids(), parsed.parameters())
+        : parsed;
   }
 
   private Portal portal(String name) {
@@ -255,7 +261,7 @@ final class ExtendedQuery {
     Parsed parsed = portal == null ? statement(name) : portal.parsed;
     if (ofStatement) {
       revalidate(parsed);
-      client.parameters(parsed.parameters());
+      client.parameters(parsed.oids());
     }
     if (portal != null && mayWait(portal)) {
       owed = portal;
@@ -463,7 +469,7 @@ final class ExtendedQuery {
     Parsed unnamed = statements.get("");
     Prepared prepared = unnamed == null ? null : unnamed.prepared();
     if (unnamed != null && prepared != null && unnamed.sql().length() > UNNAMED_CHARS_MAX) {
-      statements.replace("", new Parsed(unnamed.named(), null, null, true));
+      statements.replace("", new Parsed(unnamed.named(), unnamed.oids(), null, null, true));
     }
     text = "";
   }

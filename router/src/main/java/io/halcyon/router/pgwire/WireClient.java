@@ -12,7 +12,6 @@ import io.halcyon.sql.text.BinaryFormats;
 import io.halcyon.sql.text.Encoding;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
-import io.halcyon.sql.type.Types;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Vector;
 import java.io.IOException;
@@ -288,9 +287,9 @@ final class WireClient implements Client {
   }
 
   /// Sends the types of parameters.
-  void parameters(List<SqlType> types) {
-    writer.begin('t').int16(types.size());
-    types.forEach(type -> writer.int32(type.equals(Types.UNKNOWN) ? 0 : type.oid()));
+  void parameters(List<Integer> oids) {
+    writer.begin('t').int16(oids.size());
+    oids.forEach(writer::int32);
     writer.end();
   }
 

@@ -5,6 +5,8 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.text.TextFormats;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 
 /// Parameters as clients send them: types by their OIDs, values as texts. Stateless.
@@ -17,6 +19,19 @@ public final class ClientParameters {
   public static SqlType type(int oid, SqlSession session) {
     SqlType builtIn = oid == 0 ? Types.UNKNOWN : Types.find(oid);
     return builtIn == null ? session.consult(context -> own(oid, context)) : builtIn;
+  }
+
+  /// Returns the OIDs that describe parameters. A type of a user's that the client declared keeps
+  /// its OID, though a domain is read as the type below: drivers refuse any other answer.
+  public static List<Integer> described(List<Integer> declared, List<SqlType> resolved) {
+    List<Integer> oids = new ArrayList<>();
+    for (SqlType type : resolved) {
+      int asked = oids.size() < declared.size() ? declared.get(oids.size()) : 0;
+      boolean ofUser = asked != 0 && Types.find(asked) == null;
+      int found = type.equals(Types.UNKNOWN) ? 0 : type.oid();
+      oids.add(ofUser ? asked : found);
+    }
+    return List.copyOf(oids);
   }
 
   private static SqlType own(int oid, SessionContext context) {

@@ -411,7 +411,9 @@ public final class BinaryFormats {
     int dimensions = in.getInt();
     var _ = in.getInt();
     int oid = in.getInt();
-    if (dimensions < 0 || dimensions > SqlArray.DIMENSIONS_MAX || oid != element.oid()) {
+    // The OID of a user's type may be that of a domain, or come from another server.
+    boolean ofOtherType = oid != element.oid() && Types.find(oid) != null;
+    if (dimensions < 0 || dimensions > SqlArray.DIMENSIONS_MAX || ofOtherType) {
       throw malformed();
     }
     int[] lengths = new int[dimensions];

@@ -188,6 +188,26 @@ class SqlIT {
   }
 
   @Test
+  void aParameterDeclaredAsAnArrayOfADomainIsDescribedAsOne() throws Exception {
+    try (Connection connection = connect("&prepareThreshold=-1");
+        Statement statement = connection.createStatement()) {
+      statement.execute("create domain score as int check (value > 0)");
+      statement.execute("create table scored (id int primary key, scores score[])");
+      try (PreparedStatement insert =
+          connection.prepareStatement("insert into scored values (?, ?)")) {
+        insert.setInt(1, 1);
+        insert.setArray(2, connection.createArrayOf("score", new Integer[] {4, 5}));
+        assertThat(insert.executeUpdate()).isEqualTo(1);
+
+        insert.setInt(1, 2);
+        insert.setArray(2, connection.createArrayOf("score", new Integer[] {0}));
+        assertThatThrownBy(insert::executeUpdate).hasFieldOrPropertyWithValue("SQLState", "23514");
+      }
+      statement.execute("drop table scored; drop domain score");
+    }
+  }
+
+  @Test
   void parametersAndResultsTravelInBinaryAndAreWhatTheyWere() throws Exception {
     try (Connection connection = connect("&binaryTransfer=true&prepareThreshold=-1");
         Statement statement = connection.createStatement()) {
