@@ -11,6 +11,8 @@
 
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>client</artifactId></dependency>
+    <!-- The installed client does not pass it on. -->
+    <dependency><groupId>io.halcyon</groupId><artifactId>rpc</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>checker</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
