@@ -29,6 +29,8 @@ import io.halcyon.router.history.HistoryKeeper;
 import io.halcyon.router.history.OldReads;
 import io.halcyon.router.kv.Admission;
 import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.lease.LeaseExpiry;
+import io.halcyon.router.lease.Locks;
 import io.halcyon.router.metrics.RouterMetrics;
 import io.halcyon.router.notify.ClusterNotifications;
 import io.halcyon.router.pgwire.PostgresServer;
@@ -44,6 +46,7 @@ import io.halcyon.router.sql.SqlConfig;
 import io.halcyon.router.sql.SqlServices;
 import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.router.sql.WarmUp;
+import io.halcyon.router.transact.BlockingTransactions;
 import io.halcyon.router.transact.KvPrograms;
 import io.halcyon.router.transact.Obstacles;
 import io.halcyon.router.transact.OneShots;
@@ -239,12 +242,15 @@ public final class Router implements AutoCloseable {
     metrics.gauge("halcyon.router.feeds", "Open change feeds", feeds::count);
     metrics.gauge("halcyon.router.sql.sessions", "Open sessions of SQL over gRPC", sql::count);
     gauges(metrics, engine.memory());
+    BlockingTransactions blocking = new BlockingTransactions(transactions);
     serve(
         loops,
         new RouterServer.Services(
             front,
             transactions,
             oneShots,
+            blocking,
+            new Locks(blocking, watches, clock),
             desk,
             new ClusterTransactions(own, others, desk),
             watches,
@@ -259,6 +265,9 @@ public final class Router implements AutoCloseable {
             room,
             Room.ofTransport(clock, loops.next())));
     cluster.attend(name(), own);
+    LeaseExpiry expiry = new LeaseExpiry(dispatcher, blocking, clock);
+    expiry.start();
+    closers.push(expiry::close);
     keepHistory(transactions.oldReads(), operators, metrics, clock);
     if (config.postgres().enabled()) {
       servePostgres(new PostgresServer.Services(services, tls));

@@ -20,6 +20,8 @@ import io.halcyon.proto.v1.ScanResponse;
 import io.halcyon.proto.v1.WatchEvent;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.proto.v1.Write;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
 
 /// Translates between the keys of the public calls, which are the user's, and stored keys, which
 /// everything behind them uses. Pure.
@@ -81,6 +83,22 @@ public final class UserKeys {
         .setStart(bound(request.getStart()))
         .setEnd(bound(request.getEnd()))
         .build();
+  }
+
+  /// Returns the stored keys from `start` to before `end`; an empty bound is open.
+  public static Span range(ByteString start, ByteString end) {
+    if (Math.max(start.size(), end.size()) > StoredKey.KEY_BYTES_MAX + 1) {
+      throw new HalcyonException(
+          new Failure.Invalid(
+              "a bound exceeds a key's limit of " + StoredKey.KEY_BYTES_MAX + " bytes"));
+    }
+    Key first = new Key(StoredKey.kv(start.toByteArray()));
+    Key behind =
+        new Key(end.isEmpty() ? new byte[] {StoredKey.KV + 1} : StoredKey.kv(end.toByteArray()));
+    if (first.compareTo(behind) > 0) {
+      throw new HalcyonException(new Failure.Invalid("a range's start must not be after its end"));
+    }
+    return new Span(first, behind);
   }
 
   // A bound may be longer than any key; it is still a bound.

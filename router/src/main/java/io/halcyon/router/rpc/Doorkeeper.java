@@ -92,7 +92,7 @@ final class Doorkeeper implements ServerInterceptor {
   private static Area area(String service, String method) {
     return switch (service) {
       case "halcyon.v1.Sql", "halcyon.v1.Feeds" -> Area.SQL;
-      case "halcyon.v1.Kv" -> Area.KEY_VALUE;
+      case "halcyon.v1.Kv", "halcyon.v1.Leases", "halcyon.v1.Locks" -> Area.KEY_VALUE;
       case "halcyon.v1.Transactions" ->
           OF_OPERATORS.contains(method) ? Area.ADMINISTRATION : Area.KEY_VALUE;
       default -> Area.ADMINISTRATION;

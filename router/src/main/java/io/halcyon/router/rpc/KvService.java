@@ -15,6 +15,10 @@ import io.halcyon.proto.v1.BatchRequest;
 import io.halcyon.proto.v1.BatchResponse;
 import io.halcyon.proto.v1.ConditionalRequest;
 import io.halcyon.proto.v1.ConditionalResponse;
+import io.halcyon.proto.v1.CountRequest;
+import io.halcyon.proto.v1.CountResponse;
+import io.halcyon.proto.v1.DeleteRangeRequest;
+import io.halcyon.proto.v1.DeleteRangeResponse;
 import io.halcyon.proto.v1.DeleteRequest;
 import io.halcyon.proto.v1.DeleteResponse;
 import io.halcyon.proto.v1.GetRequest;
@@ -29,16 +33,19 @@ import io.halcyon.proto.v1.PutRequest;
 import io.halcyon.proto.v1.PutResponse;
 import io.halcyon.proto.v1.ScanRequest;
 import io.halcyon.proto.v1.ScanResponse;
+import io.halcyon.proto.v1.WatchRangeRequest;
 import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.KeyGuard;
 import io.halcyon.router.kv.KvFront;
 import io.halcyon.router.kv.UserKeys;
+import io.halcyon.router.lease.KeyOperations;
 import io.halcyon.router.watch.Watch;
 import io.halcyon.router.watch.Watched;
 import io.halcyon.router.watch.Watches;
 import io.halcyon.rpc.Failures;
+import java.util.function.Supplier;
 
 /// The public key-value service but for its batching stream: turns each unary call into the
 /// operation that the stream would carry. Runs on event loops; never blocks.
@@ -46,8 +53,17 @@ final class KvService extends KvGrpc.KvImplBase {
   private final UnaryCalls calls;
   private final Watches watches;
   private final Access access;
+  private final BlockingCalls blocking;
+  private final KeyOperations operations;
 
-  KvService(KvFront front, Watches watches, Access access) {
+  KvService(
+      KvFront front,
+      Watches watches,
+      Access access,
+      BlockingCalls blocking,
+      KeyOperations operations) {
+    this.blocking = blocking;
+    this.operations = operations;
     this.calls = new UnaryCalls(front, access);
     this.watches = watches;
     this.access = access;
@@ -84,6 +100,10 @@ final class KvService extends KvGrpc.KvImplBase {
 
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> observer) {
+    if (request.getLease() != 0 || request.hasFence() || request.getReturnPrevious()) {
+      blocking.unary(request, () -> KeyOperations.uses(request), operations::put, observer);
+      return;
+    }
     calls.run(
         OpKind.PUT,
         () ->
@@ -98,6 +118,10 @@ final class KvService extends KvGrpc.KvImplBase {
 
   @Override
   public void delete(DeleteRequest request, StreamObserver<DeleteResponse> observer) {
+    if (request.hasFence() || request.getReturnPrevious()) {
+      blocking.unary(request, () -> KeyOperations.uses(request), operations::delete, observer);
+      return;
+    }
     calls.run(
         OpKind.DELETE,
         () ->
@@ -169,14 +193,34 @@ final class KvService extends KvGrpc.KvImplBase {
   }
 
   @Override
+  public void deleteRange(
+      DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> observer) {
+    blocking.unary(request, () -> KeyOperations.uses(request), operations::deleteRange, observer);
+  }
+
+  @Override
+  public void count(CountRequest request, StreamObserver<CountResponse> observer) {
+    blocking.unary(request, () -> KeyOperations.uses(request), operations::count, observer);
+  }
+
+  @Override
   public void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
+    watch(() -> Watched.of(request), observer);
+  }
+
+  @Override
+  public void watchRange(WatchRangeRequest request, StreamObserver<WatchResponse> observer) {
+    watch(() -> Watched.of(request), observer);
+  }
+
+  private void watch(Supplier<Watched> request, StreamObserver<WatchResponse> observer) {
     if (!(observer instanceof ServerCallStreamObserver<WatchResponse> call)) {
       observer.onError(Failures.exception(new Failure.Internal("not a server call")));
       return;
     }
     try {
       KeyGuard guard = access.guard(Doorkeeper.caller());
-      Watched watched = Watched.of(request);
+      Watched watched = request.get();
       Watch watch = watches.open(watched, new ObserverSink(call, guard, watched));
       call.setOnReadyHandler(watch::wake);
       call.setOnCancelHandler(watch::cancel);

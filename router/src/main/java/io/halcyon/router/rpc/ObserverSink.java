@@ -29,7 +29,7 @@ record ObserverSink(ServerCallStreamObserver<WatchResponse> call, KeyGuard guard
 
   @Override
   public void send(WatchResponse message) {
-    call.onNext(UserKeys.user(message));
+    call.onNext(UserKeys.user(watched.narrowed(message)));
   }
 
   @Override

@@ -8,8 +8,12 @@ import io.halcyon.router.backup.Loader;
 import io.halcyon.router.backup.TableRestores;
 import io.halcyon.router.feed.Feeds;
 import io.halcyon.router.kv.KvFront;
+import io.halcyon.router.lease.KeyOperations;
+import io.halcyon.router.lease.Leases;
+import io.halcyon.router.lease.Locks;
 import io.halcyon.router.siblings.ClusterTransactions;
 import io.halcyon.router.sql.SqlSessions;
+import io.halcyon.router.transact.BlockingTransactions;
 import io.halcyon.router.transact.OneShots;
 import io.halcyon.router.transact.TransactionDesk;
 import io.halcyon.router.transact.Transactions;
@@ -38,6 +42,8 @@ public final class RouterServer implements AutoCloseable {
       KvFront front,
       Transactions transactions,
       OneShots oneShots,
+      BlockingTransactions blocking,
+      Locks locks,
       TransactionDesk desk,
       ClusterTransactions everywhere,
       Watches watches,
@@ -70,7 +76,10 @@ public final class RouterServer implements AutoCloseable {
         new FrameServer(
             FrameServerConfig.DEFAULT.withConvoyMax(CONVOY_MAX), services.room(), loops);
     Access access = services.access();
-    KvService kv = new KvService(services.front(), services.watches(), access);
+    BlockingCalls blocking = new BlockingCalls(services.blocking(), access);
+    KeyOperations operations = new KeyOperations(services.blocking());
+    KvService kv =
+        new KvService(services.front(), services.watches(), access, blocking, operations);
     RpcServer server =
         RpcServer.builder(config, loops)
             .connectionAgeMax(connectionAgeMax)
@@ -89,8 +98,12 @@ public final class RouterServer implements AutoCloseable {
                         services.oneShots(),
                         services.desk(),
                         services.everywhere(),
-                        access),
+                        access,
+                        blocking,
+                        operations),
                     new ClientAddress()))
+            .service(new LeasesService(blocking, new Leases(services.blocking())).bindService())
+            .service(new LocksService(blocking, services.locks()).bindService())
             .service(new SqlService(services.sql()).bindService())
             .service(new FeedsService(services.feeds()).bindService())
             .blocking(new AdminService(services.admin(), ADMIN_TIMEOUT).bindService())

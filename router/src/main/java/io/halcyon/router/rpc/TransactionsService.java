@@ -19,6 +19,7 @@ import io.halcyon.proto.v1.TxnStatusRequest;
 import io.halcyon.proto.v1.TxnStatusResponse;
 import io.halcyon.router.access.Access;
 import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.lease.KeyOperations;
 import io.halcyon.router.siblings.ClusterTransactions;
 import io.halcyon.router.transact.OneShots;
 import io.halcyon.router.transact.SessionSink;
@@ -35,13 +36,19 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
   private final TransactionDesk desk;
   private final ClusterTransactions everywhere;
   private final Access access;
+  private final BlockingCalls blocking;
+  private final KeyOperations operations;
 
   TransactionsService(
       Transactions transactions,
       OneShots oneShots,
       TransactionDesk desk,
       ClusterTransactions everywhere,
-      Access access) {
+      Access access,
+      BlockingCalls blocking,
+      KeyOperations operations) {
+    this.blocking = blocking;
+    this.operations = operations;
     this.everywhere = everywhere;
     this.transactions = transactions;
     this.oneShots = oneShots;
@@ -55,6 +62,10 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
 
   @Override
   public void execute(OneShotRequest request, StreamObserver<OneShotResponse> observer) {
+    if (request.getLease() != 0 || request.hasFence()) {
+      blocking.unary(request, () -> KeyOperations.uses(request), operations::execute, observer);
+      return;
+    }
     // Set before anything is answered; callbacks of one call come one after another.
     OneShots.Running[] running = {() -> {}};
     if (observer instanceof ServerCallStreamObserver<OneShotResponse> call) {
@@ -145,7 +156,7 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     }
     TransactionSession session;
     try {
-      session = transactions.open(new CallSink(call), ClientAddress.current(), guard());
+      session = transactions.open(new CallSink(call), ClientAddress.current(), guard(), operations);
     } catch (HalcyonException e) {
       observer.onError(Failures.exception(e.failure()));
       return new Deaf();

@@ -138,7 +138,7 @@ final class OneShot {
         });
   }
 
-  private static @Nullable Cell cell(Row row) {
+  static @Nullable Cell cell(Row row) {
     Value value = row.version().value();
     return value == null
         ? null

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.BoundAnswer;
 import io.halcyon.core.id.RequestBinding;
+import io.halcyon.proto.v1.Fence;
 import io.halcyon.proto.v1.TxnBegin;
 import io.halcyon.proto.v1.TxnBegun;
 import io.halcyon.proto.v1.TxnCommit;
@@ -16,14 +17,19 @@ import io.halcyon.proto.v1.TxnScan;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
+import io.halcyon.txn.coordinator.Isolation;
 import io.halcyon.txn.coordinator.Statement;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Value;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The transaction of a session: turns its requests into statements, and the answers into
@@ -41,6 +47,7 @@ final class SessionTransaction {
   private final Coordinator coordinator;
   private final long role;
   private final Map<Key, Expiring> expiring = new HashMap<>();
+  private final Set<Fence> fences = new HashSet<>();
   private int savepoints;
   private boolean lost;
   // Why statements are answered with nothing else any more; null as long as it goes on.
@@ -100,7 +107,7 @@ final class SessionTransaction {
   /// Serves a request other than a begin; none may be under way.
   ///
   /// @throws HalcyonException if it is wrong; then it had no effect
-  void serve(TxnRequest request, Consumer<TxnResponse.Builder> reply) {
+  void serve(TxnRequest request, LeaseStatements leases, Consumer<TxnResponse.Builder> reply) {
     Failure why = over();
     if (why != null) {
       boolean rolledBack = request.hasRollback() && why.equals(GIVEN_UP);
@@ -127,6 +134,18 @@ final class SessionTransaction {
       case PUT -> put(request.getPut(), reply);
       case DELETE ->
           write(new Statement.Put(Statements.key(request.getDelete().getKey()), null), reply);
+      case FENCE -> {
+        blocking(txn -> leases.fence(txn, request.getFence()), reply);
+        fences.add(request.getFence());
+      }
+      case ATTACH -> {
+        Key key = Statements.key(request.getAttach().getKey());
+        var written = coordinator.written(key);
+        if (written == null || written.value() == null) {
+          throw invalid("only a key that the transaction has put can be attached to a lease");
+        }
+        blocking(txn -> leases.attach(txn, request.getAttach().getLease(), role, key), reply);
+      }
       case SAVEPOINT -> {
         if (++savepoints > SAVEPOINTS_MAX) {
           throw invalid("a transaction may have " + SAVEPOINTS_MAX + " savepoints");
@@ -139,7 +158,7 @@ final class SessionTransaction {
           done(
               new Statement.ReleaseSavepoint(Statements.name(request.getRelease().getName())),
               reply);
-      case COMMIT -> commit(request.getCommit(), reply);
+      case COMMIT -> commitIfHolder(request.getCommit(), leases, reply);
       case ROLLBACK ->
           say(
               new Statement.Rollback(),
@@ -147,6 +166,40 @@ final class SessionTransaction {
               _ -> TxnResponse.newBuilder().setRolledBack(TxnRolledBack.getDefaultInstance()));
       case RESTART -> restart(reply);
       case BEGIN, KIND_NOT_SET -> throw invalid("a request must say what to do");
+    }
+  }
+
+  /// Serves a request that takes several statements, on a thread of its own. Its failure ends the
+  /// transaction, which must not commit without it.
+  private void blocking(Consumer<BlockingTransaction> work, Consumer<TxnResponse.Builder> reply) {
+    if (driver.origin().readOnly() || driver.origin().isolation() != Isolation.SERIALIZABLE) {
+      throw invalid("fences and leases need a serializable transaction that may write");
+    }
+    BlockingTransaction txn =
+        new BlockingTransaction(driver, new Asker(driver, () -> null), transactions.clock(), false);
+    Thread.ofVirtual()
+        .name("halcyon-kv")
+        .start(() -> {
+          Supplier<TxnResponse.Builder> response = perform(work, txn);
+          driver.strand().execute(() -> reply.accept(response.get()));
+        });
+  }
+
+  /// Returns what makes the response on the strand.
+  private Supplier<TxnResponse.Builder> perform(
+      Consumer<BlockingTransaction> work, BlockingTransaction txn) {
+    try {
+      work.accept(txn);
+      txn.flush();
+      return Answers::done;
+    } catch (BlockingTransaction.Interrupted e) {
+      return () -> response(e.answer, _ -> Answers.done());
+    } catch (HalcyonException e) {
+      return () -> {
+        over = e.failure();
+        var _ = driver.end(e.failure());
+        return Answers.failed(e.failure(), false);
+      };
     }
   }
 
@@ -184,6 +237,30 @@ final class SessionTransaction {
 
   private long expiry(long ttlMillis) {
     return ttlMillis == 0 ? 0 : transactions.clock().millis() + ttlMillis;
+  }
+
+  /// A client that has paused since its fence could commit at its old snapshot, before the lock was
+  /// lost. That would be serializable, but a holder expects to be refused.
+  private void commitIfHolder(
+      TxnCommit commit, LeaseStatements leases, Consumer<TxnResponse.Builder> reply) {
+    if (fences.isEmpty()) {
+      commit(commit, reply);
+      return;
+    }
+    var _ = Statements.answer(commit.getAnswer()); // refused here, where throwing answers
+    List<Fence> held = List.copyOf(fences);
+    blocking(
+        _ -> held.forEach(leases::checkNow),
+        checked -> {
+          Failure why = over();
+          if (!checked.hasDone()) {
+            reply.accept(checked);
+          } else if (why != null) {
+            reply.accept(Answers.failed(why, false));
+          } else {
+            commit(commit, reply);
+          }
+        });
   }
 
   private void commit(TxnCommit commit, Consumer<TxnResponse.Builder> reply) {
@@ -229,6 +306,7 @@ final class SessionTransaction {
     }
     lost = false;
     savepoints = 0;
+    fences.clear();
     expiring.clear();
     say(new Statement.Restart(), reply, _ -> begun());
   }

@@ -35,6 +35,8 @@ final class StatementUses {
       case LOCK -> locked(request.getLock(), uses);
       case PUT -> uses.written(UserKeys.stored(request.getPut().getKey()));
       case DELETE -> uses.written(UserKeys.stored(request.getDelete().getKey()));
+      case FENCE -> uses.read(UserKeys.stored(request.getFence().getName()));
+      case ATTACH -> uses.written(UserKeys.stored(request.getAttach().getKey()));
       case SAVEPOINT, ROLLBACK_TO, RELEASE, COMMIT, ROLLBACK, RESTART, KIND_NOT_SET -> {
         // No keys.
       }

@@ -37,6 +37,7 @@ public final class TransactionSession {
   private final SessionSink sink;
   private final String client;
   private final KeyGuard guard;
+  private final LeaseStatements leases;
   private final Strand strand = new Strand();
   private final Deque<Received> queue = new ArrayDeque<>();
   private @Nullable Received current;
@@ -49,7 +50,13 @@ public final class TransactionSession {
   private boolean halfClosed;
   private boolean over;
 
-  TransactionSession(Transactions transactions, SessionSink sink, String client, KeyGuard guard) {
+  TransactionSession(
+      Transactions transactions,
+      SessionSink sink,
+      String client,
+      KeyGuard guard,
+      LeaseStatements leases) {
+    this.leases = leases;
     this.transactions = transactions;
     this.sink = sink;
     this.client = client;
@@ -187,7 +194,7 @@ public final class TransactionSession {
         own.giveUp();
         answer(TxnResponse.newBuilder().setFailed(failedWrite));
       } else {
-        own.serve(request, this::answer);
+        own.serve(request, leases, this::answer);
       }
     } catch (HalcyonException refused) {
       answer(Answers.failed(refused.failure(), own != null && !own.finished()));
@@ -202,7 +209,7 @@ public final class TransactionSession {
   private void noteFailure(TxnRequest request, TxnResponse.Builder response) {
     switch (request.getKindCase()) {
       case BEGIN, RESTART -> failedWrite = null;
-      case PUT, DELETE, SAVEPOINT, ROLLBACK_TO, RELEASE -> {
+      case PUT, DELETE, FENCE, ATTACH, SAVEPOINT, ROLLBACK_TO, RELEASE -> {
         if (failedWrite == null && response.hasFailed()) {
           failedWrite = response.getFailed().toBuilder().setGoesOn(false).build();
         }

@@ -104,7 +104,8 @@ public final class Transactions {
   /// @param client `host:port` of the client, for operators
   /// @param guard judges what the client does with keys
   /// @throws HalcyonException if there are too many, or the router is shutting down
-  public TransactionSession open(SessionSink sink, String client, KeyGuard guard) {
+  public TransactionSession open(
+      SessionSink sink, String client, KeyGuard guard, LeaseStatements leases) {
     if (draining) {
       throw new HalcyonException(shuttingDown());
     }
@@ -113,7 +114,7 @@ public final class Transactions {
           new Failure.Overloaded(
               "the router has " + config.sessionsMax() + " sessions open", RETRY_AFTER));
     }
-    TransactionSession session = new TransactionSession(this, sink, client, guard);
+    TransactionSession session = new TransactionSession(this, sink, client, guard, leases);
     sessions.add(session);
     return session;
   }

@@ -5,11 +5,19 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.proto.internal.v1.WatchShardRequest;
+import io.halcyon.proto.v1.WatchEvent;
+import io.halcyon.proto.v1.WatchRangeRequest;
 import io.halcyon.proto.v1.WatchRequest;
+import io.halcyon.proto.v1.WatchResponse;
+import io.halcyon.router.kv.UserKeys;
 import io.halcyon.router.shardmap.ShardMap;
 import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
 import io.halcyon.sql.role.KeyUse;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What a watch is to tell.
@@ -21,13 +29,20 @@ import org.jspecify.annotations.Nullable;
 /// @param place a stored key on whose shard all keys are that begin with `key`; null if they may be
 ///   anywhere. Then, too, the changes of one timestamp come in several messages if they are many
 /// @param progressMillis how often progress is told when nothing changes
+/// @param range null for all keys that `key` stands for
 public record Watched(
     ByteString key,
     boolean prefix,
     List<ByteString> fed,
     @Nullable ByteString place,
     Cursor after,
-    int progressMillis) {
+    int progressMillis,
+    @Nullable Range range) {
+  /// Narrows a watch of a prefix to some of its stored keys.
+  ///
+  /// @param previous whether events tell the values that they replace
+  public record Range(Span keys, boolean previous) {}
+
   private static final int PROGRESS_MILLIS_DEFAULT = 1_000;
   private static final int PROGRESS_MILLIS_MIN = 10;
 
@@ -63,12 +78,64 @@ public record Watched(
         List.of(),
         null,
         Cursor.after(request.getAfterTimestamp()),
-        request.getProgressMillis());
+        request.getProgressMillis(),
+        null);
+  }
+
+  /// Returns a client's watch of a range: shards tell all keys with the bounds' common prefix.
+  ///
+  /// @throws HalcyonException if the request is wrong
+  public static Watched of(WatchRangeRequest request) {
+    Span keys = UserKeys.range(request.getStart(), request.getEnd());
+    if (request.getAfterTimestamp() < 0 || request.getProgressMillis() < 0) {
+      throw new HalcyonException(new Failure.Invalid("a number of the watch is out of range"));
+    }
+    byte[] start = keys.start().bytes();
+    int length = Math.min(start.length, StoredKey.KEY_BYTES_MAX + 1);
+    while (length > 1 && !covers(Arrays.copyOf(start, length), keys)) {
+      length--;
+    }
+    return new Watched(
+        ByteString.copyFrom(start, 0, length),
+        true,
+        List.of(),
+        null,
+        Cursor.after(request.getAfterTimestamp()),
+        request.getProgressMillis(),
+        new Range(keys, request.getReturnPrevious()));
+  }
+
+  private static boolean covers(byte[] prefix, Span keys) {
+    return Arrays.compareUnsigned(end(keys), Objects.requireNonNull(StoredKey.prefixEnd(prefix)))
+        <= 0;
+  }
+
+  private static byte[] end(Span keys) {
+    return Objects.requireNonNull(keys.end()).bytes();
+  }
+
+  /// Returns a watch of one stored key.
+  public static Watched storedKey(ByteString key, Cursor after) {
+    return new Watched(key, false, List.of(), null, after, 0, null);
+  }
+
+  /// Returns a message without the events that lie outside the range.
+  public WatchResponse narrowed(WatchResponse message) {
+    if (range == null) {
+      return message;
+    }
+    WatchResponse.Builder narrowed = message.toBuilder().clearEvents();
+    for (WatchEvent event : message.getEventsList()) {
+      if (range.keys().contains(new Key(event.getKey().toByteArray()))) {
+        narrowed.addEvents(event);
+      }
+    }
+    return narrowed.build();
   }
 
   /// Returns a feed of the rows whose stored keys begin with one of some prefixes.
   public static Watched feed(List<ByteString> prefixes, Cursor after, int progressMillis) {
-    return new Watched(ByteString.EMPTY, false, prefixes, null, after, progressMillis);
+    return new Watched(ByteString.EMPTY, false, prefixes, null, after, progressMillis, null);
   }
 
   /// Returns a watch of stored keys that begin alike and are all on one shard.
@@ -76,11 +143,14 @@ public record Watched(
   /// @param place any stored key of that shard
   public static Watched onOneShard(byte[] prefix, byte[] place, Cursor after) {
     return new Watched(
-        ByteString.copyFrom(prefix), true, List.of(), ByteString.copyFrom(place), after, 0);
+        ByteString.copyFrom(prefix), true, List.of(), ByteString.copyFrom(place), after, 0, null);
   }
 
   /// Returns what a client's watch does with keys.
   public List<KeyUse> uses() {
+    if (range != null) {
+      return List.of(new KeyUse(KeyRight.READ, range.keys().start().bytes(), end(range.keys())));
+    }
     byte[] stored = key.toByteArray();
     return List.of(
         prefix ? KeyUse.ofPrefix(KeyRight.READ, stored) : KeyUse.of(KeyRight.READ, stored));
@@ -106,6 +176,11 @@ public record Watched(
 
   /// Returns the beginning of a request to a shard.
   WatchShardRequest.Builder request() {
-    return WatchShardRequest.newBuilder().setKey(key).setPrefix(prefix).addAllFedPrefixes(fed);
+    // Shards tell replaced values to feeds only.
+    List<ByteString> withReplaced = range != null && range.previous() ? List.of(key) : fed;
+    return WatchShardRequest.newBuilder()
+        .setKey(key)
+        .setPrefix(prefix)
+        .addAllFedPrefixes(withReplaced);
   }
 }

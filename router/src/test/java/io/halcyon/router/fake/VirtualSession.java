@@ -15,6 +15,8 @@ import io.halcyon.proto.v1.TxnResponse;
 import io.halcyon.proto.v1.TxnRestart;
 import io.halcyon.proto.v1.TxnRollback;
 import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.lease.KeyOperations;
+import io.halcyon.router.transact.BlockingTransactions;
 import io.halcyon.router.transact.SessionSink;
 import io.halcyon.router.transact.TransactionSession;
 import io.halcyon.router.transact.Transactions;
@@ -39,7 +41,12 @@ public final class VirtualSession implements SessionSink {
 
   static VirtualSession open(VirtualLoop loop, Transactions transactions) {
     VirtualSession virtual = new VirtualSession(loop);
-    virtual.session = transactions.open(virtual, "client:1", KeyGuard.OPEN);
+    virtual.session =
+        transactions.open(
+            virtual,
+            "client:1",
+            KeyGuard.OPEN,
+            new KeyOperations(new BlockingTransactions(transactions)));
     return virtual;
   }
 

@@ -67,6 +67,10 @@ public record Levels(int oldest, int newest) {
   /// domains or of rows, functions with rows among their results, and schemas that list extensions.
   public static final int NESTED_TYPES = 11;
 
+  /// From this level on there may be leases and locks; an earlier router would neither expire
+  /// leases nor check fencing tokens.
+  public static final int LEASES = 11;
+
   /// What this build can.
   public static final Levels BUILD = new Levels(1, ROW_LOCK_MODES);
 

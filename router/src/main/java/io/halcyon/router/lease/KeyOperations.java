@@ -1,0 +1,301 @@
+package io.halcyon.router.lease;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.CountRequest;
+import io.halcyon.proto.v1.CountResponse;
+import io.halcyon.proto.v1.DeleteRangeRequest;
+import io.halcyon.proto.v1.DeleteRangeResponse;
+import io.halcyon.proto.v1.DeleteRequest;
+import io.halcyon.proto.v1.DeleteResponse;
+import io.halcyon.proto.v1.Fence;
+import io.halcyon.proto.v1.GetResponse;
+import io.halcyon.proto.v1.KeyValue;
+import io.halcyon.proto.v1.OneShotRequest;
+import io.halcyon.proto.v1.OneShotResponse;
+import io.halcyon.proto.v1.OneShotStep;
+import io.halcyon.proto.v1.PutRequest;
+import io.halcyon.proto.v1.PutResponse;
+import io.halcyon.proto.v1.Write;
+import io.halcyon.router.kv.UserKeys;
+import io.halcyon.router.transact.BlockingTransaction;
+import io.halcyon.router.transact.BlockingTransactions;
+import io.halcyon.router.transact.BlockingTransactions.Named;
+import io.halcyon.router.transact.BlockingTransactions.Outcome;
+import io.halcyon.router.transact.BlockingTransactions.Requester;
+import io.halcyon.router.transact.LeaseStatements;
+import io.halcyon.sql.catalog.RoleDescriptor.KeyRight;
+import io.halcyon.sql.role.KeyUse;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The key-value calls that are transactions of the router: writes with a lease, a fence or their
+/// previous value, and the deletion and count of a range.
+///
+/// Previous values are too large to be remembered with an outcome. They are read afterwards, just
+/// below the commit's timestamp, which gives a repeated request the same ones.
+///
+/// Thread-safe. Blocks: for virtual threads.
+public final class KeyOperations implements LeaseStatements {
+  private static final int DELETED_KEYS_MAX = 100_000;
+  private static final int DELETED_KEY_BYTES_MAX = 16 << 20;
+  private static final int PREVIOUS_BYTES_MAX = 3 << 20;
+  private static final int PAIR_BYTES = 32;
+
+  private final BlockingTransactions transactions;
+
+  public KeyOperations(BlockingTransactions transactions) {
+    this.transactions = transactions;
+  }
+
+  /// Returns the privileges that a put needs.
+  public static List<KeyUse> uses(PutRequest request) {
+    return uses(
+        Span.point(key(request.getKey())),
+        request.getReturnPrevious(),
+        request.hasFence() ? request.getFence() : null);
+  }
+
+  /// Returns the privileges that a deletion needs.
+  public static List<KeyUse> uses(DeleteRequest request) {
+    return uses(
+        Span.point(key(request.getKey())),
+        request.getReturnPrevious(),
+        request.hasFence() ? request.getFence() : null);
+  }
+
+  /// Returns the privileges that the deletion of a range needs; its count tells of the keys.
+  public static List<KeyUse> uses(DeleteRangeRequest request) {
+    return uses(
+        UserKeys.range(request.getStart(), request.getEnd()),
+        true,
+        request.hasFence() ? request.getFence() : null);
+  }
+
+  /// Returns the privileges that a count needs.
+  public static List<KeyUse> uses(CountRequest request) {
+    return List.of(use(KeyRight.READ, UserKeys.range(request.getStart(), request.getEnd())));
+  }
+
+  /// Returns the privileges that a program needs.
+  public static List<KeyUse> uses(OneShotRequest request) {
+    var _ = BlockingTransactions.anchor(request);
+    List<KeyUse> uses = new ArrayList<>(BlockingTransactions.uses(request));
+    if (request.hasFence()) {
+      uses.addAll(Locks.uses(KeyRight.READ, request.getFence().getName()));
+    }
+    return uses;
+  }
+
+  private static List<KeyUse> uses(Span written, boolean read, @Nullable Fence fence) {
+    List<KeyUse> uses = new ArrayList<>(List.of(use(KeyRight.WRITE, written)));
+    if (read) {
+      uses.add(use(KeyRight.READ, written));
+    }
+    if (fence != null) {
+      uses.addAll(Locks.uses(KeyRight.READ, fence.getName()));
+    }
+    return uses;
+  }
+
+  private static KeyUse use(KeyRight right, Span range) {
+    return new KeyUse(right, range.start().bytes(), Objects.requireNonNull(range.end()).bytes());
+  }
+
+  @Override
+  public void fence(BlockingTransaction txn, Fence fence) {
+    var _ = new LockTable(txn).check(fence);
+  }
+
+  @Override
+  public void checkNow(Fence fence) {
+    var _ = transactions.read(0, 0, txn -> new LockTable(txn).check(fence));
+  }
+
+  @Override
+  public void attach(BlockingTransaction txn, long lease, long role, Key key) {
+    new LeaseTable(txn).attach(lease, role, List.of(key));
+  }
+
+  public OneShotResponse execute(OneShotRequest request, Requester requester) {
+    OneShotRequest bound = request.toBuilder().clearLabel().build();
+    return execute(request, transactions.name(requester, request.getRequestId(), bound));
+  }
+
+  private OneShotResponse execute(OneShotRequest program, Named named) {
+    Outcome outcome =
+        transactions.once(
+            named,
+            BlockingTransactions.anchor(program),
+            txn -> {
+              if (program.hasFence()) {
+                fence(txn, program.getFence());
+              }
+              List<Key> put = new ArrayList<>();
+              OneShotResponse response = txn.run(program.getStepsList(), put::add);
+              if (program.getLease() != 0) {
+                new LeaseTable(txn).attach(program.getLease(), named.binding().role(), put);
+              }
+              return response;
+            });
+    return BlockingTransactions.committed(
+        Records.parse(OneShotResponse.parser(), outcome.answer()), outcome.timestamp());
+  }
+
+  public PutResponse put(PutRequest request, Requester requester) {
+    Write.Put.Builder put =
+        Write.Put.newBuilder().setValue(request.getValue()).setTtlMillis(request.getTtlMillis());
+    OneShotRequest.Builder program =
+        program(Write.newBuilder().setKey(request.getKey()).setPut(put))
+            .setLease(request.getLease());
+    if (request.hasFence()) {
+      program.setFence(request.getFence());
+    }
+    long at =
+        execute(program.build(), transactions.name(requester, request.getRequestId(), request))
+            .getTimestamp();
+    PutResponse.Builder response = PutResponse.newBuilder().setTimestamp(at);
+    if (request.getReturnPrevious()) {
+      response.setPrevious(previous(request.getKey(), at));
+    }
+    return response.build();
+  }
+
+  public DeleteResponse delete(DeleteRequest request, Requester requester) {
+    OneShotRequest.Builder program =
+        program(
+            Write.newBuilder()
+                .setKey(request.getKey())
+                .setDelete(Write.Delete.getDefaultInstance()));
+    if (request.hasFence()) {
+      program.setFence(request.getFence());
+    }
+    OneShotResponse done =
+        execute(program.build(), transactions.name(requester, request.getRequestId(), request));
+    boolean existed = done.getResults(0).getOperation().getExisted();
+    DeleteResponse.Builder response =
+        DeleteResponse.newBuilder().setTimestamp(done.getTimestamp()).setExisted(existed);
+    if (request.getReturnPrevious()) {
+      response.setPrevious(
+          existed
+              ? previous(request.getKey(), done.getTimestamp())
+              : GetResponse.getDefaultInstance());
+    }
+    return response.build();
+  }
+
+  private static OneShotRequest.Builder program(Write.Builder write) {
+    return OneShotRequest.newBuilder().addSteps(OneShotStep.newBuilder().setWrite(write));
+  }
+
+  public DeleteRangeResponse deleteRange(DeleteRangeRequest request, Requester requester) {
+    if (request.getStart().isEmpty() && request.getEnd().isEmpty() && !request.getAll()) {
+      throw Records.invalid("a range without bounds would delete every key: set `all` to do that");
+    }
+    Span range = UserKeys.range(request.getStart(), request.getEnd());
+    Outcome outcome =
+        transactions.once(
+            transactions.name(requester, request.getRequestId(), request),
+            LeaseKeys.lock(request.getStart()), // any key that follows from the request
+            txn -> delete(txn, request, range));
+    DeleteRangeResponse.Builder response =
+        Records.parse(DeleteRangeResponse.parser(), outcome.answer()).toBuilder()
+            .setTimestamp(outcome.timestamp());
+    if (request.getReturnPrevious() && response.getDeleted() > 0) {
+      response.addAllPrevious(
+          before(
+              outcome.timestamp(),
+              txn -> {
+                List<KeyValue> pairs = new ArrayList<>();
+                txn.scan(range, null, row -> pairs.add(pair(row)));
+                return pairs;
+              }));
+    }
+    return response.build();
+  }
+
+  private DeleteRangeResponse delete(
+      BlockingTransaction txn, DeleteRangeRequest request, Span range) {
+    if (request.hasFence()) {
+      fence(txn, request.getFence());
+    }
+    AtomicLong keys = new AtomicLong();
+    AtomicLong keyBytes = new AtomicLong();
+    AtomicLong pairBytes = new AtomicLong();
+    txn.scan(
+        range,
+        null,
+        row -> {
+          if (keys.incrementAndGet() > DELETED_KEYS_MAX
+              || keyBytes.addAndGet(row.key().bytes().length) > DELETED_KEY_BYTES_MAX) {
+            throw Records.invalid(
+                "the range has more than %d keys, or %d bytes of keys: delete it in parts"
+                    .formatted(DELETED_KEYS_MAX, DELETED_KEY_BYTES_MAX));
+          }
+          if (request.getReturnPrevious()
+              && pairBytes.addAndGet(PAIR_BYTES + row.bytes()) > PREVIOUS_BYTES_MAX) {
+            throw Records.invalid(
+                "the previous pairs exceed %d bytes: delete the range in parts, or without them"
+                    .formatted(PREVIOUS_BYTES_MAX));
+          }
+          txn.write(row.key(), null);
+        });
+    return DeleteRangeResponse.newBuilder().setDeleted(keys.get()).build();
+  }
+
+  public CountResponse count(CountRequest request, Requester requester) {
+    Span range = UserKeys.range(request.getStart(), request.getEnd());
+    return transactions.read(
+        0,
+        requester.millis(),
+        txn -> {
+          AtomicLong count = new AtomicLong();
+          txn.scan(range, null, _ -> count.incrementAndGet());
+          return CountResponse.newBuilder()
+              .setCount(count.get())
+              .setReadTimestamp(txn.readTimestamp())
+              .build();
+        });
+  }
+
+  private GetResponse previous(ByteString user, long committedAt) {
+    Row row = before(committedAt, txn -> txn.committed(List.of(key(user))).getFirst());
+    GetResponse.Builder previous = GetResponse.newBuilder().setReadTimestamp(committedAt - 1);
+    return (row.version().exists() ? previous.setFound(pair(row)) : previous).build();
+  }
+
+  /// The write has taken effect, so no failure from here on may say that it has not.
+  private <R> R before(long committedAt, Function<BlockingTransaction, R> read) {
+    try {
+      return transactions.read(committedAt - 1, 0, read);
+    } catch (HalcyonException e) {
+      throw new HalcyonException(
+          new Failure.Ambiguous(
+              "written, but the previous values could not be read: " + e.failure().message()),
+          e);
+    }
+  }
+
+  private static KeyValue pair(Row row) {
+    Value value = Objects.requireNonNull(row.version().value());
+    return KeyValue.newBuilder()
+        .setKey(UserKeys.user(ByteString.copyFrom(row.key().bytes())))
+        .setValue(ByteString.copyFrom(value.bytes()))
+        .setTimestamp(row.version().timestamp())
+        .setExpiresAtMillis(value.expiresAtMillis())
+        .build();
+  }
+
+  private static Key key(ByteString user) {
+    return new Key(UserKeys.stored(user).toByteArray());
+  }
+}

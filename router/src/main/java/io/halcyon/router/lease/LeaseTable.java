@@ -1,0 +1,194 @@
+package io.halcyon.router.lease;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.internal.v1.StoredLease;
+import io.halcyon.router.transact.BlockingTransaction;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Value;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The leases as one transaction sees and changes them.
+///
+/// A key and its attachment are written by one transaction, so their versions have one timestamp.
+/// The key is attached for as long as that is so: any later write detaches it, without having to
+/// know of leases.
+final class LeaseTable {
+  /// What a lease holds must fit into the one transaction that ends it.
+  private static final int ENTRIES_MAX = 5_000;
+
+  private static final int ENTRY_BYTES_MAX = 1 << 20;
+
+  /// Values come with their timestamps, and may have a megabyte each.
+  private static final int KEYS_PER_READ = 32;
+
+  private final BlockingTransaction txn;
+
+  LeaseTable(BlockingTransaction txn) {
+    this.txn = txn;
+  }
+
+  /// Returns a lease's record, expired or not; null if there is none.
+  @Nullable StoredLease get(long id) {
+    return parse(txn.get(LeaseKeys.lease(id)));
+  }
+
+  /// As [#get], for update.
+  @Nullable StoredLease lock(long id) {
+    return parse(txn.lock(LeaseKeys.lease(id)));
+  }
+
+  private static @Nullable StoredLease parse(@Nullable Value value) {
+    return value == null ? null : Records.parse(StoredLease.parser(), value);
+  }
+
+  boolean isExpired(StoredLease lease) {
+    return lease.getDeadlineMillis() <= txn.nowMillis();
+  }
+
+  /// @throws HalcyonException with `Denied` if there is a lease, and it is another role's
+  static void checkOwner(long id, @Nullable StoredLease lease, long role) {
+    if (lease != null && lease.getRole() != role) {
+      throw new HalcyonException(new Failure.Denied("lease " + id + " belongs to another role"));
+    }
+  }
+
+  /// Returns a role's lease for update.
+  ///
+  /// @throws HalcyonException unless it is alive
+  StoredLease lockAlive(long id, long role) {
+    StoredLease lease = lock(id);
+    checkOwner(id, lease, role);
+    if (lease == null || isExpired(lease)) {
+      throw gone(id);
+    }
+    return lease;
+  }
+
+  static HalcyonException gone(long id) {
+    return Records.refused(
+        "lease " + Long.toUnsignedString(id) + " has expired, was revoked, or never existed");
+  }
+
+  void put(long id, StoredLease lease) {
+    txn.write(LeaseKeys.lease(id), Records.value(lease));
+  }
+
+  /// Stores a lease, and moves its entry in the expiry queue to its deadline. A keep-alive leaves
+  /// the entry where it is, so that it writes to one shard only.
+  void schedule(long id, StoredLease lease) {
+    if (lease.getQueuedMillis() != 0) {
+      txn.write(LeaseKeys.expiry(lease.getQueuedMillis(), id), null);
+    }
+    txn.write(LeaseKeys.expiry(lease.getDeadlineMillis(), id), Value.EMPTY);
+    put(id, lease.toBuilder().setQueuedMillis(lease.getDeadlineMillis()).build());
+  }
+
+  /// Attaches keys that this transaction writes.
+  void attach(long id, long role, List<Key> keys) {
+    Map<Key, byte[]> entries = new LinkedHashMap<>();
+    keys.forEach(key -> entries.put(LeaseKeys.attachment(id, key), key.bytes()));
+    add(id, lockAlive(id, role), entries);
+  }
+
+  /// Notes that a lease holds a lock or waits for it.
+  void claim(long id, StoredLease lease, ByteString name) {
+    add(id, lease, Map.of(LeaseKeys.claim(id, name), name.toByteArray()));
+  }
+
+  void unclaim(long id, StoredLease lease, ByteString name) {
+    txn.write(LeaseKeys.claim(id, name), null);
+    put(id, count(lease.toBuilder(), -1, name.size()).build());
+  }
+
+  private void add(long id, StoredLease before, Map<Key, byte[]> entries) {
+    if (entries.isEmpty()) {
+      return;
+    }
+    StoredLease.Builder lease = before.toBuilder();
+    for (Row row : txn.committed(List.copyOf(entries.keySet()))) {
+      byte[] content = Objects.requireNonNull(entries.get(row.key()));
+      txn.write(row.key(), new Value(content, 0));
+      if (!row.version().exists()) {
+        count(lease, 1, content.length);
+      }
+    }
+    if (isOverfull(lease)) {
+      for (Attachment each : attachments(id)) {
+        if (!each.current() && !entries.containsKey(each.entry())) {
+          txn.write(each.entry(), null);
+          count(lease, -1, each.key().bytes().length);
+        }
+      }
+    }
+    if (isOverfull(lease)) {
+      throw Records.invalid(
+          "a lease may have %d keys and locks, whose names have %d bytes together"
+              .formatted(ENTRIES_MAX, ENTRY_BYTES_MAX));
+    }
+    put(id, lease.build());
+  }
+
+  private static boolean isOverfull(StoredLease.Builder lease) {
+    return lease.getEntries() > ENTRIES_MAX || lease.getEntryBytes() > ENTRY_BYTES_MAX;
+  }
+
+  private static StoredLease.Builder count(StoredLease.Builder lease, int change, int bytes) {
+    return lease
+        .setEntries(lease.getEntries() + change)
+        .setEntryBytes(lease.getEntryBytes() + change * bytes);
+  }
+
+  /// @param current false if the key has been written or deleted since
+  record Attachment(Key entry, Key key, boolean current) {}
+
+  List<Attachment> attachments(long id) {
+    List<Row> entries = new ArrayList<>();
+    txn.scan(LeaseKeys.attachments(id), LeaseKeys.lease(id), entries::add);
+    List<Attachment> attachments = new ArrayList<>();
+    for (int from = 0; from < entries.size(); from += KEYS_PER_READ) {
+      List<Row> part = entries.subList(from, Math.min(entries.size(), from + KEYS_PER_READ));
+      List<Row> rows = txn.committed(part.stream().map(entry -> new Key(content(entry))).toList());
+      for (int i = 0; i < part.size(); i++) {
+        Row row = rows.get(i);
+        boolean current =
+            row.version().exists()
+                && row.version().timestamp() == part.get(i).version().timestamp();
+        attachments.add(new Attachment(part.get(i).key(), row.key(), current));
+      }
+    }
+    return attachments;
+  }
+
+  private static byte[] content(Row entry) {
+    return Objects.requireNonNull(entry.version().value()).bytes();
+  }
+
+  /// Deletes a locked lease with its keys, and gives up its locks.
+  void end(long id, StoredLease lease) {
+    if (lease.getEntries() > 0) {
+      for (Attachment each : attachments(id)) {
+        txn.write(each.entry(), null);
+        if (each.current()) {
+          txn.write(each.key(), null);
+        }
+      }
+      txn.scan(
+          LeaseKeys.claims(id),
+          LeaseKeys.lease(id),
+          claim -> {
+            txn.write(claim.key(), null);
+            var _ = new LockTable(txn).leave(ByteString.copyFrom(content(claim)), id);
+          });
+    }
+    txn.write(LeaseKeys.expiry(lease.getQueuedMillis(), id), null);
+    txn.write(LeaseKeys.lease(id), null);
+  }
+}

@@ -1,0 +1,91 @@
+package io.halcyon.router.rpc;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.router.access.Access;
+import io.halcyon.router.access.KeyGuard;
+import io.halcyon.router.transact.BlockingTransactions;
+import io.halcyon.router.transact.BlockingTransactions.Requester;
+import io.halcyon.rpc.Failures;
+import io.halcyon.sql.role.KeyUse;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves calls that block, each on a virtual thread, once the caller's privileges allow them.
+/// Thread-safe.
+final class BlockingCalls {
+  private static final Logger log = LoggerFactory.getLogger(BlockingCalls.class);
+  private static final int REQUEST_BYTES = 64;
+
+  private final BlockingTransactions transactions;
+  private final Access access;
+
+  BlockingCalls(BlockingTransactions transactions, Access access) {
+    this.transactions = transactions;
+    this.access = access;
+  }
+
+  /// Serves a call with one response.
+  ///
+  /// @param uses may throw for a wrong request
+  <Q extends MessageLite, R> void unary(
+      Q request,
+      Supplier<List<KeyUse>> uses,
+      BiFunction<Q, Requester, R> work,
+      StreamObserver<R> observer) {
+    int bytes = REQUEST_BYTES + request.getSerializedSize();
+    run(
+        uses,
+        requester ->
+            observer.onNext(transactions.admitted(bytes, () -> work.apply(request, requester))),
+        observer);
+  }
+
+  /// Serves a call that sends its responses itself, and may wait for long: the bounds on
+  /// transactions and on watches limit how many there are.
+  void run(Supplier<List<KeyUse>> uses, Consumer<Requester> work, StreamObserver<?> observer) {
+    if (observer instanceof ServerCallStreamObserver<?> call) {
+      // With a handler set, answering a call that the client has cancelled does not throw.
+      call.setOnCancelHandler(() -> {});
+    }
+    Consumer<Failure> fail = failure -> observer.onError(Failures.exception(failure));
+    try {
+      KeyGuard guard = guard();
+      Failure early = guard.early();
+      if (early != null) {
+        fail.accept(early);
+        return;
+      }
+      List<KeyUse> needed = uses.get();
+      Requester requester = new Requester(guard.role(), UnaryCalls.deadlineMillis());
+      Runnable serve = () -> serve(() -> work.accept(requester), observer);
+      guard.judge(() -> needed, () -> Thread.ofVirtual().name("halcyon-kv").start(serve), fail);
+    } catch (HalcyonException e) {
+      fail.accept(e.failure());
+    }
+  }
+
+  /// Returns the guard of the call that is being served.
+  KeyGuard guard() {
+    return access.guard(Doorkeeper.caller());
+  }
+
+  private static void serve(Runnable work, StreamObserver<?> observer) {
+    try {
+      work.run();
+      observer.onCompleted();
+    } catch (HalcyonException e) {
+      observer.onError(Failures.exception(e.failure()));
+    } catch (RuntimeException e) {
+      log.atError().setCause(e).log("a key-value call failed unexpectedly");
+      observer.onError(Failures.exception(new Failure.Internal(e.toString())));
+    }
+  }
+}
