@@ -5,6 +5,7 @@ import io.halcyon.client.rpc.TransactionStream;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.RequestId;
+import io.halcyon.proto.v1.TxnAttach;
 import io.halcyon.proto.v1.TxnCommit;
 import io.halcyon.proto.v1.TxnDelete;
 import io.halcyon.proto.v1.TxnFailed;
@@ -189,6 +190,18 @@ public final class AsyncTransaction {
               return message;
             })
         .thenRun(() -> anchor.written(own));
+  }
+
+  /// See [TransactionContext#fence].
+  public CompletableFuture<Void> fence(Fence fence) {
+    return done(() -> TxnRequest.newBuilder().setFence(fence.message()));
+  }
+
+  /// See [TransactionContext#attach].
+  public CompletableFuture<Void> attach(byte[] key, long lease) {
+    return done(() ->
+        TxnRequest.newBuilder()
+            .setAttach(TxnAttach.newBuilder().setKey(TxnMessages.key(key)).setLease(lease)));
   }
 
   public CompletableFuture<Void> savepoint(String name) {

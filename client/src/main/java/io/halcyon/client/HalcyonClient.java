@@ -32,8 +32,12 @@ public final class HalcyonClient implements AutoCloseable {
   private final Session session;
   private final AsyncClient async;
   private final SqlClient sql;
+  private final RetriedCalls calls;
+  private final KeyCalls keys;
 
-  private HalcyonClient(Session session, AsyncClient async, SqlClient sql) {
+  private HalcyonClient(Session session, AsyncClient async, SqlClient sql, RetriedCalls calls) {
+    this.calls = calls;
+    this.keys = new KeyCalls(calls);
     this.session = session;
     this.async = async;
     this.sql = sql;
@@ -51,7 +55,8 @@ public final class HalcyonClient implements AutoCloseable {
     return new HalcyonClient(
         session,
         new AsyncClient(session, config.timeout()),
-        new SqlClient(session, config.timeout()));
+        new SqlClient(session, config.timeout()),
+        new RetriedCalls(session, config.timeout()));
   }
 
   public static ClientBuilder builder() {
@@ -60,7 +65,8 @@ public final class HalcyonClient implements AutoCloseable {
 
   /// Returns the same client with another timeout for its calls; closing either closes both.
   public HalcyonClient withTimeout(Duration timeout) {
-    return new HalcyonClient(session, async.withTimeout(timeout), sql.withTimeout(timeout));
+    return new HalcyonClient(
+        session, async.withTimeout(timeout), sql.withTimeout(timeout), calls.withTimeout(timeout));
   }
 
   /// Returns the operations as futures, with this client's timeout.
@@ -118,6 +124,40 @@ public final class HalcyonClient implements AutoCloseable {
 
   public HlcTimestamp put(String key, String value, Duration ttl) {
     return put(Text.utf8(key), Text.utf8(value), ttl);
+  }
+
+  /// Writes a key with a lease, under a fence, or for its previous value.
+  ///
+  /// @throws HalcyonException with `WrongValue` if the lease has ended or the token is stale
+  public PutResult put(byte[] key, byte[] value, WriteOptions options) {
+    return keys.put(key, value, options);
+  }
+
+  public PutResult put(String key, String value, WriteOptions options) {
+    return put(Text.utf8(key), Text.utf8(value), options);
+  }
+
+  /// Deletes a key under a fence, or for its previous value.
+  public DeleteRangeResult delete(byte[] key, WriteOptions options) {
+    return keys.delete(key, options);
+  }
+
+  public DeleteRangeResult delete(String key, WriteOptions options) {
+    return delete(Text.utf8(key), options);
+  }
+
+  /// Deletes all keys of a range, atomically: at most 100,000.
+  public DeleteRangeResult deleteRange(KeyRange range, WriteOptions options) {
+    return keys.deleteRange(range, options);
+  }
+
+  public DeleteRangeResult deleteRange(KeyRange range) {
+    return deleteRange(range, WriteOptions.DEFAULT);
+  }
+
+  /// Counts the keys of a range, in one snapshot.
+  public long count(KeyRange range) {
+    return keys.count(range);
   }
 
   public DeleteResult delete(byte[] key) {
@@ -208,6 +248,30 @@ public final class HalcyonClient implements AutoCloseable {
   public ProgramResult execute(Program program) {
     CompletableFuture<ProgramResult> result = async.execute(program);
     return program.writes() ? async.await(result) : async.awaitRead(result);
+  }
+
+  /// Runs a program under a fence, or attaches all keys that it puts to a lease.
+  ///
+  /// @throws HalcyonException with `WrongValue` if the lease has ended or the token is stale
+  public ProgramResult execute(Program program, WriteOptions options) {
+    return keys.execute(program, options);
+  }
+
+  /// Returns the leases, with this client's timeout.
+  public Leases leases() {
+    return new Leases(calls);
+  }
+
+  /// Returns the locks and elections, with this client's timeout.
+  public Locks locks() {
+    return new Locks(calls);
+  }
+
+  /// Watches a range, with previous values; the caller closes the watch.
+  ///
+  /// @param after only changes with a greater timestamp; [HlcTimestamp#ZERO]: from now on
+  public RangeWatch watchRange(KeyRange range, HlcTimestamp after) {
+    return RangeWatch.open(session, range, after);
   }
 
   /// Begins an explicit transaction, to be closed by the caller.

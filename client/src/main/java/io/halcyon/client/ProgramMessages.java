@@ -100,7 +100,7 @@ final class ProgramMessages {
     };
   }
 
-  private static Entry entry(KeyValue found) {
+  static Entry entry(KeyValue found) {
     return new Entry(
         found.getKey().toByteArray(),
         found.getValue().toByteArray(),

@@ -3,6 +3,7 @@ package io.halcyon.client;
 import io.halcyon.client.rpc.RouterChannels;
 import io.halcyon.client.rpc.SqlStreams;
 import io.halcyon.client.rpc.TransactionStreams;
+import io.halcyon.client.rpc.UnaryCalls;
 import io.halcyon.client.rpc.WatchStreams;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -46,6 +47,7 @@ final class Session implements AutoCloseable {
   private final WatchStreams watches;
   private final TransactionStreams transactions;
   private final SqlStreams sql;
+  private final UnaryCalls unary;
   private final long id = Randomness.identity();
   private final AtomicLong sequence = new AtomicLong();
   private final CallLimit limit;
@@ -80,6 +82,7 @@ final class Session implements AutoCloseable {
     this.watches = new WatchStreams(channels);
     this.transactions = new TransactionStreams(channels);
     this.sql = new SqlStreams(channels);
+    this.unary = new UnaryCalls(channels);
   }
 
   RequestId nextRequestId() {
@@ -186,6 +189,10 @@ final class Session implements AutoCloseable {
 
   TransactionStreams transactions() {
     return transactions;
+  }
+
+  UnaryCalls unary() {
+    return unary;
   }
 
   SqlStreams sql() {

@@ -92,6 +92,16 @@ public final class Transaction implements TransactionContext, AutoCloseable {
   }
 
   @Override
+  public void fence(Fence fence) {
+    await(async.fence(fence));
+  }
+
+  @Override
+  public void attach(byte[] key, long lease) {
+    await(async.attach(key, lease));
+  }
+
+  @Override
   public void savepoint(String name) {
     await(async.savepoint(name));
   }

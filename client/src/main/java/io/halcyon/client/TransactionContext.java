@@ -60,6 +60,24 @@ public interface TransactionContext {
     delete(Text.utf8(key));
   }
 
+  /// Lets the transaction commit only while a lock is held under a token. Serializable only.
+  ///
+  /// @throws HalcyonException with `WrongValue` if the token is stale; the transaction is over
+  default void fence(Fence fence) {
+    async().fence(fence).join();
+  }
+
+  /// Attaches a key that the transaction has put to a lease. Serializable only.
+  ///
+  /// @throws HalcyonException with `WrongValue` if the lease has ended; the transaction is over
+  default void attach(byte[] key, long lease) {
+    async().attach(key, lease).join();
+  }
+
+  default void attach(String key, long lease) {
+    attach(Text.utf8(key), lease);
+  }
+
   /// Marks a point to return to.
   void savepoint(String name);
 

@@ -109,7 +109,7 @@ public final class Watch implements AutoCloseable {
     return fresh.isEmpty() && !advanced ? null : new WatchBatch(fresh, resolved());
   }
 
-  private static WatchEvent event(io.halcyon.proto.v1.WatchEvent event) {
+  static WatchEvent event(io.halcyon.proto.v1.WatchEvent event) {
     byte[] key = event.getKey().toByteArray();
     HlcTimestamp timestamp = Answers.timestamp(event.getTimestamp());
     return switch (event.getKind()) {

@@ -5,6 +5,10 @@ import io.halcyon.proto.v1.FeedsGrpc;
 import io.halcyon.proto.v1.FollowRequest;
 import io.halcyon.proto.v1.FollowResponse;
 import io.halcyon.proto.v1.KvGrpc;
+import io.halcyon.proto.v1.LockHolder;
+import io.halcyon.proto.v1.LocksGrpc;
+import io.halcyon.proto.v1.ObserveRequest;
+import io.halcyon.proto.v1.WatchRangeRequest;
 import io.halcyon.proto.v1.WatchRequest;
 import io.halcyon.proto.v1.WatchResponse;
 
@@ -24,6 +28,21 @@ public final class WatchStreams {
   public ResponseStream<WatchRequest, WatchResponse> open(int router, WatchRequest request) {
     ResponseStream<WatchRequest, WatchResponse> stream = new ResponseStream<>();
     KvGrpc.newStub(channel(router)).watch(request, stream.observer());
+    return stream;
+  }
+
+  /// Opens a watch of a range at a router; returns at once.
+  public ResponseStream<WatchRangeRequest, WatchResponse> open(
+      int router, WatchRangeRequest request) {
+    ResponseStream<WatchRangeRequest, WatchResponse> stream = new ResponseStream<>();
+    KvGrpc.newStub(channel(router)).watchRange(request, stream.observer());
+    return stream;
+  }
+
+  /// Opens the observation of a lock at a router; returns at once.
+  public ResponseStream<ObserveRequest, LockHolder> open(int router, ObserveRequest request) {
+    ResponseStream<ObserveRequest, LockHolder> stream = new ResponseStream<>();
+    LocksGrpc.newStub(channel(router)).observe(request, stream.observer());
     return stream;
   }
 

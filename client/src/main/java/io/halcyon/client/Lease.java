@@ -1,0 +1,115 @@
+package io.halcyon.client;
+
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.rpc.Threads;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// A lease that the client renews three times per time to live, until it is closed or lost.
+/// Thread-safe.
+public final class Lease implements AutoCloseable {
+  private static final int RENEWALS_PER_TTL = 3;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final Leases leases;
+  private final Session session;
+  private final long id;
+  private final Duration ttl;
+  private final CompletableFuture<Failure> lost = new CompletableFuture<>();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final AtomicBoolean revoked = new AtomicBoolean();
+
+  /// Counted from before the request was sent, so it ends no later than the cluster's count.
+  private volatile long validUntilNanos;
+
+  private Lease(Leases leases, Session session, long id, Duration ttl, long sentNanos) {
+    this.leases = leases;
+    this.session = session;
+    this.id = id;
+    this.ttl = ttl;
+    this.validUntilNanos = sentNanos + ttl.toNanos();
+  }
+
+  static Lease start(Leases leases, Session session, long id, Duration ttl, long sentNanos) {
+    Lease lease = new Lease(leases, session, id, ttl, sentNanos);
+    Threads.start("halcyon-lease", lease::keepAlive);
+    return lease;
+  }
+
+  public long id() {
+    return id;
+  }
+
+  /// Returns whether it is alive, as far as the client knows. A process may pause right after
+  /// asking: only a [Fence] makes a write safe.
+  public boolean isAlive() {
+    return closed.getCount() > 0 && !lost.isDone() && leftNanos() > 0;
+  }
+
+  /// Returns a future that completes with the reason when the lease is found to have ended, or
+  /// could not be renewed within its time to live. [#close] does not complete it.
+  public CompletableFuture<Failure> lost() {
+    return lost.copy();
+  }
+
+  private long leftNanos() {
+    return validUntilNanos - session.nowNanos();
+  }
+
+  private void keepAlive() {
+    long interval = ttl.toNanos() / RENEWALS_PER_TTL;
+    Failure reason = null;
+    try {
+      long pause = leftNanos() - ttl.toNanos() + interval;
+      while (reason == null && !closed.await(pause, TimeUnit.NANOSECONDS)) {
+        reason = renew();
+        pause = Math.max(RETRY_NANOS, leftNanos() - ttl.toNanos() + interval);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      reason = new Failure.Unavailable("the renewal of lease " + id + " was interrupted");
+    }
+    if (reason != null && closed.getCount() > 0) {
+      lost.complete(reason);
+    }
+  }
+
+  /// Returns why the lease is lost; null if it is renewed, or there is time to try again.
+  private @Nullable Failure renew() {
+    long sentNanos = session.nowNanos();
+    long left = validUntilNanos - sentNanos;
+    if (left <= 0) {
+      return new Failure.DeadlineExceeded("lease " + id + " was not renewed in time");
+    }
+    try {
+      if (!leases.keepAlive(id, Duration.ofNanos(left))) {
+        return new Failure.WrongValue("lease " + id + " has expired or was revoked");
+      }
+      validUntilNanos = sentNanos + ttl.toNanos();
+      return null;
+    } catch (HalcyonException e) {
+      return session.isClosed() || leftNanos() <= RETRY_NANOS ? e.failure() : null;
+    }
+  }
+
+  /// Stops renewing the lease, and leaves it to expire or to be [adopted][Leases#adopt].
+  public void stopRenewing() {
+    closed.countDown();
+  }
+
+  /// Stops renewing the lease, and revokes it.
+  ///
+  /// @throws HalcyonException if it could not be revoked; then it expires
+  @Override
+  public void close() {
+    stopRenewing();
+    if (!revoked.getAndSet(true) && !session.isClosed()) {
+      leases.revoke(id);
+    }
+  }
+}

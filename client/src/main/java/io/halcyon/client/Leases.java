@@ -1,0 +1,95 @@
+package io.halcyon.client;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.proto.v1.GrantLeaseRequest;
+import io.halcyon.proto.v1.KeepAliveRequest;
+import io.halcyon.proto.v1.LeaseStatus;
+import io.halcyon.proto.v1.LeasesGrpc;
+import io.halcyon.proto.v1.RevokeLeaseRequest;
+import io.halcyon.proto.v1.TimeToLiveRequest;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Leases: when one expires or is revoked, its keys are deleted and its locks released, atomically.
+/// A lease belongs to the role that it was granted to. Thread-safe.
+public final class Leases {
+  private final RetriedCalls calls;
+
+  Leases(RetriedCalls calls) {
+    this.calls = calls;
+  }
+
+  /// Grants a lease, and keeps it alive until it is closed.
+  ///
+  /// @param ttl 1 second to 365 days; longer than a failover if it is to survive one
+  public Lease grant(Duration ttl) {
+    long sentNanos = calls.session().nowNanos();
+    return Lease.start(this, calls.session(), create(ttl), ttl, sentNanos);
+  }
+
+  /// Grants a lease that is not renewed, except by [#keepAlive]; returns its id.
+  public long create(Duration ttl) {
+    GrantLeaseRequest request =
+        GrantLeaseRequest.newBuilder()
+            .setTtlMillis(Limits.ttlMillis(ttl))
+            .setRequestId(calls.nextId())
+            .build();
+    return calls.write(LeasesGrpc.getGrantMethod(), request).getLease();
+  }
+
+  /// Keeps an existing lease alive until it is closed.
+  ///
+  /// @return empty if it has ended
+  public Optional<Lease> adopt(long id) {
+    long sentNanos = calls.session().nowNanos();
+    LeaseStatus status = calls.read(LeasesGrpc.getKeepAliveMethod(), renewal(id));
+    return status.getAlive()
+        ? Optional.of(
+            Lease.start(
+                this, calls.session(), id, Duration.ofMillis(status.getTtlMillis()), sentNanos))
+        : Optional.empty();
+  }
+
+  /// Starts a lease's time to live anew; returns false if it has ended.
+  public boolean keepAlive(long id) {
+    return calls.read(LeasesGrpc.getKeepAliveMethod(), renewal(id)).getAlive();
+  }
+
+  /// Leaves time for another router if one is silent.
+  boolean keepAlive(long id, Duration within) {
+    Duration usual = calls.session().retry().attemptTimeout();
+    Duration half = within.dividedBy(2);
+    Duration attempt = half.compareTo(usual) < 0 ? half : usual;
+    return calls
+        .call(LeasesGrpc.getKeepAliveMethod(), renewal(id), false, within, attempt)
+        .getAlive();
+  }
+
+  private static KeepAliveRequest renewal(long id) {
+    return KeepAliveRequest.newBuilder().setLease(id).build();
+  }
+
+  /// Ends a lease now; returns false if there was none.
+  public boolean revoke(long id) {
+    RevokeLeaseRequest request =
+        RevokeLeaseRequest.newBuilder().setLease(id).setRequestId(calls.nextId()).build();
+    return calls.write(LeasesGrpc.getRevokeMethod(), request).getExisted();
+  }
+
+  /// Returns the time that a lease has left, and its keys; empty if it has ended.
+  public Optional<LeaseInfo> timeToLive(long id) {
+    LeaseStatus status =
+        calls.read(
+            LeasesGrpc.getTimeToLiveMethod(),
+            TimeToLiveRequest.newBuilder().setLease(id).setKeys(true).build());
+    if (!status.getAlive()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new LeaseInfo(
+            id,
+            Duration.ofMillis(status.getTtlMillis()),
+            Duration.ofMillis(status.getRemainingMillis()),
+            status.getKeysList().stream().map(ByteString::toByteArray).toList()));
+  }
+}

@@ -1,0 +1,122 @@
+package io.halcyon.client;
+
+import io.grpc.MethodDescriptor;
+import io.halcyon.client.rpc.TransactionStreams;
+import io.halcyon.core.failure.Failure;
+import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.proto.v1.RequestId;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Blocking calls beside the pipeline, tried at one router after another until the timeout. A write
+/// keeps its request id. Thread-safe.
+final class RetriedCalls {
+  private final Session session;
+  private final Duration timeout;
+
+  /// The router that has answered last.
+  private final AtomicInteger preferred;
+
+  RetriedCalls(Session session, Duration timeout) {
+    this(session, timeout, new AtomicInteger(session.anyRouter()));
+  }
+
+  private RetriedCalls(Session session, Duration timeout, AtomicInteger preferred) {
+    this.session = session;
+    this.timeout = timeout;
+    this.preferred = preferred;
+  }
+
+  RetriedCalls withTimeout(Duration other) {
+    return new RetriedCalls(session, other, preferred);
+  }
+
+  Session session() {
+    return session;
+  }
+
+  RequestId nextId() {
+    return Messages.requestId(session.nextRequestId());
+  }
+
+  <Q, R> R read(MethodDescriptor<Q, R> method, Q request) {
+    return call(method, request, false, timeout, session.retry().attemptTimeout());
+  }
+
+  <Q, R> R write(MethodDescriptor<Q, R> method, Q request) {
+    return write(method, request, Duration.ZERO);
+  }
+
+  /// @param wait how long the router may wait on purpose
+  <Q, R> R write(MethodDescriptor<Q, R> method, Q request, Duration wait) {
+    return call(
+        method, request, true, timeout.plus(wait), session.retry().attemptTimeout().plus(wait));
+  }
+
+  /// Makes a call whose work grows with the data: one attempt may take all of the time.
+  <Q, R> R bulk(MethodDescriptor<Q, R> method, Q request, boolean writes) {
+    return call(method, request, writes, timeout, timeout);
+  }
+
+  /// @param attempt how long one router is waited for, if there is another
+  <Q, R> R call(
+      MethodDescriptor<Q, R> method, Q request, boolean writes, Duration total, Duration attempt) {
+    if (session.inLoop()) {
+      throw new IllegalStateException("a blocking call on the client's event loop");
+    }
+    int routers = session.watches().routers();
+    long deadline = session.nowNanos() + total.toNanos();
+    int router = preferred.get();
+    boolean open = false;
+    for (int attempts = 1; ; attempts++) {
+      if (session.isClosed()) {
+        throw ended(new Failure.Unavailable("the client is closed"), open, false);
+      }
+      long left = deadline - session.nowNanos();
+      Failure failure;
+      try {
+        R response =
+            session
+                .unary()
+                .call(
+                    router,
+                    method,
+                    request,
+                    routers > 1 ? Math.min(left, attempt.toNanos()) : left);
+        preferred.set(router);
+        return response;
+      } catch (HalcyonException e) {
+        failure = e.failure();
+        boolean unanswered =
+            !TransactionStreams.answered(e)
+                && !(failure instanceof Failure.Unsupported)
+                && !(failure instanceof Failure.Denied);
+        open |= writes && RetryRules.leavesOpen(failure, unanswered);
+      }
+      if (!RetryRules.mayRetryProgram(failure) || attempts >= session.retry().attemptsMax()) {
+        throw ended(failure, open, false);
+      }
+      if (RetryRules.blamesRouter(failure)) {
+        router = (router + 1) % routers;
+      }
+      long pause = session.jittered(session.retry().pauseNanos(attempts - 1));
+      if (failure instanceof Failure.Overloaded overloaded) {
+        pause += overloaded.retryAfter().toNanos();
+      }
+      boolean late = pause >= deadline - session.nowNanos();
+      if (late || !session.pause(pause)) {
+        throw ended(failure, open, late);
+      }
+    }
+  }
+
+  private static HalcyonException ended(Failure last, boolean open, boolean timedOut) {
+    if (last instanceof Failure.WrongValue) {
+      return new HalcyonException(last); // the request's remembered outcome, of whichever attempt
+    }
+    return new HalcyonException(
+        open && last instanceof Failure.OfTransaction
+            ? new Failure.Ambiguous(last.message())
+            : RetryRules.conclusion(last, open, timedOut));
+  }
+}

@@ -1,0 +1,33 @@
+package io.halcyon.client.rpc;
+
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.halcyon.core.failure.HalcyonException;
+import java.util.concurrent.TimeUnit;
+
+/// Makes single attempts of blocking calls of the key-value, lease and lock services. Thread-safe.
+public final class UnaryCalls {
+  private final RouterChannels channels;
+
+  public UnaryCalls(RouterChannels channels) {
+    this.channels = channels;
+  }
+
+  /// Calls a router.
+  ///
+  /// @throws HalcyonException of which [TransactionStreams#answered] tells whether the router sent
+  ///   it
+  public <Q, R> R call(int router, MethodDescriptor<Q, R> method, Q request, long timeoutNanos) {
+    ManagedChannel channel = channels.channel(router);
+    channel.resetConnectBackoff(); // the pause between attempts is the caller's
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
+    try {
+      return ClientCalls.blockingUnaryCall(channel, method, options, request);
+    } catch (StatusRuntimeException e) {
+      throw new HalcyonException(TransactionStream.failure(e, method.getFullMethodName()), e);
+    }
+  }
+}
