@@ -161,4 +161,9 @@ final class ClientSession implements Session {
       txn.close();
     }
   }
+
+  @Override
+  public Locking locks() {
+    return new ClientLocking(client, prefix);
+  }
 }

@@ -177,4 +177,9 @@ public final class PaddedSession implements Session {
       open.close();
     }
   }
+
+  @Override
+  public Locking locks() {
+    return plain.locks();
+  }
 }

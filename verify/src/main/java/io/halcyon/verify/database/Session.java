@@ -37,4 +37,7 @@ public interface Session extends Reads {
 
   /// Returns what can be said to tables only.
   Tables tables();
+
+  /// Returns the locks, which only sessions over keys have.
+  Locking locks();
 }

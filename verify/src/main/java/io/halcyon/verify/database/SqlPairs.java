@@ -223,4 +223,9 @@ final class SqlPairs implements Session {
       session.close();
     }
   }
+
+  @Override
+  public Locking locks() {
+    throw new UnsupportedOperationException("rows have no leases");
+  }
 }

@@ -8,6 +8,7 @@ import io.halcyon.checker.transactions.TransactionChecker;
 import io.halcyon.checker.transactions.TransactionHistory;
 import io.halcyon.checker.workloads.BankCheck;
 import io.halcyon.checker.workloads.CausalReverseCheck;
+import io.halcyon.checker.workloads.FencingCheck;
 import io.halcyon.checker.workloads.LongForkCheck;
 import io.halcyon.checker.workloads.MonotonicCheck;
 import io.halcyon.checker.workloads.NothingWrongCheck;
@@ -70,6 +71,7 @@ public final class Judge {
           List.of(promise(history, new QueueCheck(QueueWorkload.QUEUE, QueueWorkload.TAKEN, true)));
       case SEQUENCE -> List.of(promise(history, new SequenceCheck(SequenceWorkload.GIVEN, true)));
       case FEED, SQL_FEED -> List.of(promise(history, new NothingWrongCheck(FeedWorkload.WRONG)));
+      case FENCING -> List.of(promise(history, new FencingCheck()));
       case BOOKINGS -> List.of(promise(history, new NothingWrongCheck(BookingsWorkload.WRONG)));
       case CONSTRAINTS, TRIGGERS ->
           List.of(promise(history, new NothingWrongCheck(ConstraintsWorkload.WRONG)));

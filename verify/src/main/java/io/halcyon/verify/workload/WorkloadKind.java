@@ -35,7 +35,9 @@ public enum WorkloadKind {
   JOBS("jobs", "the same as sql-list-append, while its table is indexed and written anew", true),
   SCANS("scans", "the same as sql-list-append, with scans that the shards have cached", true),
   TRIGGERS("triggers", "the same as constraints, by a trigger and an inverted index", true),
-  BOOKINGS("bookings", "under an exclusion constraint no room is booked twice", true);
+  BOOKINGS("bookings", "under an exclusion constraint no room is booked twice", true),
+  FENCING(
+      "fencing", "the write of a paused lock holder is refused once it has lost the lock", true);
 
   private final String title;
   private final String promise;
@@ -88,6 +90,7 @@ public enum WorkloadKind {
           case SETS, SQL_SETS -> new SetsWorkload(setting);
           case CAUSAL_REVERSE, SQL_CAUSAL_REVERSE -> new CausalReverseWorkload(setting);
           case FEED, SQL_FEED -> new FeedWorkload(setting);
+          case FENCING -> new FencingWorkload(setting);
           case QUEUE -> new QueueWorkload(setting);
           case SEQUENCE -> new SequenceWorkload(setting);
           case CONSTRAINTS, TRIGGERS -> new ConstraintsWorkload(setting, this == TRIGGERS);
@@ -114,7 +117,8 @@ public enum WorkloadKind {
           MONOTONIC,
           SETS,
           CAUSAL_REVERSE,
-          FEED ->
+          FEED,
+          FENCING ->
           false;
       case SQL_BANK,
           SQL_LIST_APPEND,

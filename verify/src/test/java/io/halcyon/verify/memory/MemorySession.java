@@ -3,6 +3,7 @@ package io.halcyon.verify.memory;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.verify.database.Follower;
+import io.halcyon.verify.database.Locking;
 import io.halcyon.verify.database.OpenTxn;
 import io.halcyon.verify.database.Session;
 import io.halcyon.verify.database.Tables;
@@ -199,5 +200,10 @@ final class MemorySession implements Session {
 
     @Override
     public void close() {}
+  }
+
+  @Override
+  public Locking locks() {
+    return new MemoryLocking(database);
   }
 }

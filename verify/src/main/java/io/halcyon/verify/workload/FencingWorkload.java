@@ -1,0 +1,95 @@
+package io.halcyon.verify.workload;
+
+import io.halcyon.checker.workloads.FencingCheck;
+import io.halcyon.verify.database.Locking.Grant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// Clients acquire locks and write under their tokens. A holder pauses: it renews nothing, and now
+/// and then wakes to write again, also long after its lease has expired or was revoked.
+final class FencingWorkload implements Workload {
+  private static final int LOCKS = 4;
+  private static final int REMEMBERED = 24;
+
+  private final TxnLog log;
+
+  /// The latest grants, the oldest first. Guarded by itself.
+  private final List<Grant> grants = new ArrayList<>();
+
+  FencingWorkload(Setting setting) {
+    log = new TxnLog(setting.operationsMax());
+  }
+
+  @Override
+  public List<Step> opening() {
+    return List.of();
+  }
+
+  @Override
+  public Ending step(Client client) {
+    Grant grant = client.chance(30) ? null : anyGrant(client);
+    if (grant == null) {
+      return acquire(client, "lock" + client.random().nextInt(LOCKS));
+    }
+    return client.chance(20) ? revoke(client, grant) : write(client, grant);
+  }
+
+  /// Recent ones more often: some of those still hold their locks.
+  private @Nullable Grant anyGrant(Client client) {
+    synchronized (grants) {
+      return grants.isEmpty() ? null : grants.get(grants.size() - 1 - client.hot(grants.size()));
+    }
+  }
+
+  private Ending acquire(Client client, String lock) {
+    return log.tell(
+        client,
+        actions ->
+            client
+                .session()
+                .locks()
+                .tryLock(lock)
+                .ifPresent(grant -> {
+                  actions.add(FencingCheck.granted(lock, grant.token()));
+                  synchronized (grants) {
+                    grants.add(grant);
+                    if (grants.size() > REMEMBERED) {
+                      grants.removeFirst();
+                    }
+                  }
+                }));
+  }
+
+  private Ending revoke(Client client, Grant grant) {
+    return log.tell(
+        client,
+        actions -> {
+          client.session().locks().revoke(grant);
+          actions.add(FencingCheck.revoked(grant.lock(), grant.token()));
+        });
+  }
+
+  private Ending write(Client client, Grant grant) {
+    return log.tell(
+        client,
+        actions -> {
+          OptionalLong position = client.session().locks().increment(grant);
+          actions.addAll(
+              position.isPresent()
+                  ? FencingCheck.accepted(grant.lock(), grant.token(), position.getAsLong())
+                  : List.of(FencingCheck.refused(grant.lock(), grant.token())));
+        });
+  }
+
+  @Override
+  public List<Step> closing() {
+    return List.of();
+  }
+
+  @Override
+  public Recorded recorded() {
+    return new Recorded.Transactions(log.history());
+  }
+}
