@@ -1,7 +1,10 @@
 package io.halcyon.cli.kv;
 
 import io.halcyon.cli.output.Row;
+import io.halcyon.client.DeleteRangeResult;
 import io.halcyon.client.DeleteResult;
+import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.WriteOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,6 +22,8 @@ final class DeleteCommand implements Callable<Integer> {
   @Parameters(paramLabel = "KEY", description = "The key.")
   private String key = "";
 
+  @Mixin private WriteChoice choice = new WriteChoice();
+
   DeleteCommand(KvContext context) {
     this.options = new KvOptions(context);
   }
@@ -26,7 +31,7 @@ final class DeleteCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (var lease = options.connect()) {
-      DeleteResult result = lease.client().delete(options.read(key));
+      DeleteResult result = delete(lease.client());
       options
           .printer()
           .single(
@@ -36,5 +41,15 @@ final class DeleteCommand implements Callable<Integer> {
                   : "there was nothing to delete");
       return 0;
     }
+  }
+
+  private DeleteResult delete(HalcyonClient client) {
+    WriteOptions write = choice.options(options);
+    if (write.equals(WriteOptions.DEFAULT)) {
+      return client.delete(options.read(key));
+    }
+    DeleteRangeResult result = client.delete(options.read(key), write);
+    result.previous().forEach(entry -> WriteChoice.printPrevious(entry, options));
+    return new DeleteResult(result.deleted() > 0, result.timestamp());
   }
 }

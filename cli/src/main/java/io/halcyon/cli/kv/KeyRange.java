@@ -15,6 +15,12 @@ final class KeyRange {
   @Option(names = "--to", paramLabel = "KEY", description = "Last key, exclusive.")
   @Nullable String to;
 
+  io.halcyon.client.KeyRange keys(KvOptions options) {
+    Scan scan = scan(options);
+    byte[] end = scan.end();
+    return new io.halcyon.client.KeyRange(scan.start(), end == null ? new byte[0] : end);
+  }
+
   Scan scan(KvOptions options) {
     if (prefix != null) {
       if (from != null || to != null) {

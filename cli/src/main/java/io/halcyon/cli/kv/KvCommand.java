@@ -41,6 +41,8 @@ public final class KvCommand implements Runnable {
           new GetCommand(context),
           new PutCommand(context),
           new DeleteCommand(context),
+          new DeleteRangeCommand(context),
+          new CountCommand(context),
           new CasCommand(context),
           new IncrementCommand(context),
           new MultiGetCommand(context),
@@ -54,6 +56,8 @@ public final class KvCommand implements Runnable {
       CommandLine line = new CommandLine(command);
       commands.put(line.getCommandName(), line);
     }
+    commands.put("lease", LeaseCommand.line(context));
+    commands.put("lock", LockCommand.line(context));
     return commands;
   }
 }

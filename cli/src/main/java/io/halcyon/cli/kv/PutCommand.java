@@ -1,10 +1,13 @@
 package io.halcyon.cli.kv;
 
 import io.halcyon.cli.output.Row;
+import io.halcyon.client.PutResult;
+import io.halcyon.client.WriteOptions;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,6 +45,11 @@ final class PutCommand implements Callable<Integer> {
       description = "After which the key disappears, for instance 90s, 30m, 7d.")
   private @Nullable String ttl;
 
+  @Option(names = "--lease", paramLabel = "ID", description = "Attach the key to this lease.")
+  private long leaseId;
+
+  @Mixin private WriteChoice choice = new WriteChoice();
+
   PutCommand(KvContext context) {
     this.context = context;
     this.options = new KvOptions(context);
@@ -50,8 +58,19 @@ final class PutCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Duration life = ttl == null ? Duration.ZERO : options.duration("--ttl", ttl);
+    WriteOptions write = choice.options(options).withLease(leaseId);
+    boolean plain = write.equals(WriteOptions.DEFAULT);
+    if (ttl != null && !plain) {
+      throw options.wrong("--ttl excludes --lease, --fence and --previous");
+    }
     try (var lease = options.connect()) {
-      HlcTimestamp timestamp = lease.client().put(options.read(key), value(), life);
+      PutResult result =
+          plain
+              ? new PutResult(
+                  lease.client().put(options.read(key), value(), life), Optional.empty())
+              : lease.client().put(options.read(key), value(), write);
+      result.previous().ifPresent(entry -> WriteChoice.printPrevious(entry, options));
+      HlcTimestamp timestamp = result.timestamp();
       options.printer().single(Row.of("timestamp", timestamp), "OK at " + timestamp);
       return 0;
     }

@@ -3,10 +3,14 @@ package io.halcyon.cli.kv;
 import io.halcyon.cli.output.Bytes;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
+import io.halcyon.client.KeyRange;
+import io.halcyon.client.RangeWatch;
 import io.halcyon.client.Watch;
 import io.halcyon.client.WatchBatch;
 import io.halcyon.client.WatchEvent;
 import io.halcyon.client.WatchSpec;
+import io.halcyon.core.hlc.HlcTimestamp;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +30,8 @@ import picocli.CommandLine.Parameters;
       "  halcyon kv watch counter --after 1764000000000.3 --count 1"
     })
 final class WatchCommand implements Callable<Integer> {
+  private static final Duration FOREVER = Duration.ofDays(36_500);
+
   @Mixin private final KvOptions options;
   private final KvContext context;
 
@@ -48,6 +54,15 @@ final class WatchCommand implements Callable<Integer> {
       description = "End after N changes (${DEFAULT-VALUE}: never).")
   private long count;
 
+  @Option(
+      names = "--to",
+      paramLabel = "END",
+      description = "Watch the keys from KEY to before END.")
+  private @Nullable String to;
+
+  @Option(names = "--previous", description = "Show the value that each change replaces.")
+  private boolean previous;
+
   WatchCommand(KvContext context) {
     this.context = context;
     this.options = new KvOptions(context);
@@ -59,6 +74,10 @@ final class WatchCommand implements Callable<Integer> {
     WatchSpec spec = prefix ? WatchSpec.prefix(raw) : WatchSpec.key(raw);
     if (after != null) {
       spec = spec.after(ReadChoice.timestamp(after, options));
+    }
+    if (to != null || previous) {
+      followRange(range(raw), spec.after());
+      return 0;
     }
     try (var lease = options.connect();
         Watch watch = lease.client().watch(spec)) {
@@ -76,7 +95,7 @@ final class WatchCommand implements Callable<Integer> {
     Optional<WatchBatch> batch = watch.next();
     while (batch.isPresent()) {
       for (WatchEvent event : batch.get().events()) {
-        print(printer, event);
+        print(printer, event, Optional.empty());
         seen++;
         if (count > 0 && seen >= count) {
           return;
@@ -86,9 +105,38 @@ final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  private void print(Printer printer, WatchEvent event) {
+  private KeyRange range(byte[] start) {
+    if (to == null) {
+      return prefix ? KeyRange.prefix(start) : KeyRange.key(start);
+    }
+    if (prefix) {
+      throw options.wrong("--prefix excludes --to");
+    }
+    return new KeyRange(start, options.read(to));
+  }
+
+  private void followRange(KeyRange range, HlcTimestamp from) {
+    Printer printer = options.printer();
+    try (var lease = options.connect();
+        RangeWatch watch = lease.client().watchRange(range, from)) {
+      long seen = 0;
+      for (var changes = watch.poll(FOREVER); !changes.isEmpty(); changes = watch.poll(FOREVER)) {
+        for (RangeWatch.Change change : changes) {
+          print(printer, change.event(), previous ? change.previous() : Optional.empty());
+          seen++;
+          if (seen == count) {
+            return;
+          }
+        }
+      }
+    }
+  }
+
+  private void print(Printer printer, WatchEvent event, Optional<byte[]> replaced) {
     Bytes form = options.bytes();
     Row row = new Row();
+    replaced.ifPresent(value -> form.add(row, "previous", value));
+    String was = replaced.map(value -> "  was " + form.show(value)).orElse("");
     switch (event) {
       case WatchEvent.Put put -> {
         row.with("kind", "put");
@@ -96,14 +144,19 @@ final class WatchCommand implements Callable<Integer> {
         form.add(row, "value", put.value());
         printer.single(
             row.with("timestamp", put.timestamp()),
-            put.timestamp() + "  put     " + form.show(put.key()) + "  " + form.show(put.value()));
+            put.timestamp()
+                + "  put     "
+                + form.show(put.key())
+                + "  "
+                + form.show(put.value())
+                + was);
       }
       case WatchEvent.Deleted gone -> {
         row.with("kind", "delete");
         form.add(row, "key", gone.key());
         printer.single(
             row.with("timestamp", gone.timestamp()),
-            gone.timestamp() + "  delete  " + form.show(gone.key()));
+            gone.timestamp() + "  delete  " + form.show(gone.key()) + was);
       }
     }
   }
