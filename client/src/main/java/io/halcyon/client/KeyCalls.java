@@ -1,6 +1,7 @@
 package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.CountRequest;
@@ -9,11 +10,9 @@ import io.halcyon.proto.v1.DeleteRangeResponse;
 import io.halcyon.proto.v1.DeleteRequest;
 import io.halcyon.proto.v1.DeleteResponse;
 import io.halcyon.proto.v1.GetResponse;
-import io.halcyon.proto.v1.KvGrpc;
 import io.halcyon.proto.v1.OneShotRequest;
 import io.halcyon.proto.v1.PutRequest;
 import io.halcyon.proto.v1.PutResponse;
-import io.halcyon.proto.v1.TransactionsGrpc;
 import java.util.Optional;
 
 /// Writes with [WriteOptions], and the deletion and count of a range. Thread-safe.
@@ -33,7 +32,7 @@ final class KeyCalls {
             .setReturnPrevious(options.returnsPrevious())
             .setRequestId(calls.nextId());
     options.fence().ifPresent(fence -> request.setFence(fence.message()));
-    PutResponse response = calls.write(KvGrpc.getPutMethod(), request.build());
+    PutResponse response = calls.write(UnaryMethod.PUT, request.build());
     GetResponse previous = checked(options, response.hasPrevious(), response.getPrevious());
     return new PutResult(Answers.timestamp(response.getTimestamp()), entry(previous));
   }
@@ -45,7 +44,7 @@ final class KeyCalls {
             .setReturnPrevious(ofDeletion(options).returnsPrevious())
             .setRequestId(calls.nextId());
     options.fence().ifPresent(fence -> request.setFence(fence.message()));
-    DeleteResponse response = calls.write(KvGrpc.getDeleteMethod(), request.build());
+    DeleteResponse response = calls.write(UnaryMethod.DELETE, request.build());
     GetResponse previous = checked(options, response.hasPrevious(), response.getPrevious());
     return new DeleteRangeResult(
         Answers.timestamp(response.getTimestamp()),
@@ -62,7 +61,7 @@ final class KeyCalls {
             .setReturnPrevious(ofDeletion(options).returnsPrevious())
             .setRequestId(calls.nextId());
     options.fence().ifPresent(fence -> request.setFence(fence.message()));
-    DeleteRangeResponse response = calls.bulk(KvGrpc.getDeleteRangeMethod(), request.build(), true);
+    DeleteRangeResponse response = calls.bulk(UnaryMethod.DELETE_RANGE, request.build(), true);
     return new DeleteRangeResult(
         Answers.timestamp(response.getTimestamp()),
         response.getDeleted(),
@@ -72,7 +71,7 @@ final class KeyCalls {
   long count(KeyRange range) {
     CountRequest request =
         CountRequest.newBuilder().setStart(bound(range.start())).setEnd(bound(range.end())).build();
-    return calls.bulk(KvGrpc.getCountMethod(), request, false).getCount();
+    return calls.bulk(UnaryMethod.COUNT, request, false).getCount();
   }
 
   ProgramResult execute(Program program, WriteOptions options) {
@@ -83,8 +82,7 @@ final class KeyCalls {
         ProgramMessages.request(program, Optional.of(calls.session().nextRequestId())).toBuilder()
             .setLease(options.lease());
     options.fence().ifPresent(fence -> request.setFence(fence.message()));
-    return ProgramMessages.result(
-        calls.write(TransactionsGrpc.getExecuteMethod(), request.build()));
+    return ProgramMessages.result(calls.write(UnaryMethod.EXECUTE, request.build()));
   }
 
   private static WriteOptions ofDeletion(WriteOptions options) {

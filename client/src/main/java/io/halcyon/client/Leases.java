@@ -1,10 +1,10 @@
 package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.proto.v1.GrantLeaseRequest;
 import io.halcyon.proto.v1.KeepAliveRequest;
 import io.halcyon.proto.v1.LeaseStatus;
-import io.halcyon.proto.v1.LeasesGrpc;
 import io.halcyon.proto.v1.RevokeLeaseRequest;
 import io.halcyon.proto.v1.TimeToLiveRequest;
 import java.time.Duration;
@@ -34,7 +34,7 @@ public final class Leases {
             .setTtlMillis(Limits.ttlMillis(ttl))
             .setRequestId(calls.nextId())
             .build();
-    return calls.write(LeasesGrpc.getGrantMethod(), request).getLease();
+    return calls.write(UnaryMethod.GRANT, request).getLease();
   }
 
   /// Keeps an existing lease alive until it is closed.
@@ -42,7 +42,7 @@ public final class Leases {
   /// @return empty if it has ended
   public Optional<Lease> adopt(long id) {
     long sentNanos = calls.session().nowNanos();
-    LeaseStatus status = calls.read(LeasesGrpc.getKeepAliveMethod(), renewal(id));
+    LeaseStatus status = calls.read(UnaryMethod.KEEP_ALIVE, renewal(id));
     return status.getAlive()
         ? Optional.of(
             Lease.start(
@@ -52,7 +52,7 @@ public final class Leases {
 
   /// Starts a lease's time to live anew; returns false if it has ended.
   public boolean keepAlive(long id) {
-    return calls.read(LeasesGrpc.getKeepAliveMethod(), renewal(id)).getAlive();
+    return calls.read(UnaryMethod.KEEP_ALIVE, renewal(id)).getAlive();
   }
 
   /// Leaves time for another router if one is silent.
@@ -60,9 +60,7 @@ public final class Leases {
     Duration usual = calls.session().retry().attemptTimeout();
     Duration half = within.dividedBy(2);
     Duration attempt = half.compareTo(usual) < 0 ? half : usual;
-    return calls
-        .call(LeasesGrpc.getKeepAliveMethod(), renewal(id), false, within, attempt)
-        .getAlive();
+    return calls.call(UnaryMethod.KEEP_ALIVE, renewal(id), false, within, attempt).getAlive();
   }
 
   private static KeepAliveRequest renewal(long id) {
@@ -73,14 +71,14 @@ public final class Leases {
   public boolean revoke(long id) {
     RevokeLeaseRequest request =
         RevokeLeaseRequest.newBuilder().setLease(id).setRequestId(calls.nextId()).build();
-    return calls.write(LeasesGrpc.getRevokeMethod(), request).getExisted();
+    return calls.write(UnaryMethod.REVOKE, request).getExisted();
   }
 
   /// Returns the time that a lease has left, and its keys; empty if it has ended.
   public Optional<LeaseInfo> timeToLive(long id) {
     LeaseStatus status =
         calls.read(
-            LeasesGrpc.getTimeToLiveMethod(),
+            UnaryMethod.TIME_TO_LIVE,
             TimeToLiveRequest.newBuilder().setLease(id).setKeys(true).build());
     if (!status.getAlive()) {
       return Optional.empty();

@@ -1,13 +1,13 @@
 package io.halcyon.client;
 
 import com.google.protobuf.ByteString;
+import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.AcquireRequest;
 import io.halcyon.proto.v1.AcquireResponse;
 import io.halcyon.proto.v1.GetHolderRequest;
 import io.halcyon.proto.v1.LockHolder;
-import io.halcyon.proto.v1.LocksGrpc;
 import io.halcyon.proto.v1.ProclaimRequest;
 import io.halcyon.proto.v1.ReleaseRequest;
 import java.time.Duration;
@@ -80,7 +80,7 @@ public final class Locks {
       long millis = Math.max(0, Math.min(leftMillis, WAIT_MAX.toMillis()));
       request.setWaitMillis(millis).setRequestId(calls.nextId());
       AcquireResponse response =
-          calls.write(LocksGrpc.getAcquireMethod(), request.build(), Duration.ofMillis(millis));
+          calls.write(UnaryMethod.ACQUIRE, request.build(), Duration.ofMillis(millis));
       leftMillis = patience.minusNanos(calls.session().nowNanos() - began).toMillis();
       if (response.getAcquired() || leftMillis <= 0) {
         return response;
@@ -119,7 +119,7 @@ public final class Locks {
             .setToken(token)
             .setRequestId(calls.nextId())
             .build();
-    return calls.write(LocksGrpc.getReleaseMethod(), request).getReleased();
+    return calls.write(UnaryMethod.RELEASE, request).getReleased();
   }
 
   /// Replaces the holder's value.
@@ -127,7 +127,7 @@ public final class Locks {
   /// @throws HalcyonException with `WrongValue` if the token is stale
   public void proclaim(Fence fence, String value) {
     calls.write(
-        LocksGrpc.getProclaimMethod(),
+        UnaryMethod.PROCLAIM,
         ProclaimRequest.newBuilder()
             .setFence(fence.message())
             .setValue(ByteString.copyFromUtf8(value))
@@ -139,7 +139,7 @@ public final class Locks {
   public Optional<Holder> holder(String name) {
     GetHolderRequest request =
         GetHolderRequest.newBuilder().setName(ByteString.copyFromUtf8(name)).build();
-    return holder(name, calls.read(LocksGrpc.getGetHolderMethod(), request));
+    return holder(name, calls.read(UnaryMethod.GET_HOLDER, request));
   }
 
   /// Follows who holds a lock; the caller closes the observation.

@@ -1,7 +1,7 @@
 package io.halcyon.client;
 
-import io.grpc.MethodDescriptor;
 import io.halcyon.client.rpc.TransactionStreams;
+import io.halcyon.client.rpc.UnaryMethod;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.proto.v1.RequestId;
@@ -39,28 +39,28 @@ final class RetriedCalls {
     return Messages.requestId(session.nextRequestId());
   }
 
-  <Q, R> R read(MethodDescriptor<Q, R> method, Q request) {
+  <Q, R> R read(UnaryMethod<Q, R> method, Q request) {
     return call(method, request, false, timeout, session.retry().attemptTimeout());
   }
 
-  <Q, R> R write(MethodDescriptor<Q, R> method, Q request) {
+  <Q, R> R write(UnaryMethod<Q, R> method, Q request) {
     return write(method, request, Duration.ZERO);
   }
 
   /// @param wait how long the router may wait on purpose
-  <Q, R> R write(MethodDescriptor<Q, R> method, Q request, Duration wait) {
+  <Q, R> R write(UnaryMethod<Q, R> method, Q request, Duration wait) {
     return call(
         method, request, true, timeout.plus(wait), session.retry().attemptTimeout().plus(wait));
   }
 
   /// Makes a call whose work grows with the data: one attempt may take all of the time.
-  <Q, R> R bulk(MethodDescriptor<Q, R> method, Q request, boolean writes) {
+  <Q, R> R bulk(UnaryMethod<Q, R> method, Q request, boolean writes) {
     return call(method, request, writes, timeout, timeout);
   }
 
   /// @param attempt how long one router is waited for, if there is another
   <Q, R> R call(
-      MethodDescriptor<Q, R> method, Q request, boolean writes, Duration total, Duration attempt) {
+      UnaryMethod<Q, R> method, Q request, boolean writes, Duration total, Duration attempt) {
     if (session.inLoop()) {
       throw new IllegalStateException("a blocking call on the client's event loop");
     }

@@ -87,6 +87,7 @@ public final class Shell {
         Stream.of(message.footer())
             .map(line -> line.replace("halcyon kv ", "").replace("halcyon admin ", ""))
             .toArray(String[]::new));
+    command.getSubcommands().values().forEach(Shell::shortenExamples);
   }
 
   /// Runs until the input ends.

@@ -157,8 +157,10 @@ class LeasesIT {
 
   @Test
   void aPausedHolderIsFencedOff() {
-    HeldLock paused = client.locks().lock("paused", client.leases().create(Duration.ofSeconds(3)));
+    Lease lease = client.leases().grant(Duration.ofSeconds(4));
+    HeldLock paused = client.locks().lock("paused", lease.id());
     client.put("paused/key", "first", fenced(paused));
+    lease.stopRenewing();
     HeldLock next = client.locks().lock("paused", client.leases().create(LONG));
 
     assertThat(next.fence().token()).isGreaterThan(paused.fence().token());

@@ -2,7 +2,6 @@ package io.halcyon.client.rpc;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.halcyon.core.failure.HalcyonException;
@@ -20,14 +19,15 @@ public final class UnaryCalls {
   ///
   /// @throws HalcyonException of which [TransactionStreams#answered] tells whether the router sent
   ///   it
-  public <Q, R> R call(int router, MethodDescriptor<Q, R> method, Q request, long timeoutNanos) {
+  public <Q, R> R call(int router, UnaryMethod<Q, R> method, Q request, long timeoutNanos) {
     ManagedChannel channel = channels.channel(router);
     channel.resetConnectBackoff(); // the pause between attempts is the caller's
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
     try {
-      return ClientCalls.blockingUnaryCall(channel, method, options, request);
+      return ClientCalls.blockingUnaryCall(channel, method.descriptor, options, request);
     } catch (StatusRuntimeException e) {
-      throw new HalcyonException(TransactionStream.failure(e, method.getFullMethodName()), e);
+      throw new HalcyonException(
+          TransactionStream.failure(e, method.descriptor.getFullMethodName()), e);
     }
   }
 }
