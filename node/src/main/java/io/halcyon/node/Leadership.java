@@ -72,8 +72,8 @@ final class Leadership {
     }
   }
 
-  /// Looks for logs that do not get to the disk, and hands their shards over (docs/adr/0051). Is
-  /// called every {@link Stalls#LOOK}.
+  /// Looks for logs that do not get to the disk, and hands their shards over
+  /// (docs/internals/raft-and-ratis.md#disk-faults). Is called every {@link Stalls#LOOK}.
   void escapeStalls() {
     Map<ShardId, Long> unsynced = new HashMap<>();
     node.replicas()

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A pod that is replaced keeps its name and gets another IP address, and name servers go on
 /// telling the old one for half a minute. So a node tells its address when it registers, and
-/// whoever has heard of that goes there first (docs/adr/0049).
+/// whoever has heard of that goes there first (docs/internals/clocks-and-leases.md#addresses).
 ///
 /// Thread-safe.
 public final class AddressBook {

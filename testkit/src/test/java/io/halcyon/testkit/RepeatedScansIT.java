@@ -15,7 +15,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// A table that is scanned again comes from the shards' scan cache, and nobody can tell (ADR 55).
+/// A table that is scanned again comes from the shards' scan cache, and nobody can tell
+/// (docs/internals/mvcc-storage.md#scan-cache).
 class RepeatedScansIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int ROWS = 20_000;

@@ -27,8 +27,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Design section 13: real processes, killed, frozen and cut off from each other under load; T2 to
-/// T5.
+/// Real processes, killed, frozen and cut off from each other under load; T2 to T5.
 ///
 /// One fault of each basic kind by default; the profile `chaos` goes on with every kind and
 /// workload, and `-Dhalcyon.seed=N` repeats the faults of a run (not how they meet the operations).

@@ -42,7 +42,8 @@ import org.junit.jupiter.api.Timeout;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
-/// Servers of 256 MiB, of which clients ask more than that at once (docs/adr/0062).
+/// Servers of 256 MiB, of which clients ask more than that at once
+/// (docs/internals/admission-control.md#large-messages).
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SmallHeapIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

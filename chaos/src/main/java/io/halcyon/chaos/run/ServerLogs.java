@@ -46,7 +46,8 @@ final class ServerLogs {
           Pattern.compile(
               "No space left on device|Log already failed|Failed to write log entry"
                   + "|Failed to flush SegmentedRaftLogOutputStream|clock's bound durable"
-                  // Ratis leaves that file empty, and finds the members in the log (ADR-0040).
+                  // Ratis leaves that file empty, and finds the members in the log
+                  // (docs/internals/raft-and-ratis.md#workarounds).
                   + "|Failed (writing|reading) configuration|StateMachineUpdater caught a Throwable"));
 
   private ServerLogs() {}

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// Design section 2: the direction in which modules may depend.
+/// docs/internals/code-map.md: the direction in which modules may depend.
 class ModuleDirectionTest {
   @Test
   void everyModuleOfTheBuildHasItsRow() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rocksdb.RocksDB;
 
-/// Style sections 1 and 2: import sites, clocks, randomness, waiting, names.
+/// Import sites, clocks, randomness, waiting, names.
 class RulesTest {
   static Stream<ArchRule> rules() {
     return Stream.of(

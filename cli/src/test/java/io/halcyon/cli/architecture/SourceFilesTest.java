@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Style sections 1 and 3: package descriptions and the hard limit of a file's length.
+/// Package descriptions and the hard limit of a file's length.
 class SourceFilesTest {
   private static final int LINES_MAX = 800;
 

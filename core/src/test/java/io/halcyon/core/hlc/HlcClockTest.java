@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/// Kulkarni et al. 2014, section 3, and rule C3 of the design.
+/// Kulkarni et al. 2014, section 3, and rule C3 of docs/internals/invariants.md.
 class HlcClockTest {
   private final FakeClock physical = new FakeClock();
   private final RecordedBound bound = new RecordedBound();

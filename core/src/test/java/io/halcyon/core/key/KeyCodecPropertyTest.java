@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Design section 3: the unsigned order of the bytes is the logical order.
+/// The unsigned order of the bytes is the logical order.
 class KeyCodecPropertyTest {
   private static final int ROWS = 40;
 

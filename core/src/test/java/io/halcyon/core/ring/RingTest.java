@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/// Design section 3: vnodes by capacity, about 1/(n+1) of the data moves and only to the newcomer.
+/// Vnodes by capacity, about 1/(n+1) of the data moves and only to the newcomer.
 class RingTest {
   private static final double WHOLE = Math.pow(2, 64);
 

@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Gets the clock of a member that this node does not hear, by way of one that does (ADR-0039).
+/// Gets the clock of a member that this node does not hear, by way of one that does
+/// (docs/internals/clocks-and-leases.md#slow-members).
 ///
 /// Two nodes that are cut off from each other, but not from the system shard's leader, both stay
 /// members; each would hold back its answers for the other (C2) for as long as that lasts. A

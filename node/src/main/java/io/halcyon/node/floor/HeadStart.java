@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /// Keeps a slow node, one that has just been started, or one that is being filled, from slowing
-/// every answer of the cluster (ADR-0039).
+/// every answer of the cluster (docs/internals/clocks-and-leases.md#slow-members).
 ///
 /// An answer waits until each member's clock is known to have passed its timestamp (C2): a round
 /// trip to the slowest. A node that assigns no timestamps can spare the others that wait: it moves

@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import io.halcyon.proto.internal.v1.MoveTokensRequest;
 import io.halcyon.proto.internal.v1.MoveTokensResponse;
 
-/// How far the records of one movement are copied, and what is to be copied next (ADR-0053).
+/// How far the records of one movement are copied, and what is to be copied next
+/// (docs/internals/rebalancing.md#moving-tokens).
 ///
 /// A copy is a series of slices, each of them written whole before the next is read. A slice either
 /// walks on through the source's store, or catches up with what was written there since it is

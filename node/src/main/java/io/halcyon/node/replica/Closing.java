@@ -3,7 +3,8 @@ package io.halcyon.node.replica;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.concurrent.TimeUnit;
 
-/// How far behind its clock a leader that serves transactions closes timestamps (docs/adr/0056).
+/// How far behind its clock a leader that serves transactions closes timestamps
+/// (docs/internals/two-phase-commit.md#contention).
 ///
 /// A transaction that has begun below what is closed must commit later than it has read, and loses
 /// if any of that has changed. So closing is prompt only while somebody needs it: a watch, a

@@ -30,7 +30,8 @@ final class Gathering {
   /// With each entry the best time of late grows by this part, in case the disk has become slower.
   private static final int BEST_FADING = 256;
 
-  /// One of several weights that did about equally well with 32 clients on two cores (ADR-0045).
+  /// One of several weights that did about equally well with 32 clients on two cores
+  /// (docs/internals/read-write-path.md#batching).
   private static final int CONGESTION_WEIGHT = 5;
 
   private final long delayNanosMax;

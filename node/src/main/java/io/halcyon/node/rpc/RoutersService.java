@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Passes a router's question on to the other routers that attend this node, and their answers back
-/// (ADR 57). It reads neither. Thread-safe; blocks.
+/// (docs/internals/read-write-path.md#router-fan-out). It reads neither. Thread-safe; blocks.
 final class RoutersService extends RoutersGrpc.RoutersImplBase {
   /// Less than routers wait for a node, so that they learn which router it was that kept silent.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What is closed pushes transactions, so it follows the clock closely only for those who need that
-/// (ADR 56).
+/// (docs/internals/two-phase-commit.md#contention).
 class ClosingTest {
   @TempDir Path directory;
 

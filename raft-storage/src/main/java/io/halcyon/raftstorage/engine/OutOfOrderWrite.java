@@ -3,7 +3,7 @@ package io.halcyon.raftstorage.engine;
 import org.jspecify.annotations.Nullable;
 
 /// Writes at a timestamp at or below later writes of the same key: an intent that is resolved late
-/// competes with stored versions by timestamp (design section 6.5).
+/// competes with stored versions by timestamp (docs/internals/two-phase-commit.md#protocol).
 ///
 /// With H the version with the least superseded timestamp above ts:
 ///

@@ -9,7 +9,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// What is kept of one store's walks (ADR 55): stretches of `newest` that do not overlap.
+/// What is kept of one store's walks (docs/internals/mvcc-storage.md#scan-cache): stretches of
+/// `newest` that do not overlap.
 ///
 /// Invariant: no key of a stretch that is found here has changed since it was read. The writer
 /// tells of each key before RocksDB has it, first the walks under way and then the map; a walk puts

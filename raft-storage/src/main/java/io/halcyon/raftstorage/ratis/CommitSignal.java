@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.AwaitForSignal;
 
-/// Wakes a replica's apply thread, in place of Ratis's own class (ADR-0040).
+/// Wakes a replica's apply thread, in place of Ratis's own class
+/// (docs/internals/raft-and-ratis.md#workarounds).
 ///
 /// That one forgets a signal which comes between the thread's look at the commit index and its
 /// wait, and makes up for it by looking ten times a second: now and then a shard stands still for

@@ -4,8 +4,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.function.Supplier;
 
-/// Reaches what Ratis does not make public (ADR-0040). Each method throws a `LinkageError` if its
-/// member is not there.
+/// Reaches what Ratis does not make public (docs/internals/raft-and-ratis.md#workarounds). Each
+/// method throws a `LinkageError` if its member is not there.
 public final class Internals {
   private Internals() {}
 

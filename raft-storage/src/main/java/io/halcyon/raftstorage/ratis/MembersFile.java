@@ -15,7 +15,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/// A second copy of Ratis's file with the last entry that names a group's members (ADR-0040).
+/// A second copy of Ratis's file with the last entry that names a group's members
+/// (docs/internals/raft-and-ratis.md#workarounds).
 ///
 /// When the disk is full Ratis leaves its own file empty or old, and goes on. Once the log is
 /// purged, or has given way to a checkpoint, the replica would not know its members any more.

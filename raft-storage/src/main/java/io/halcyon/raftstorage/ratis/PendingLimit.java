@@ -6,7 +6,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ResourceSemaphore;
 
 /// Stands before one of a leader's limits of pending requests, so that a share of it may be given
-/// back after it was closed (ADR-0040).
+/// back after it was closed (docs/internals/raft-and-ratis.md#workarounds).
 ///
 /// Ratis closes the limits when the leader steps down. If its apply thread is answering a request
 /// just then, an assertion fails there: the request is never answered, and the entry, which was

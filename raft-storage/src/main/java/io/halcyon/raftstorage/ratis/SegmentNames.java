@@ -7,8 +7,9 @@ import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/// Forces the name of a log file to disk before its first entries count as written (ADR-0052).
-/// Ratis forces the file only, which by fsync(2) need not put it into its directory.
+/// Forces the name of a log file to disk before its first entries count as written
+/// (docs/internals/raft-and-ratis.md#workarounds). Ratis forces the file only, which by fsync(2)
+/// need not put it into its directory.
 ///
 /// Used by the thread that writes the log.
 final class SegmentNames {

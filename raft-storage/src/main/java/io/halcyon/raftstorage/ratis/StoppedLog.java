@@ -28,7 +28,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.SizeInBytes;
 
 /// The log of a replica whose node does not run, for the recovery of a shard that has lost its
-/// majority (ADR-0038). The caller holds the lock of the node's directory. Not thread-safe.
+/// majority (docs/internals/raft-and-ratis.md#lost-quorum). The caller holds the lock of the node's
+/// directory. Not thread-safe.
 public final class StoppedLog {
   /// Lost replicas may have known of later terms than this one has; none will have come that far.
   private static final long TERMS_SKIPPED = 1_000_000;

@@ -15,7 +15,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
 /// Keeps a replica's term and vote, in Ratis's file and format, in place of Ratis's own class
-/// (ADR-0040).
+/// (docs/internals/raft-and-ratis.md#workarounds).
 ///
 /// When the disk is full, that one renames an empty file over the good one, and the replica goes on
 /// in a term which it will not remember. This one keeps the old file and has the replica stopped.

@@ -4,7 +4,7 @@
 /// the meaning of its exceptions. Must not know what entries mean beyond their evaluated term.
 /// Start reading at {@link io.halcyon.raftstorage.ratis.RatisHost}.
 ///
-/// Ratis's linearizable reads and leases are not used: design section 4 and findings say why.
+/// Ratis's linearizable reads and leases are not used: docs/internals/raft-and-ratis.md says why.
 @NullMarked
 package io.halcyon.raftstorage.ratis;
 

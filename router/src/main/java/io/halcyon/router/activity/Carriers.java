@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
-/// Keeps statements that compute for long from holding up all other sessions (docs/adr/0061).
+/// Keeps statements that compute for long from holding up all other sessions
+/// (docs/internals/admission-control.md#cpu).
 ///
 /// Sessions are virtual threads, which the JVM never preempts, on as many carrier threads as there
 /// are cores. When all of these are taken, a virtual thread is started to see whether it gets its

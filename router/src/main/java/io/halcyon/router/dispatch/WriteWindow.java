@@ -7,7 +7,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds the bytes of large writes that are on their way to one node; the others wait here, the
-/// one with the nearest deadline first (docs/adr/0064).
+/// one with the nearest deadline first (docs/internals/admission-control.md#large-writes).
 ///
 /// Sent at once they would wait in the stream instead, ahead of all small operations, time out
 /// there, and be sent again. The window halves when a write is shed or late, and grows while it is

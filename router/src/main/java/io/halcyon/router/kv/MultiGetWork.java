@@ -14,7 +14,7 @@ import java.util.List;
 
 /// Reads of several keys at one timestamp. When the request names none, the first shard that is
 /// asked assigns it: that is above everything acknowledged before the call began, on every shard
-/// (design section 4), so the others read at it. Not thread-safe.
+/// (docs/internals/read-write-path.md#get-and-scan), so the others read at it. Not thread-safe.
 final class MultiGetWork implements SplitWork {
   private final MultiGetRequest request;
   private final GetResponse[] results;

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// Makes one page of an ordered scan over all shards, at one timestamp.
 ///
 /// When neither the request nor its page token names the timestamp, the first shard assigns it and
-/// the others read at it (design section 4). Each shard is asked for about its share of what the
-/// page still lacks, so that the pieces in memory stay near the size of two pages. When the ring
-/// moves, all lanes begin anew after the last merged key: no key is missed or seen twice.
+/// the others read at it (docs/internals/read-write-path.md#get-and-scan). Each shard is asked for
+/// about its share of what the page still lacks, so that the pieces in memory stay near the size of
+/// two pages. When the ring moves, all lanes begin anew after the last merged key: no key is missed
+/// or seen twice.
 ///
 /// Guarded by its own lock; sends and completions happen outside of it.
 final class ScanCall {

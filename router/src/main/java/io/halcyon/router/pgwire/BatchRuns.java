@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the runs of a driver's batch together, as far as its messages have come (docs/adr/0067).
-/// These are only looked at here: each is then read and answered as any other, but an Execute finds
-/// its outcome waiting. Whatever fails in between undoes the transaction, and so all of them.
+/// Makes the runs of a driver's batch together, as far as its messages have come
+/// (docs/internals/sql-execution.md#batched-inserts). These are only looked at here: each is then
+/// read and answered as any other, but an Execute finds its outcome waiting. Whatever fails in
+/// between undoes the transaction, and so all of them.
 ///
 /// Owned by the connection's thread.
 final class BatchRuns {

@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps this router within reach of the others' questions: attends one active node, and turns to
-/// the next when the call ends or the node is active no more (ADR 57).
+/// the next when the call ends or the node is active no more
+/// (docs/internals/read-write-path.md#router-fan-out).
 ///
 /// Owned by its event loop; {@link #start} and {@link #close} may come from any thread.
 final class Attendance implements AutoCloseable {

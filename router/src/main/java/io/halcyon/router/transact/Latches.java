@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/// The order in which this router's transactions try again for keys that they have lost (ADR-0046).
+/// The order in which this router's transactions try again for keys that they have lost
+/// (docs/internals/two-phase-commit.md#contention).
 ///
 /// At the shards they would lock one key and wait for the next, in the way of all who want the
 /// first: chains form, of which only the head is at work. Here a transaction gets all its keys at

@@ -1,5 +1,5 @@
 /// Bounds the memory of large messages on their way through a server, however many clients there
-/// are and however slowly they read (docs/adr/0062).
+/// are and however slowly they read (docs/internals/admission-control.md#large-messages).
 @NullMarked
 package io.halcyon.rpc.room;
 

@@ -220,7 +220,8 @@ public sealed interface BoundQuery {
   }
 
   /// All rows of its input, which may have left out some that the reader is not to know of: nothing
-  /// from above may be evaluated within if it could tell of them (docs/adr/0080).
+  /// from above may be evaluated within if it could tell of them
+  /// (docs/internals/catalog-and-ddl.md#row-level-security).
   record Barrier(BoundQuery input) implements BoundQuery {
     @Override
     public List<OutputColumn> columns() {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a change names: a table, or a view whose rows are those of one table. Its columns are given
 /// as expressions over the table's, so that the change is bound as one of the table
-/// (docs/adr/0082). Immutable.
+/// (docs/internals/catalog-and-ddl.md#views). Immutable.
 ///
 /// @param columns what those of `named` are; null if that is the table
 /// @param views between the statement and the table, the outermost first

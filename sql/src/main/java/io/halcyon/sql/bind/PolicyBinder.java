@@ -19,7 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Binds what the policies of one table add to a statement (PostgreSQL's manual, `CREATE POLICY`,
-/// "Policies Applied by Command Type"); see docs/adr/0080. Not thread-safe.
+/// "Policies Applied by Command Type"); see docs/internals/catalog-and-ddl.md#row-level-security.
+/// Not thread-safe.
 final class PolicyBinder {
   private static final Position NOWHERE = new Position(0);
 

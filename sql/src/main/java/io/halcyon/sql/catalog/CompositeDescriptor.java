@@ -10,8 +10,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A type whose values are rows: for parameters, results and variables, and not to be stored
-/// (docs/adr/0086). It takes {@link #IDS} ids: its own, that of its arrays, and that of the
-/// relation that PostgreSQL would have for it.
+/// (docs/internals/catalog-and-ddl.md#types). It takes {@link #IDS} ids: its own, that of its
+/// arrays, and that of the relation that PostgreSQL would have for it.
 public record CompositeDescriptor(
     int id, int schema, String name, List<Attribute> attributes, @Nullable String comment)
     implements OwnType {

@@ -1,6 +1,7 @@
 package io.halcyon.sql.catalog;
 
-/// A constraint whose check may wait for the commit, if it was declared so (docs/adr/0084).
+/// A constraint whose check may wait for the commit, if it was declared so
+/// (docs/internals/sql-execution.md#constraints).
 public interface Deferrable {
   /// Returns what `SET CONSTRAINTS` knows it by.
   int id();

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /// How the values of one part of an exclusion constraint are compared. Two rows may not both be
-/// there if that is true for all parts (docs/adr/0089).
+/// there if that is true for all parts (docs/internals/sql-execution.md#constraints).
 ///
 /// @param place among the parts as they were written, from 0; in the index those with `=` come
 ///   first

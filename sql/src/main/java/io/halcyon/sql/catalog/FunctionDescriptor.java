@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A function or procedure that a user has made (docs/adr/0072, 0075). Its body is text, whose
-/// names are looked up whenever it runs.
+/// A function or procedure that a user has made (docs/adr/0072,
+/// docs/internals/sql-execution.md#functions). Its body is text, whose names are looked up whenever
+/// it runs.
 ///
 /// @param result OID of the type that it returns; that of `record` for several columns
 /// @param rowsOf id of the relation whose columns these are; 0 if they are its parameters

@@ -11,7 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The users' functions whose results a table has stored, in indexes or generated columns, and all
-/// that these may call. They must stay as they are for as long as that is so (docs/adr/0085).
+/// that these may call. They must stay as they are for as long as that is so
+/// (docs/internals/catalog-and-ddl.md#stored-expressions).
 ///
 /// Texts are not bound for this: any function of a name that is called counts.
 ///

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A policy of a table's row-level security (docs/adr/0080).
+/// A policy of a table's row-level security (docs/internals/catalog-and-ddl.md#row-level-security).
 ///
 /// @param permissive whether it lets rows pass by itself, rather than has to agree with one that
 ///   does

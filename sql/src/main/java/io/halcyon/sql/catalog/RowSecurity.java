@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The row-level security of a table (docs/adr/0080).
+/// The row-level security of a table (docs/internals/catalog-and-ddl.md#row-level-security).
 ///
 /// @param enabled whether there are no rows but those that policies allow
 /// @param forced whether that holds for the table's owner, too

@@ -175,7 +175,7 @@ final class ChangeRunner {
   }
 
   /// Returns all rows of an insert's source; none if they are so many that they were loaded as they
-  /// came (docs/adr/0066).
+  /// came (docs/internals/catalog-and-ddl.md#bulk-loads).
   private List<Batch> gatherOrLoad(
       BoundChange.Insert insert, BatchSource source, UnaryOperator<Batch> making) {
     List<Batch> gathered = new ArrayList<>();

@@ -40,7 +40,7 @@ public interface EngineSession extends AutoCloseable {
   Rows execute(Prepared prepared, @Nullable Object[] parameters, SessionContext context);
 
   /// Runs a statement several times more in the transaction in which it has just been run, and asks
-  /// the shards once for all (docs/adr/0067).
+  /// the shards once for all (docs/internals/sql-execution.md#batched-inserts).
   ///
   /// @param parameters of each run
   /// @return the outcome of each; empty if nothing was done, and they are to be run one by one:

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the triggers of a view for the rows that a change is about (docs/adr/0088). Owned by the
-/// session's thread.
+/// Calls the triggers of a view for the rows that a change is about
+/// (docs/internals/catalog-and-ddl.md#views). Owned by the session's thread.
 final class InsteadRunner {
   private final BoundChange change;
   private final EvaluationContext context;

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 
 /// What a statement has lost that is a transaction by itself, and what it does about that when it
-/// is run again (docs/adr/0056).
+/// is run again (docs/internals/two-phase-commit.md#contention).
 ///
 /// Locks of rows do not help one that has scanned a table: any write to it may make it lose, for as
 /// long as there are writers. It is given precedence at the table's gate. That costs everybody

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The drafts that one transaction fills, which may take hours: keeps them from being given up
-/// until it ends (docs/adr/0066).
+/// until it ends (docs/internals/catalog-and-ddl.md#bulk-loads).
 ///
 /// Owned by the session's thread. A thread of its own renews them.
 final class OwnDrafts implements AutoCloseable {

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which of a session's statements leave it to their commits to find keys as they presume
-/// them, and makes their errors those that they would have had otherwise (docs/adr/0077). Owned by
-/// the session's thread.
+/// them, and makes their errors those that they would have had otherwise
+/// (docs/internals/two-phase-commit.md#blind-writes). Owned by the session's thread.
 final class Presumptions {
   /// To be wrong costs an entry of the log, so after that so many statements ask first.
   static final int WARY_STATEMENTS = 64;

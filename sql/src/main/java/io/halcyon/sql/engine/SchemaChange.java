@@ -74,7 +74,7 @@ final class SchemaChange implements AutoCloseable {
   private long fence;
 
   /// @param locking whether the change's transaction may be waiting for a lock, or is overdue
-  ///   (docs/adr/0056); asked by any thread
+  ///   (docs/internals/two-phase-commit.md#contention); asked by any thread
   SchemaChange(Storage storage, CatalogLeases own, PhysicalClock clock, BooleanSupplier locking) {
     this.storage = storage;
     this.shown = storage.tableUses();

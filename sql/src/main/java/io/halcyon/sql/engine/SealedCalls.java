@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Calls users' functions for the checks, indexes and generated columns of one table, in sessions
 /// that know nothing but a catalog: they are the table's owner's, have the default settings, and
-/// look for names in the function's schema, then in `public` (docs/adr/0085). Owned by one thread.
+/// look for names in the function's schema, then in `public`
+/// (docs/internals/catalog-and-ddl.md#stored-expressions). Owned by one thread.
 final class SealedCalls implements SessionServices {
   private final CatalogSnapshot catalog;
   private final TableDescriptor table;

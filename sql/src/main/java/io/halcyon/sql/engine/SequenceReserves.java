@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Values of sequences that a statement has taken ahead, because it asks again and again: by a
-/// trigger for each row, or in a loop. Each asking would be a commit (docs/adr/0074).
+/// trigger for each row, or in a loop. Each asking would be a commit
+/// (docs/internals/sql-execution.md#sequences).
 ///
 /// A reserve is used only as long as the statement cannot have learnt anything of others since it
 /// was taken: so nobody can tell it from values that were all asked for at that moment. What is

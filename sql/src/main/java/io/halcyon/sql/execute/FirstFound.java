@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// at once if such rows are frequent, and takes ages if they are rare or lie at the far end, which
 /// no estimate tells. So it is given up once it has cost as much as to find and rank all of them
 /// would: by the costs, never more than twice the better way is spent (the rule of ski rental;
-/// Karlin et al. 1988; docs/adr/0070).
+/// Karlin et al. 1988; docs/internals/sql-execution.md#ordered-scans).
 ///
 /// Owned by one thread.
 final class FirstFound {

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The extensions of PostgreSQL that are built in: always there, in whichever schema they are
-/// looked for (ADR 58). What they add to the catalogs is in `extension-….tsv`.
+/// looked for (docs/internals/catalog-and-ddl.md#types). What they add to the catalogs is in
+/// `extension-….tsv`.
 public enum Extension {
   AMCHECK("amcheck", "1.3", "functions for verifying relation integrity"),
   PGCRYPTO("pgcrypto", "1.3", "cryptographic functions"),

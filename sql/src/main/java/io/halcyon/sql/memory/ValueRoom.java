@@ -2,8 +2,8 @@ package io.halcyon.sql.memory;
 
 import io.halcyon.sql.value.Batch;
 
-/// Answers for the memory of the values that expressions make of a batch (docs/adr/0047), and says
-/// when their statement is to end.
+/// Answers for the memory of the values that expressions make of a batch
+/// (docs/internals/admission-control.md#statement-memory), and says when their statement is to end.
 @FunctionalInterface
 public interface ValueRoom {
   /// Counts nothing.

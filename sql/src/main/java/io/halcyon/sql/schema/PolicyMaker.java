@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The statements about row-level security (docs/adr/0080).
+/// The statements about row-level security (docs/internals/catalog-and-ddl.md#row-level-security).
 record PolicyMaker(Schema schema) {
   /// @param action of `ALTER TABLE`, as in `NO FORCE ROW LEVEL SECURITY`
   void turn(TableDescriptor table, String action) {

@@ -1,6 +1,6 @@
 package io.halcyon.sql.session;
 
-/// On whose behalf a statement runs (docs/adr/0076).
+/// On whose behalf a statement runs (docs/internals/catalog-and-ddl.md#privileges).
 ///
 /// @param user whose rights it has: `current_user`
 /// @param sessionUser who has connected

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One `CALL`, whose procedure and arguments are known (docs/adr/0075). Owned by the session's
-/// thread.
+/// One `CALL`, whose procedure and arguments are known (docs/internals/sql-execution.md#functions).
+/// Owned by the session's thread.
 ///
 /// @param arguments the values that the procedure takes
 record ProcedureCall(

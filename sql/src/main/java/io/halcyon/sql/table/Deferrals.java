@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Which constraints wait for the commit in one transaction, and what is left to do for them: what
-/// `SET CONSTRAINTS` has said and rows have come to, and savepoints take back (docs/adr/0084).
-/// Foreign keys remember their own checks. Owned by the session's thread.
+/// `SET CONSTRAINTS` has said and rows have come to, and savepoints take back
+/// (docs/internals/sql-execution.md#constraints). Foreign keys remember their own checks. Owned by
+/// the session's thread.
 public final class Deferrals implements AutoCloseable {
   /// What it takes to remember anything.
   private static final int DUE_BYTES = 192;

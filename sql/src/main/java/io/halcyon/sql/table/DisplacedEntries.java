@@ -18,9 +18,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of deferrable unique indexes whose key another row had when they were written
-/// (docs/adr/0084). For the time being they lie under their *own* key, which has the primary key
-/// behind the unique one. When their constraint is checked they move to the *shared* key, or the
-/// transaction fails: what is committed is like any unique index. Owned by the session's thread.
+/// (docs/internals/sql-execution.md#constraints). For the time being they lie under their *own*
+/// key, which has the primary key behind the unique one. When their constraint is checked they move
+/// to the *shared* key, or the transaction fails: what is committed is like any unique index. Owned
+/// by the session's thread.
 final class DisplacedEntries {
   /// What an entry takes besides its keys and values.
   private static final int ENTRY_BYTES = 128;

@@ -29,8 +29,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds entries of an exclusion constraint's index that may not both be there, by their keys alone
-/// (docs/adr/0089). Entries that are equal in the parts with `=` are a *group*, and lie together.
-/// If there is one more part, of ranges that may not overlap, only neighbours have to be compared.
+/// (docs/internals/sql-execution.md#constraints). Entries that are equal in the parts with `=` are
+/// a *group*, and lie together. If there is one more part, of ranges that may not overlap, only
+/// neighbours have to be compared.
 ///
 /// What is read is validated at the commit under every isolation, so that of two transactions whose
 /// rows are rivals one loses. Owned by one thread.

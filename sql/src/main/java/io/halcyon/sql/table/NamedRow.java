@@ -29,7 +29,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The one row that an `UPDATE` or `DELETE` names by its primary key, if the statement can do
-/// without reading it (docs/adr/0077). Tables with triggers never get here. Stateless.
+/// without reading it (docs/internals/two-phase-commit.md#blind-writes). Tables with triggers never
+/// get here. Stateless.
 final class NamedRow {
   private NamedRow() {}
 

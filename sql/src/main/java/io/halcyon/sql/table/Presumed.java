@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement has taken for granted without asking, so that its commit has to find it so
-/// (docs/adr/0077): that keys of unique indexes are vacant, or that a row is there. Only for a
-/// statement that is a transaction by itself: its client hears nothing before the commit. Owned by
-/// the session's thread.
+/// (docs/internals/two-phase-commit.md#blind-writes): that keys of unique indexes are vacant, or
+/// that a row is there. Only for a statement that is a transaction by itself: its client hears
+/// nothing before the commit. Owned by the session's thread.
 public final class Presumed {
   /// A key that a row is about to take.
   ///

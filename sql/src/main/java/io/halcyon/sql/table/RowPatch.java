@@ -6,8 +6,9 @@ import io.halcyon.sql.error.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// A change of some columns of a stored row that a shard makes without knowing the table
-/// (docs/adr/0077). It is laid out as a row ({@link RowCodec}); each of its fields takes the place
-/// of the row's, and one of kind 6 only takes that away. Stateless.
+/// (docs/internals/two-phase-commit.md#blind-writes). It is laid out as a row ({@link RowCodec});
+/// each of its fields takes the place of the row's, and one of kind 6 only takes that away.
+/// Stateless.
 public final class RowPatch {
   private RowPatch() {}
 

@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Nobody gets more by `SET ROLE` and `SECURITY DEFINER` than he was given (ADR 76). What
-/// PostgreSQL answers is in `answers/acting.txt`.
+/// Nobody gets more by `SET ROLE` and `SECURITY DEFINER` than he was given
+/// (docs/internals/catalog-and-ddl.md#privileges). What PostgreSQL answers is in
+/// `answers/acting.txt`.
 class ActingTest {
   private final SessionRunner owner = new SessionRunner();
   private SessionRunner eve;

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /// A table with a deferrable unique constraint is, whatever is done to it, like one without any
-/// index; but that a check fails just if that one has a value twice (ADR 84).
+/// index; but that a check fails just if that one has a value twice
+/// (docs/internals/sql-execution.md#constraints).
 class DisplacedEntriesTest {
   private static final int IDS = 12;
   private static final int VALUES = 8;

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What the recorded answers about exclusion constraints do not show (ADR 89).
+/// What the recorded answers about exclusion constraints do not show
+/// (docs/internals/sql-execution.md#constraints).
 class ExclusionTest {
 
   /// Each with what makes two rows rivals.

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A statement that is a transaction by itself, and loses again and again (ADR 56).
+/// A statement that is a transaction by itself, and loses again and again
+/// (docs/internals/two-phase-commit.md#contention).
 class LosingStatementTest implements Timeouts {
   private static final String SCANS = "update busy set n = n + 1 where n >= 0";
 

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Row-level security (ADR 80), beyond what `answers/policies.txt` compares with PostgreSQL.
+/// Row-level security (docs/internals/catalog-and-ddl.md#row-level-security), beyond what
+/// `answers/policies.txt` compares with PostgreSQL.
 class PoliciesTest {
   private static final List<String> POLICIES =
       List.of(

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Statements that leave it to their commits to find keys vacant or rows there (ADR 77): no client
-/// can tell.
+/// Statements that leave it to their commits to find keys vacant or rows there
+/// (docs/internals/two-phase-commit.md#blind-writes): no client can tell.
 class PresumptionsTest {
   private final SessionRunner sql = new SessionRunner();
 

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Bodies that end their transaction, or lose it (ADR 75). More is in `answers/procedures.txt`.
+/// Bodies that end their transaction, or lose it (docs/internals/sql-execution.md#functions). More
+/// is in `answers/procedures.txt`.
 class ProceduresTest {
   private final SessionRunner sql = new SessionRunner();
   private int commits;

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What an index has stored stays what its functions return, where PostgreSQL takes their makers'
-/// word for it (ADR 85).
+/// word for it (docs/internals/catalog-and-ddl.md#stored-expressions).
 class SealedCallsTest {
   private static final String REPLACE =
       "create or replace function inner_one(i int) returns int immutable return i + 1";

@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A statement that asks a sequence again and again takes values ahead, and nobody can tell (ADR
-/// 74).
+/// A statement that asks a sequence again and again takes values ahead, and nobody can tell
+/// (docs/internals/sql-execution.md#sequences).
 class SequenceReservesTest {
   private final SessionRunner sql = new SessionRunner();
   private final SessionRunner other = new SessionRunner(sql.storage);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Rows that are too large for a shard (ADR 79): nobody can tell, and nothing is left behind.
+/// Rows that are too large for a shard (docs/internals/mvcc-storage.md#large-values): nobody can
+/// tell, and nothing is left behind.
 class ValuesApartTest {
   private static final int LARGE = 1_200_000;
   private static final int PIECE_BYTES = 512 << 10;

@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 /// The simulation notices each clause of the transaction protocol that is left out, so its silence
 /// means something.
 ///
-/// Not among them, since no run has noticed them (ADR 0011 says in how many). A denial of a request
-/// that was acknowledged: whoever can still answer has been heard of by the floor, and has mostly
-/// applied the request by then. A target that does not forget what its source has forgotten: the
-/// marks of two shards seldom differ by more than the age of a request that is still repeated.
+/// Not among them, since no run has noticed them (ADR 0011). A denial of a request that was
+/// acknowledged: whoever can still answer has been heard of by the floor, and has mostly applied
+/// the request by then. A target that does not forget what its source has forgotten: the marks of
+/// two shards seldom differ by more than the age of a request that is still repeated.
 class TxnWeakeningTest {
   private static final int SEEDS_MAX = 1_500;
 

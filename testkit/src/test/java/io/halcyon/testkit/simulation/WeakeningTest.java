@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 /// Not among them, since no run has noticed them in thousands: asking members once more when one
 /// goes down during a join, and learning of newcomers from the system shard's state. Both close a
 /// gap that needs every member that was told of a version, and the leader of the system shard, to
-/// be replaced at once; docs/transactions.md names it.
+/// be replaced at once; docs/internals/clocks-and-leases.md names it.
 class WeakeningTest {
   private static final int SEEDS_MAX = 600;
 

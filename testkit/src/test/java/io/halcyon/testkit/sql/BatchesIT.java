@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// What drivers send in the extended protocol without waiting for answers: batches, and statements
-/// with a limit on their rows (ADR 67).
+/// with a limit on their rows (docs/internals/sql-execution.md#batched-inserts).
 class BatchesIT {
   private static final int ROUNDS = 12;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 
 /// Transactions of any isolation that share unique values for a while never commit one twice, in
-/// whatever order their statements come (ADR 84).
+/// whatever order their statements come (docs/internals/sql-execution.md#constraints).
 @Timeout(120)
 class DeferredConstraintsIT {
   private static final List<String> ISOLATIONS =

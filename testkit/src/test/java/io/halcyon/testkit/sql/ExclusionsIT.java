@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Whatever the isolations and the order, no room is booked twice (ADR 89).
+/// Whatever the isolations and the order, no room is booked twice
+/// (docs/internals/sql-execution.md#constraints).
 @Timeout(180)
 class ExclusionsIT {
   private static final List<String> ISOLATIONS =

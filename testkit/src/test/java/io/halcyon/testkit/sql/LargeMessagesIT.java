@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Statements of which routers and shards would have more to say than a message holds (ADR 78).
+/// Statements of which routers and shards would have more to say than a message holds
+/// (docs/internals/admission-control.md#large-transactions).
 class LargeMessagesIT {
   private static EmbeddedCluster cluster;
 

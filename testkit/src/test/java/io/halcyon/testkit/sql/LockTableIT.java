@@ -18,7 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Who has locked a table and commits has been its only writer meanwhile (ADR 87).
+/// Who has locked a table and commits has been its only writer meanwhile
+/// (docs/internals/catalog-and-ddl.md#metadata-locks).
 @Timeout(120)
 class LockTableIT {
   private static final String NEXT = "INSERT INTO t SELECT coalesce(max(n), 0) + 1 FROM t";

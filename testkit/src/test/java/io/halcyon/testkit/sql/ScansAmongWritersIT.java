@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Statements that scan a table and write, while others write to that table (ADR 56).
+/// Statements that scan a table and write, while others write to that table
+/// (docs/internals/two-phase-commit.md#contention).
 ///
 /// One node, because gates are lost when their shard gets another leader.
 class ScansAmongWritersIT {

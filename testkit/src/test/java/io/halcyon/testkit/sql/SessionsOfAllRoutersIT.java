@@ -59,7 +59,8 @@ import org.junit.jupiter.api.Timeout;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutorBase;
 
-/// Sessions at one router, as they are seen and ended at another (ADR 57).
+/// Sessions at one router, as they are seen and ended at another
+/// (docs/internals/read-write-path.md#router-fan-out).
 @Timeout(300)
 class SessionsOfAllRoutersIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Statements that are transactions by themselves and write without reading (ADR 77), on real
-/// shards.
+/// Statements that are transactions by themselves and write without reading
+/// (docs/internals/two-phase-commit.md#blind-writes), on real shards.
 @Timeout(120)
 class SingleWritesIT {
   private static EmbeddedCluster cluster;

@@ -112,8 +112,9 @@ public sealed interface Statement {
   }
 
   /// Takes keys for vacant without asking: a commit that writes one of them loses if it exists
-  /// (docs/adr/0077). Holds for the attempt, savepoints notwithstanding. Only for shards that know
-  /// of {@link io.halcyon.txn.record.Write.Kind}. Answer: `Done`.
+  /// (docs/internals/two-phase-commit.md#blind-writes). Holds for the attempt, savepoints
+  /// notwithstanding. Only for shards that know of {@link io.halcyon.txn.record.Write.Kind}.
+  /// Answer: `Done`.
   record Presume(List<Key> keys) implements Statement {
     public Presume {
       keys = List.copyOf(keys);

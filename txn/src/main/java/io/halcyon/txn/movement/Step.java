@@ -9,7 +9,8 @@ public sealed interface Step {
   record Admit(Session session) implements Step {}
 
   /// The target deletes what an earlier attempt has left, unless the driver knows that all of it is
-  /// still followed; then {@link Follow} goes on with that (ADR-0053).
+  /// still followed; then {@link Follow} goes on with that
+  /// (docs/internals/rebalancing.md#moving-tokens).
   record ClearTarget(Session session) implements Step {}
 
   /// A replica of the source begins to note which records are written.

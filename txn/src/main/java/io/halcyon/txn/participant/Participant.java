@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// | committed, aborted | anything | the same |
 ///
 /// Pending is not stored: it is the absence of a record. The package's description says how a shell
-/// drives this. Invariants: T1, T2, T3 of the design; C1 for everything read, written and decided.
+/// drives this. Invariants: T1, T2, T3 of docs/internals/invariants.md; C1 for everything read,
+/// written and decided.
 ///
 /// Owned by the shard's evaluation thread; not thread-safe.
 public final class Participant {

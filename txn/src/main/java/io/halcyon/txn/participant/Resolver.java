@@ -68,7 +68,8 @@ final class Resolver {
   }
 
   /// Lets the locks of a committed transaction go before its versions have landed: the next holder
-  /// is told them meanwhile, and only its own write waits (docs/adr/0068).
+  /// is told them meanwhile, and only its own write waits
+  /// (docs/internals/two-phase-commit.md#locks).
   private void handOn(Turn turn, Request.Resolve resolve, List<Part> parts) {
     for (Part part : parts) {
       for (Change change : part.changes()) {

@@ -16,7 +16,8 @@ public record Write(
     Key key, @Nullable Value value, long basis, Kind kind, boolean keepsKey, long grant) {
   public static final long BLIND = -1;
 
-  /// What the key must be just before the write, which nobody has looked at (docs/adr/0077).
+  /// What the key must be just before the write, which nobody has looked at
+  /// (docs/internals/two-phase-commit.md#blind-writes).
   public enum Kind {
     /// Anything.
     PUT,

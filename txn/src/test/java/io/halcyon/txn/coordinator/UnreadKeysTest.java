@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Keys that a transaction inserts or patches without asking (ADR 77).
+/// Keys that a transaction inserts or patches without asking
+/// (docs/internals/two-phase-commit.md#blind-writes).
 class UnreadKeysTest {
   private final FakeCluster cluster = new FakeCluster();
 

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/// How a lock goes from one transaction to the next (ADR 68).
+/// How a lock goes from one transaction to the next (docs/internals/two-phase-commit.md#locks).
 class HandOverTest {
   private static final Key KEY = Key.of("k");
   private static final Value VALUE = new Value(new byte[] {1}, 0);

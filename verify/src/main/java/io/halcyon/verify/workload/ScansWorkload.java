@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Lists among many other rows, which are also read all at once, by scanning the table: what the
-/// shards keep of earlier scans (docs/adr/0055) must not show in the history.
+/// shards keep of earlier scans (docs/internals/mvcc-storage.md#scan-cache) must not show in the
+/// history.
 ///
 /// The other rows lie between the lists, so that a write to one leaves the others in the cache.
 record ScansWorkload(ListAppendWorkload lists) implements Workload {

@@ -14,7 +14,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Sees to it that a replica confirms only entries that are on its disk (docs/adr/0051).
+/// Sees to it that a replica confirms only entries that are on its disk
+/// (docs/internals/raft-and-ratis.md#disk-faults).
 ///
 /// Ratis waits for the disk only on behalf of entries that are new to its log. One that is sent
 /// again, because the first answer took too long, it would confirm from memory.

@@ -192,8 +192,9 @@ final class PeerRaftRpc implements RaftServerRpc, RaftServerAsynchronousProtocol
 
   /// Ratis does not count the vote of an empty log, which may be a lost one. So a group that was
   /// founded without one of three would have no leader when that one and another are up. Here a
-  /// replica that has lost its log knows no members and votes for nobody (ADR-0040), so the answer
-  /// is passed on without its last entry, which Ratis counts.
+  /// replica that has lost its log knows no members and votes for nobody
+  /// (docs/internals/raft-and-ratis.md#workarounds), so the answer is passed on without its last
+  /// entry, which Ratis counts.
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RequestVoteReplyProto reply =

@@ -37,10 +37,10 @@ import org.slf4j.LoggerFactory;
 /// back to the oldest append without a reply (never below the match index) and waits for the next
 /// tick or connection.
 ///
-/// What nobody waits for is done once a *round* while the group is busy (ADR-0037): the follower
-/// learns what is committed, so that it applies many entries at a time, and a spare one ({@link
-/// FollowerPaces}) gets its entries. The commit index rides on appends; after a round without any
-/// it takes a heartbeat.
+/// What nobody waits for is done once a *round* while the group is busy
+/// (docs/internals/raft-and-ratis.md#replication): the follower learns what is committed, so that
+/// it applies many entries at a time, and a spare one ({@link FollowerPaces}) gets its entries. The
+/// commit index rides on appends; after a round without any it takes a heartbeat.
 ///
 /// State belongs to the event loop; Ratis calls {@link #start}, {@link #stopAsync}, {@link
 /// #notifyLogAppender}, {@link #triggerHeartbeat} and {@link #getCallId} from any thread, none of

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A follower confirms only what is on its disk, however often it is sent (ADR 51).
+/// A follower confirms only what is on its disk, however often it is sent
+/// (docs/internals/raft-and-ratis.md#disk-faults).
 class ConfirmationsIT {
   private final CompletableFuture<Void> diskWorks = new CompletableFuture<>();
   private RaftRpcCluster cluster;
