@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
 /// A cluster in this process, a data set, a shell.
 @Command(
     name = "demo",
-    header = "Starts a cluster in this process, loads a small data set and opens a shell.",
+    header =
+        "Starts a cluster in this process, loads a small data set and opens a SQL and key-value shell.",
     description = {
       "Everything is real: Raft, RocksDB, three copies of each shard, gRPC on loopback. Without",
       "--data the data is in a temporary directory, and deleted at the end."
@@ -181,7 +182,9 @@ public final class DemoCommand implements Callable<Integer> {
     }
     out.println();
     if (!noShell) {
+      out.println("The shell takes key-value commands, and SQL that ends with a semicolon.");
       out.println("Try:  get country/CH     scan currency/A     put greeting hello     cluster");
+      out.println("      " + Shell.SQL_EXAMPLE);
       out.println("      help lists the commands, TAB completes keys, exit ends the demo.");
       out.println();
     }

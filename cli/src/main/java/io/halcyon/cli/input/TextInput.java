@@ -42,6 +42,9 @@ public final class TextInput extends Reader {
   private boolean afterCarriageReturn;
   private long strictFromLine;
 
+  /// Characters that {@link #peekLine} has decoded; they are read before those in `chars`.
+  private CharBuffer peeked = CharBuffer.allocate(0);
+
   /// Reads UTF-8, unless a byte-order mark says otherwise.
   public TextInput(InputStream in) {
     this(in, StandardCharsets.UTF_8);
@@ -88,12 +91,31 @@ public final class TextInput extends Reader {
 
   /// Returns the next character without consuming it; -1 at the end.
   public int peek() throws IOException {
-    return fill() ? chars.get(chars.position()) : -1;
+    return fill() ? unread().get(unread().position()) : -1;
+  }
+
+  /// Returns the next line without its end and without consuming it; null at the end of the input.
+  /// An encoding that is declared later applies from the following line.
+  public @Nullable String peekLine() throws IOException {
+    long start = line;
+    boolean startsAfterCarriageReturn = afterCarriageReturn;
+    String text = readLineWithEnd(LINE_CHARS_MAX);
+    if (text == null) {
+      return null;
+    }
+    peeked = CharBuffer.wrap(text);
+    line = start;
+    afterCarriageReturn = startsAfterCarriageReturn;
+    return withoutLineEnd(text);
+  }
+
+  private CharBuffer unread() {
+    return peeked.hasRemaining() ? peeked : chars;
   }
 
   @Override
   public int read() throws IOException {
-    return fill() ? counted(chars.get()) : -1;
+    return fill() ? counted(unread().get()) : -1;
   }
 
   @Override
@@ -104,9 +126,9 @@ public final class TextInput extends Reader {
     if (!fill()) {
       return -1;
     }
-    int count = Math.min(length, chars.remaining());
+    int count = Math.min(length, unread().remaining());
     for (int i = 0; i < count; i++) {
-      into[offset + i] = counted(chars.get());
+      into[offset + i] = counted(unread().get());
     }
     return count;
   }
@@ -161,7 +183,7 @@ public final class TextInput extends Reader {
     if (!started) {
       start();
     }
-    while (!chars.hasRemaining()) {
+    while (!unread().hasRemaining()) {
       decodedFrom = bytes.position();
       CoderResult result = decoder.decode(bytes, chars.clear(), false);
       chars.flip();

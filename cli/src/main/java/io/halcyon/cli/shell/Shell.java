@@ -12,6 +12,8 @@ import io.halcyon.cli.output.Bytes;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.cli.sql.DiscreetHistory;
+import io.halcyon.cli.sql.EmbeddedSql;
 import io.halcyon.cli.txn.TxnConversation;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.rpc.Endpoints;
@@ -23,17 +25,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jline.reader.Completer;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
+import org.jline.reader.Parser;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.TerminalBuilder;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/// The interactive shell: the kv commands on one open connection. Runs on one thread.
+/// The interactive shell: key-value commands and SQL on one open connection. Runs on one thread.
 public final class Shell {
+  /// The statement that `help` and the demo's banner suggest.
+  public static final String SQL_EXAMPLE =
+      "SELECT n, n * n AS square FROM generate_series(1, 3) n;";
+
   private static final String HISTORY = ".halcyon_history";
 
   /// What would work beside a transaction that is under way, which nobody expects.
@@ -44,6 +52,7 @@ public final class Shell {
   private final HalcyonClient client;
   private final CommandLine commands;
   private final TxnConversation transaction;
+  private final EmbeddedSql sql;
 
   /// What `help` shows above the list of commands.
   @Command(
@@ -54,11 +63,16 @@ public final class Shell {
         "",
         "  help COMMAND   how to use it, with examples",
         "  exit           or Ctrl-D",
-        "  begin          a transaction: then get, put, delete, scan, lock, savepoint, rollback"
-            + " to,",
-        "                 release, and commit or rollback; see `help txn`",
+        "  begin          starts a key-value transaction: get, put, delete, scan, lock, savepoint,",
+        "                 rollback to, release, then commit or rollback; see `help txn`",
         "",
-        "TAB completes commands, options and keys."
+        "SQL works as in `halcyon sql`. A statement ends with a semicolon and may span lines:",
+        "  " + SQL_EXAMPLE,
+        "  BEGIN;         with the semicolon, starts a SQL transaction; end it with COMMIT;",
+        "  \\?             lists the backslash commands, such as \\d",
+        "A transaction holds either SQL statements or key-value commands, not both.",
+        "",
+        "TAB completes commands, options, keys and SQL."
       })
   static final class Root implements Runnable {
     @Override
@@ -67,6 +81,12 @@ public final class Shell {
 
   /// @param routers for the commands that have a connection of their own
   public Shell(Terminal terminal, HalcyonClient client, Endpoints routers) {
+    this(terminal, client, routers, "");
+  }
+
+  /// @param user of the SQL session; empty for the default
+  Shell(Terminal terminal, HalcyonClient client, Endpoints routers, String user) {
+    this.sql = new EmbeddedSql(terminal, client, user, routers.addresses());
     this.terminal = terminal;
     this.client = client;
     this.transaction =
@@ -93,11 +113,11 @@ public final class Shell {
   /// Runs until the input ends.
   ///
   /// @return 0, or when commands were piped in 1 if one of them failed; nothing is read after one
-  ///   that fails in a transaction
+  ///   that fails in a transaction, nor after failed SQL unless `ON_ERROR_STOP` is off
   public int run() throws IOException {
     // Null where neither end is a terminal.
     boolean person = Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
-    try {
+    try (sql) {
       return person ? interactive() : piped();
     } finally {
       transaction.close();
@@ -107,24 +127,52 @@ public final class Shell {
   private int piped() throws IOException {
     var input = new TextInput(terminal.in());
     int code = 0;
-    for (String line = input.readLine(); line != null; line = input.readLine()) {
+    for (String line = input.peekLine(); line != null; line = input.peekLine()) {
+      if (isSql(line)) {
+        boolean worked = allowsSql() && sql.runNextLine(input);
+        code = worked ? code : 1;
+        if (sql.hasEnded() || (!worked && (transaction.isOpen() || !sql.continuesAfterError()))) {
+          break;
+        }
+        continue;
+      }
+      var _ = input.readLine();
       if (isExit(line)) {
         break;
       }
       boolean within = transaction.isOpen();
       if (!worked(line, UnaryOperator.identity())) {
         code = 1;
-        if (within || transaction.isOpen()) {
+        if (within || inTransaction()) {
           break;
         }
       }
     }
-    if (transaction.isOpen()) {
+    if (inTransaction()) {
       terminal.flush();
       terminal.err().println("error: the transaction was not committed, and is rolled back");
       return 1;
     }
     return code;
+  }
+
+  private boolean inTransaction() {
+    return transaction.isOpen() || sql.inTransaction();
+  }
+
+  private boolean isSql(String entry) {
+    return SqlRecognizer.isSql(
+        entry, commands.getSubcommands().keySet(), transaction.isOpen(), sql.inTransaction());
+  }
+
+  /// Refuses SQL in a key-value transaction, whose commit or rollback would not cover it.
+  private boolean allowsSql() {
+    if (transaction.isOpen()) {
+      terminal.report(
+          "error: SQL cannot run in a key-value transaction: end it with commit or rollback,"
+              + " without a semicolon. BEGIN; starts a SQL transaction");
+    }
+    return !transaction.isOpen();
   }
 
   /// @param check refuses a line that cannot be used
@@ -142,13 +190,25 @@ public final class Shell {
   private int interactive() throws IOException {
     try (org.jline.terminal.Terminal screen = TerminalBuilder.builder().system(true).build()) {
       Thread self = Thread.currentThread();
-      screen.handle(org.jline.terminal.Terminal.Signal.INT, _ -> self.interrupt());
+      screen.handle(
+          org.jline.terminal.Terminal.Signal.INT,
+          _ -> {
+            if (!sql.cancel()) {
+              self.interrupt();
+            }
+          });
+      Parser words = new DefaultParser();
+      Completer keys = new ShellCompleter(commands, client);
       LineReader reader =
           LineReaderBuilder.builder()
               .terminal(screen)
               .appName("halcyon")
-              .parser(new DefaultParser())
-              .completer(new ShellCompleter(commands, client))
+              .parser((line, cursor, context) ->
+                  (isSql(line) ? sql.parser() : words).parse(line, cursor, context))
+              .completer((editor, line, candidates) ->
+                  (isSql(line.line()) ? sql.completer() : keys).complete(editor, line, candidates))
+              .history(new DiscreetHistory())
+              .variable(LineReader.SECONDARY_PROMPT_PATTERN, "halcyon-> ")
               .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY))
               .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
               .build();
@@ -164,11 +224,19 @@ public final class Shell {
   /// Reads and runs one line.
   ///
   /// @return false at the end
-  private boolean prompt(LineReader reader) {
+  private boolean prompt(LineReader reader) throws IOException {
     try {
-      String line = reader.readLine(transaction.isOpen() ? "halcyon*> " : "halcyon> ");
+      String line =
+          reader.readLine(
+              sql.inFailedTransaction()
+                  ? "halcyon!> "
+                  : inTransaction() ? "halcyon*> " : "halcyon> ");
       if (isExit(line)) {
         return false;
+      }
+      if (isSql(line)) {
+        boolean _ = allowsSql() && sql.runTyped(line, reader);
+        return !sql.hasEnded();
       }
       boolean _ = worked(line, Arguments::typed);
       return true;
@@ -191,6 +259,13 @@ public final class Shell {
     if (words.getFirst().equals("help")) {
       return help(words);
     }
+    if (sql.inTransaction() && !words.getFirst().equals("cluster")) {
+      terminal.report(
+          "error: "
+              + words.getFirst()
+              + " cannot run in a SQL transaction: end it with COMMIT; or ROLLBACK;");
+      return 1;
+    }
     if (transaction.takes(words.getFirst())) {
       int said = transaction.say(words) ? 0 : 1;
       terminal.flush();
@@ -202,7 +277,7 @@ public final class Shell {
           .println(
               "error: "
                   + words.getFirst()
-                  + " is no statement of a transaction: commit it or roll it back first");
+                  + " cannot run in a transaction: commit it or roll it back first");
       return 1;
     }
     int code = commands.execute(words.toArray(String[]::new));

@@ -12,8 +12,9 @@ import picocli.CommandLine.Mixin;
 /// Opens the shell on a running cluster.
 @Command(
     name = "shell",
-    header = "Opens an interactive shell: history, completion of commands and keys.",
-    description = "When standard input is not a terminal, it runs the commands it reads there.",
+    header = "Opens an interactive shell for key-value commands and SQL.",
+    description =
+        "If standard input is not a terminal, runs the commands and statements read from it.",
     footerHeading = "%nExamples:%n",
     footer = {"  halcyon kv shell", "  echo 'scan country/A' | halcyon kv shell"})
 public final class ShellCommand implements Callable<Integer> {
@@ -29,7 +30,7 @@ public final class ShellCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Endpoints routers = connection.routers();
     try (var client = HalcyonClient.builder().routers(routers).build()) {
-      return new Shell(terminal, client, routers).run();
+      return new Shell(terminal, client, routers, connection.user()).run();
     }
   }
 }

@@ -6,7 +6,7 @@ import org.jline.reader.impl.history.DefaultHistory;
 
 /// The shell's history, which is written to a file, without what may hold a password. The word is
 /// enough: a statement that is mistyped, or within a `DO` block, gives one away as well.
-final class DiscreetHistory extends DefaultHistory {
+public final class DiscreetHistory extends DefaultHistory {
   private static final Pattern SECRET = Pattern.compile("(?i)\\bpassword\\b");
 
   @Override

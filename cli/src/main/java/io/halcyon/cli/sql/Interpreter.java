@@ -31,9 +31,23 @@ final class Interpreter {
   /// Set when going on would run statements in the wrong database or misread the script.
   private boolean aborted;
 
-  Interpreter(SqlRunner runner, MetaCommands commands, ScriptState state, Terminal terminal) {
-    this.runner = runner;
-    this.commands = commands;
+  private boolean quit;
+
+  /// @param routers the addresses that `\conninfo` shows
+  Interpreter(
+      Connection connection,
+      ScriptState state,
+      Terminal terminal,
+      SqlFormat format,
+      boolean timing,
+      List<String> routers) {
+    this.runner = new SqlRunner(connection, state, terminal, format, timing);
+    this.commands =
+        new MetaCommands(
+            runner,
+            new SessionCommands(connection, state, runner, terminal),
+            terminal,
+            String.join(",", routers));
     this.state = state;
     this.terminal = terminal;
   }
@@ -61,6 +75,20 @@ final class Interpreter {
 
   boolean runStandardInput() throws IOException {
     return new Run(standardInput(), "standard input", null, null).all();
+  }
+
+  /// Runs the statements and commands that begin on the next line of standard input, which the
+  /// caller reads too. A statement and its copy data may continue on further lines.
+  boolean runNextLine(TextInput input) throws IOException {
+    standardInput = input;
+    Run run = new Run(input, "standard input", null, null);
+    run.script.endAfterLine(input.line());
+    return run.all();
+  }
+
+  /// Returns whether `\q` has ended a script other than an included file.
+  boolean hasQuit() {
+    return quit;
   }
 
   boolean runFile(Path file) throws IOException {
@@ -118,7 +146,11 @@ final class Interpreter {
     boolean all() throws IOException {
       boolean good = true;
       try {
-        for (Item item = next(); item != null && !quits(item); item = next()) {
+        for (Item item = next(); item != null; item = next()) {
+          if (quits(item)) {
+            quit = depth == 0;
+            break;
+          }
           boolean worked = attempt(item);
           good &= worked;
           if ((!worked && !continuesAfterError()) || runner.session().isClosed()) {

@@ -29,6 +29,7 @@ final class ScriptReader {
   private @Nullable ScriptReader deferred;
 
   private long deferredLine;
+  private long lastLine = Long.MAX_VALUE;
 
   ScriptReader(TextInput input, Variables variables) {
     this.input = input;
@@ -38,6 +39,11 @@ final class ScriptReader {
 
   TextInput input() {
     return input;
+  }
+
+  /// Ends the script before the first statement or command that begins after this line.
+  void endAfterLine(long line) {
+    lastLine = line;
   }
 
   /// Returns the next statement or command; null at the end.
@@ -54,7 +60,7 @@ final class ScriptReader {
     StringBuilder comment = new StringBuilder();
     while (true) {
       long line = input.line();
-      Token token = lexer.next();
+      Token token = line > lastLine ? null : lexer.next();
       if (token == null) {
         return null;
       }

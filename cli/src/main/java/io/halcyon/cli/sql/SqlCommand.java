@@ -5,7 +5,6 @@ import io.halcyon.cli.input.EncodingOption;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.client.SqlException;
-import io.halcyon.client.SqlNotice;
 import io.halcyon.client.SqlOptions;
 import io.halcyon.client.SqlSession;
 import java.io.Console;
@@ -89,7 +88,8 @@ public final class SqlCommand implements Callable<Integer> {
     SqlOptions options =
         new SqlOptions(connection.user(), database, Map.of("application_name", "halcyon sql"));
     try (HalcyonClient client = HalcyonClient.builder().routers(connection.routers()).build()) {
-      try (Connection open = new Connection(client.sql(), options, this::notice)) {
+      try (Connection open =
+          new Connection(client.sql(), options, notice -> SqlErrors.print(notice, terminal))) {
         return run(open) ? 0 : 1;
       } catch (SqlException e) {
         SqlErrors.print(e, "", terminal);
@@ -98,20 +98,10 @@ public final class SqlCommand implements Callable<Integer> {
     }
   }
 
-  private void notice(SqlNotice notice) {
-    terminal.report(notice.severity() + ":  " + notice.message());
-  }
-
   private boolean run(Connection open) throws IOException {
     ScriptState state = new ScriptState(encoding.charset(), !keepGoing);
-    SqlRunner runner = new SqlRunner(open, state, terminal, format, timing);
-    MetaCommands commands =
-        new MetaCommands(
-            runner,
-            new SessionCommands(open, state, runner, terminal),
-            terminal,
-            String.join(",", connection.addresses()));
-    Interpreter interpreter = new Interpreter(runner, commands, state, terminal);
+    Interpreter interpreter =
+        new Interpreter(open, state, terminal, format, timing, connection.addresses());
     if (statements.isEmpty() && files.isEmpty()) {
       // Null where neither end is a terminal.
       boolean person = Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);

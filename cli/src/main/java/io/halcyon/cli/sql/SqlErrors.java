@@ -3,6 +3,7 @@ package io.halcyon.cli.sql;
 import io.halcyon.cli.output.ControlCharacters;
 import io.halcyon.cli.output.Terminal;
 import io.halcyon.client.SqlException;
+import io.halcyon.client.SqlNotice;
 import java.io.PrintStream;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +31,10 @@ final class SqlErrors {
     if (!error.text().contains(error.sqlState())) {
       err.println("SQLSTATE:  " + error.sqlState());
     }
+  }
+
+  static void print(SqlNotice notice, Terminal terminal) {
+    terminal.report(notice.severity() + ":  " + notice.message());
   }
 
   /// Returns the line of the script at which an error is.

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The interactive shell of SQL. Runs on one thread.
 final class SqlShell {
+  static final String SESSION_LOST = "The session was lost; start the shell again.";
+
   private static final String HISTORY = ".halcyon_sql_history";
 
   private final Terminal terminal;
@@ -45,7 +47,7 @@ final class SqlShell {
         terminal.flush();
       }
       if (connection.session().isClosed()) {
-        terminal.err().println("The session was lost; start the shell again.");
+        terminal.err().println(SESSION_LOST);
       }
     }
   }
@@ -74,7 +76,7 @@ final class SqlShell {
   }
 
   /// Returns what the person types for a `COPY FROM STDIN`, up to `\.` or Ctrl-D.
-  private static CopyLines typedData(LineReader editor) {
+  static CopyLines typedData(LineReader editor) {
     // Another editor: lines of data are no statements, and no part of the history.
     LineReader lines =
         LineReaderBuilder.builder()

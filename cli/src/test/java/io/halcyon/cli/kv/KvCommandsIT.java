@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.cli.HalcyonCommand;
 import io.halcyon.cli.output.Terminal;
+import io.halcyon.cli.shell.Shell;
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.HalcyonTest;
 import java.io.ByteArrayInputStream;
@@ -199,6 +200,82 @@ class KvCommandsIT {
     assertThat(shell.code()).as(shell.err()).isZero();
     assertThat(shell.out()).contains("two words").contains("Prints the value of a key");
     assertThat(piped("nonsense\n", "kv", "shell").code()).isEqualTo(1);
+  }
+
+  @Test
+  void theShellRunsSqlBetweenKeyValueCommands() {
+    Run shell =
+        piped(
+            """
+            \\format csv
+            create table mixed (id int primary key,
+              note text); insert into mixed values (1, 'a;
+            get b');
+            -- a comment
+            put from here
+            copy mixed from stdin;
+            2\tput
+            3\tgone
+            \\.
+            get from
+            delete from mixed
+              where id = 3;
+            select * from mixed order by id; -- two rows
+            delete from
+            \\q
+            get from
+            """,
+            "kv",
+            "shell");
+    assertThat(shell.code()).as(shell.err()).isZero();
+    assertThat(shell.out().lines())
+        .containsSubsequence("here", "id,note", "1,\"a;", "get b\"", "2,put");
+    assertThat(shell.out()).doesNotContain("gone").contains("deleted at");
+  }
+
+  @Test
+  void theShellRunsTheSqlThatItsHelpSuggests() {
+    Run shell = piped("help\n" + Shell.SQL_EXAMPLE, "kv", "shell");
+    assertThat(shell.code()).as(shell.err()).isZero();
+    assertThat(shell.out()).contains(Shell.SQL_EXAMPLE, "(3 rows)");
+  }
+
+  @Test
+  void failedSqlNamesItsLineAndEndsAPipedShell() {
+    Run shell =
+        piped(
+            "put failed/a 1\r\nselect 1;\r\nselect\r\n nope;\r\nput failed/b 1\r\n", "kv", "shell");
+    assertThat(shell.code()).isEqualTo(1);
+    assertThat(shell.err())
+        .contains("ERROR:  column \"nope\" does not exist", "AT:  standard input, line 4");
+    assertThat(halcyon("kv", "get", "failed/b").code()).isEqualTo(1);
+  }
+
+  @Test
+  void aShellTransactionHoldsEitherSqlOrKeyValueCommands() {
+    Run sql =
+        piped(
+            """
+            create table either (id int primary key);
+            begin;
+            insert into either values (1);
+            rollback;
+            begin; insert into either values (20);
+            commit
+            ;
+            begin;
+            insert into either values (300);
+            put either/a 1
+            commit;
+            """,
+            "kv",
+            "shell");
+    assertThat(sql.err()).contains("put cannot run in a SQL transaction", "is rolled back");
+    Run keys = piped("begin\ninsert into either values (4000);\ncommit\n", "kv", "shell");
+    assertThat(keys.err()).contains("SQL cannot run in a key-value transaction");
+    assertThat(halcyon("kv", "get", "either/a").code()).isEqualTo(1);
+    assertThat(piped("\\format csv\nselect sum(id) from either;", "kv", "shell").out().lines())
+        .containsExactly("sum", "20");
   }
 
   @Test

@@ -214,7 +214,7 @@ class TxnCommandsIT {
               terminal -> new Shell(terminal, client, Endpoints.plain(List.of(address()))).run());
 
       assertThat(run.out()).contains("begun, request ", "b    2", "committed at 1000.0");
-      assertThat(run.err()).contains("increment is no statement of a transaction", "begin one");
+      assertThat(run.err()).contains("increment cannot run in a transaction", "begin one");
       assertThat(transactions.values).containsEntry("b", "2");
     }
   }
