@@ -54,7 +54,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Forcing the log to disk takes over 100 ms on {{ $labels.pod }}.
+          summary: Syncing the Raft log takes over 100 ms on {{ $labels.pod }}.
           runbook: docs/operations.md#halcyonslowdisk
       - alert: HalcyonClockRefused
         expr: increase(halcyon_clock_refused_total[5m]) > 0 or abs(halcyon_clock_step_seconds) > 1.5 or abs(halcyon_router_clock_step_seconds) > 1.5
@@ -95,5 +95,5 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Router {{ $labels.pod }} has not heard of the cluster yet: no node answers it."
+          summary: "Router {{ $labels.pod }} has not received the cluster state yet: no node responds."
           runbook: docs/operations.md#halcyonrouterwithoutring

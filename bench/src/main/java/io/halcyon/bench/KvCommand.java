@@ -35,7 +35,7 @@ import picocli.CommandLine.TypeConversionException;
       "Workloads: put, get, mixed (half gets, half puts), scan, ycsb-a to ycsb-f.",
       "A step is WORKLOAD[:CLIENTS[:DISTRIBUTION]], for example put:128 or ycsb-a:32:uniform.",
       "With --rate, operations start at a fixed rate, and latency counts from when an operation",
-      "should have started; --clients then limits how many are under way."
+      "should have started; --clients then limits how many are in flight."
     })
 final class KvCommand implements Callable<Integer> {
   enum Target {

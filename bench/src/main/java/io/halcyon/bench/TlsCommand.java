@@ -27,13 +27,13 @@ final class TlsCommand implements java.util.concurrent.Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--rounds", description = "Turns of each cluster; the first ones warm up.")
+  @Option(names = "--rounds", description = "Rounds for each cluster; the first ones warm up.")
   private int rounds = 6;
 
-  @Option(names = "--operations", description = "Operations in each turn.")
+  @Option(names = "--operations", description = "Operations in each round.")
   private int operations = 20_000;
 
-  @Option(names = "--outstanding", description = "Operations under way at a time.")
+  @Option(names = "--outstanding", description = "Concurrent operations.")
   private int outstanding = 32;
 
   @Override

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
       "PostgreSQL: begin with a select of both; both updates in a batch; commit), or with",
       "--stepwise more of them: three in Halcyon, five in PostgreSQL. one-shot: one",
       "message (Halcyon: Execute of two gets and two increments. PostgreSQL: a select of a",
-      "PL/pgSQL function). Attempts that lose are made again; latency counts from the first to the",
+      "PL/pgSQL function). Conflicts are retried; latency counts from the first to the",
       "commit. After each number of clients the balances are summed in one snapshot; the run fails",
       "if the sum is wrong."
     })

@@ -48,15 +48,15 @@ import picocli.CommandLine.Spec;
     name = "halcyon",
     header = "A distributed, replicated, sharded SQL and key-value database.",
     versionProvider = Version.class,
-    footerHeading = "%nBegin with:%n",
+    footerHeading = "%nGet started:%n",
     footer = {
       "  halcyon demo                 a cluster in one process, with a shell",
-      "  halcyon cluster start        the same in processes of their own",
+      "  halcyon cluster start        a local cluster of separate processes",
       "  halcyon kv put greeting hello && halcyon kv get greeting",
       "  halcyon sql                  SQL on a running cluster",
       "",
-      "Every command has --help with examples. Exit codes: 0 it worked, 1 it failed, 2 it was"
-          + " wrong."
+      "Every command has --help with examples. Exit codes: 0 success, 1 failure, 2 "
+            + "usage error."
     })
 public final class HalcyonCommand implements Runnable {
   @Spec

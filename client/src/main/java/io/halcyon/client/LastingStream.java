@@ -94,7 +94,7 @@ final class LastingStream<A> implements AutoCloseable {
     ResponseStream.Item<A> item = current.next(Duration.ofNanos(wait));
     if (item == null) {
       if (silentAt - session.nowNanos() <= 0) {
-        broken(current, new Failure.Unavailable("the stream fell silent"));
+        broken(current, new Failure.Unavailable("the stream timed out"));
       }
       return null;
     }

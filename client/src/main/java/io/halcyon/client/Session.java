@@ -74,7 +74,7 @@ final class Session implements AutoCloseable {
             new Failure.Overloaded(
                 "the client has reached its bound of "
                     + config.outstandingMax()
-                    + " calls under way",
+                    + " calls in flight",
                 OVERLOAD_RETRY));
     this.routers =
         new Routers(config, loops, random.nextInt(config.addresses().size()), requestClock);

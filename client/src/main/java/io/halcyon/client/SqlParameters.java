@@ -93,7 +93,7 @@ final class SqlParameters {
     throw new IllegalArgumentException(
         "no SQL type for a parameter of "
             + value.getClass().getName()
-            + "; give it as text (a String), whose type is found by where it stands");
+            + "; pass it as a String, and its type is inferred from the context");
   }
 
   private static SqlParameter time(Temporal time) {

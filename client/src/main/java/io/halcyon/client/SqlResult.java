@@ -148,7 +148,7 @@ public final class SqlResult implements Iterable<SqlRow>, AutoCloseable {
       }
       default ->
           throw new IllegalStateException(
-              "the router says what this client does not know: " + response.getKindCase());
+              "unknown response from the router: " + response.getKindCase());
     }
   }
 

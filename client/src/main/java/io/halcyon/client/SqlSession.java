@@ -233,7 +233,7 @@ public final class SqlSession implements AutoCloseable {
 
   private static IllegalStateException notACopy(SqlAnswer answer) {
     answer.abandon();
-    return new IllegalStateException("this is no COPY of this direction");
+    return new IllegalStateException("the statement is not a COPY in this direction");
   }
 
   private static long count(String tag) {

@@ -409,7 +409,7 @@ public final class Node implements AutoCloseable {
     }
     Optional<ShardId> repairing = node.repairs().running().stream().findFirst();
     if (repairing.isPresent()) {
-      return repairing.map(shard -> "the replica of shard " + shard + " is being brought back");
+      return repairing.map(shard -> "the replica of shard " + shard + " is being repaired");
     }
     Optional<String> reason =
         view.current().getShardsList().stream()
@@ -434,7 +434,7 @@ public final class Node implements AutoCloseable {
       return Optional.of("shard " + shard + " has no leader");
     }
     if (replica.status().progress().lastIndex() == 0) {
-      return Optional.of("the replica of shard " + shard + " has yet to get its log");
+      return Optional.of("the replica of shard " + shard + " has not received its log yet");
     }
     return !hasBeenReady && replica.behind()
         ? Optional.of("the replica of shard " + shard + " is catching up")

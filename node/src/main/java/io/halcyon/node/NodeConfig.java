@@ -17,14 +17,16 @@ import java.util.Map;
 
 /// Settings of a node process, prefix `node`.
 public record NodeConfig(
-    @Describe("Where the node keeps its log, its stores and its identity.") Path data,
+    @Describe("Data directory: Raft logs, stores and the node's identity.") Path data,
     @Describe("Address of the gRPC server (host:port); port 0 takes a free one.") String rpcListen,
     @Describe("Address of the Raft and peer transport (host:port).") String peerListen,
     @Describe("Address of the HTTP server for metrics and health (host:port).") String httpListen,
-    @Describe("Host name or address under which others reach this node; empty: as listened on.")
+    @Describe("Host name or address advertised to other nodes and routers; empty for the listen"
+            + " address.")
         String advertiseHost,
     @Describe(
-            "The IP address behind that name, where it changes with a restart, as a pod's does: others then need not wait for their name servers.")
+            "IP address of the advertised host. Set it if it changes on restart, as a pod's "
+            + "does, so that peers need not wait for DNS.")
         String advertiseIp,
     @Describe("TLS of all connections with other nodes and with routers.") TlsConfig tls,
     @Describe("Labels of the node, for instance zone=a.") Map<String, String> labels,
@@ -35,7 +37,7 @@ public record NodeConfig(
     @Describe("The Raft log.") RaftConfig raft,
     @Describe("The transport between nodes.") PeerTransportConfig peer,
     @Describe("RocksDB.") StorageConfig storage,
-    @Describe("The background check of stored data.") ScrubConfig scrub,
+    @Describe("The scrubber, which verifies stored data in the background.") ScrubConfig scrub,
     @Describe("Where replicas are placed.") PlacementConfig placement) {
   public static final NodeConfig DEFAULT =
       new NodeConfig(

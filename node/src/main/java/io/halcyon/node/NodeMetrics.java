@@ -95,7 +95,7 @@ final class NodeMetrics implements AutoCloseable {
     peers(transport, "frames.sent", "Frames sent to other nodes", Snapshot::framesSent);
     peers(transport, "messages.sent", "Messages in those frames", Snapshot::messagesSent);
     peers(transport, "bytes.sent", "Bytes sent to other nodes", Snapshot::bytesSent);
-    peers(transport, "clock.frames.sent", "Frames with clock news only", Snapshot::clockFramesSent);
+    peers(transport, "clock.frames.sent", "Frames that carry only clock gossip", Snapshot::clockFramesSent);
     peers(transport, "disconnects", "Connections to other nodes lost", Snapshot::disconnects);
     peers(
         transport, "queue.full", "Messages refused: a peer's queue was full", Snapshot::queueFull);
@@ -126,7 +126,7 @@ final class NodeMetrics implements AutoCloseable {
 
   void watch(HlcClock clock) {
     Gauge.builder("halcyon.clock.lead", clock, c -> c.leadMillis() / 1000.0)
-        .description("How far the hybrid clock runs ahead of the physical one")
+        .description("How far the hybrid logical clock is ahead of the physical clock")
         .baseUnit("seconds")
         .register(registry);
     FunctionCounter.builder("halcyon.clock.refused", clock, HlcClock::refusedCount)
@@ -143,7 +143,8 @@ final class NodeMetrics implements AutoCloseable {
               ActiveNode active = n.get();
               return active == null ? 0 : active.floor().waiting();
             })
-        .description("Answers held back until every member has been heard of (C2)")
+        .description("Responses delayed until clock gossip from every member has passed their "
+            + "timestamp (C2)")
         .register(registry);
     Gauge.builder(
             "halcyon.liveness.lease.valid",
@@ -154,12 +155,12 @@ final class NodeMetrics implements AutoCloseable {
             })
         .description("1 while the node holds its liveness lease (C3)")
         .register(registry);
-    scrub(node, "bytes", "Bytes read by the background check of stored data", Scrubber::bytes);
-    scrub(node, "rounds", "Checks that read everything and found it intact", Scrubber::rounds);
+    scrub(node, "bytes", "Bytes read by the scrubber", Scrubber::bytes);
+    scrub(node, "rounds", "Scrubs that completed without finding corruption", Scrubber::rounds);
     scrub(
         node,
         "failures",
-        "Checks that found damage or could not read everything",
+        "Scrubs that found corruption or read errors",
         Scrubber::failures);
   }
 

@@ -295,7 +295,7 @@ public final class Router implements AutoCloseable {
     closers.push(keeper::close);
     metrics.gauge(
         "halcyon.router.oldest.read.seconds",
-        "Age of the oldest snapshot for which old versions are kept, 0 without one",
+        "Age of the oldest protected timestamp; 0 if there is none",
         reads::oldestSeconds);
   }
 
@@ -308,7 +308,7 @@ public final class Router implements AutoCloseable {
     metrics.gauge("halcyon.router.watches", "Open watches", watches::count);
     metrics.gauge(
         "halcyon.router.carriers",
-        "Threads that sessions may compute on: more than cores while statements compute for long",
+        "Threads available to sessions; exceeds the core count while long statements run",
         Carriers::count);
     metrics.gauge(
         "halcyon.router.ring.epoch",
@@ -320,18 +320,18 @@ public final class Router implements AutoCloseable {
         () -> view.current().version());
     metrics.gauge(
         "halcyon.router.shards.underreplicated",
-        "Shards with fewer replicas on active nodes than they should have",
+        "Under-replicated shards",
         () -> ClusterFigures.underreplicated(view.current().state()));
   }
 
   private void gauges(RouterMetrics metrics, Transactions transactions) {
     metrics.gauge(
         "halcyon.router.transactions.open",
-        "Transactions under way, those included whose intents are being resolved",
+        "Open transactions, including those whose intents are being resolved",
         transactions::count);
     metrics.gauge(
         "halcyon.router.transactions.sessions",
-        "Open sessions of transactions",
+        "Open transaction sessions",
         transactions::sessions);
     metrics.gauge(
         "halcyon.router.transactions.buffered.bytes",
@@ -341,20 +341,20 @@ public final class Router implements AutoCloseable {
 
   private void gauges(RouterMetrics metrics, Room room) {
     metrics.gauge(
-        "halcyon.router.room.bytes", "Bytes of large messages and pages under way", room::bytes);
+        "halcyon.router.room.bytes", "Bytes of large messages and pages in flight", room::bytes);
     metrics.gauge(
         "halcyon.router.room.waiting",
-        "Requests and watches that wait for room for large ones",
+        "Requests and watches queued for the large-message memory pool",
         room::waiting);
     metrics.gauge(
         "halcyon.router.room.evictions",
-        "Stalled clients that have had to give their room back so far",
+        "Stalled clients whose memory reservation was revoked",
         room::evictions);
   }
 
   private void gauges(RouterMetrics metrics, ProcessMemory memory) {
     metrics.gauge(
-        "halcyon.router.sql.memory.bytes", "Bytes of rows that statements keep", memory::bytes);
+        "halcyon.router.sql.memory.bytes", "Bytes of rows held in memory by statements", memory::bytes);
     metrics.gauge(
         "halcyon.router.sql.spill.bytes",
         "Bytes of temporary files of statements",

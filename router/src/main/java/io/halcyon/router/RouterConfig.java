@@ -34,24 +34,27 @@ import java.util.List;
 public record RouterConfig(
     @Describe("Where the router listens.") ListenConfig listen,
     @Describe("TLS of all connections with clients and with nodes.") TlsConfig tls,
-    @Describe("gRPC addresses (`host:port`) of some nodes; the others are learned from them.")
+    @Describe("gRPC addresses (`host:port`) of seed nodes; the other nodes are discovered from "
+            + "them.")
         List<String> contacts,
     @Describe("Batching streams to each node; more than one splits batches.")
         int connectionsPerNode,
-    @Describe("How long operations under way may take to end at shutdown.") Duration closeGrace,
-    @Describe("Retries towards nodes.") RetryConfig retry,
+    @Describe("How long in-flight operations may take to finish at shutdown.") Duration closeGrace,
+    @Describe("Retries of requests to nodes.") RetryConfig retry,
     @Describe("Load shedding.") AdmissionConfig admission,
-    @Describe("The key-value front.") KvConfig kv,
+    @Describe("The key-value API.") KvConfig kv,
     @Describe("Transactions.") TransactionsConfig transactions,
     @Describe("Watches.") WatchConfig watch,
-    @Describe("SQL, however it is asked for.") SqlConfig sql,
+    @Describe("SQL, over both gRPC and the PostgreSQL protocol.") SqlConfig sql,
     @Describe("SQL over the PostgreSQL protocol.") PostgresConfig postgres,
     @Describe("The console.") ConsoleConfig console,
     @Describe(
-            "Write down which user reads and writes which tables and keys (docs/security.md). Needs TLS.")
+            "Write an audit log of the tables and keys that each user reads and writes "
+            + "(docs/security.md). Needs TLS.")
         boolean auditAccess,
     @Describe(
-            "After about this long a gRPC client connects anew, so that added routers get their share; calls under way go on. 0 for never.")
+            "Approximate connection age after which a gRPC client reconnects, which spreads "
+            + "load to new routers. In-flight calls continue. 0 for no limit.")
         Duration connectionAgeMax) {
 
   private static final Duration CONNECTION_AGE_DEFAULT = Duration.ofMinutes(5);
@@ -85,7 +88,7 @@ public record RouterConfig(
     }
     if (auditAccess && tls.ca() == null) {
       throw new IllegalArgumentException(
-          "router.audit-access needs router.tls: without it nobody is asked who he is");
+          "router.audit-access needs router.tls: without it clients are not authenticated");
     }
     if (console.httpsPort() != 0 && tls.ca() == null) {
       throw new IllegalArgumentException(

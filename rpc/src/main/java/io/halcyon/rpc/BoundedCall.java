@@ -73,7 +73,7 @@ final class BoundedCall {
   private void reset() {
     Context.CancellableContext own = context;
     if (own != null) {
-      own.cancel(new TimeoutException("others need the call's memory"));
+      own.cancel(new TimeoutException("the call was canceled to free memory"));
     }
   }
 

@@ -159,7 +159,7 @@ class ConsoleIT {
       browser.switchTo().alert().accept();
       awaitText(browser, "change-text", "0 of 0");
       browser.findElement(By.id("pause")).click();
-      awaitText(browser, "events", "rebalancing goes on");
+      awaitText(browser, "events", "rebalancing has resumed");
       awaitText(browser, "events", "s3 has ended");
     } finally {
       browser.quit();

@@ -196,7 +196,7 @@ class FeedIT {
         .isInstanceOfSatisfying(
             HalcyonException.class,
             e -> assertThat(e.failure()).isInstanceOf(Failure.OutOfRange.class))
-        .hasMessageContaining("begin anew with an initial scan");
+        .hasMessageContaining("restart it with an initial scan");
     String position = first(FeedSpec.keys("a")).position();
     assertThatThrownBy(() -> first(FeedSpec.keys("b").from(position)))
         .hasMessageContaining("other tables or keys");

@@ -121,7 +121,7 @@ class TlsIT {
     Tls nobody = Tls.client(PemFiles.trusting(file("ca.crt")));
     try (HalcyonClient stranger =
         HalcyonClient.builder().addresses(cluster.routerAddress()).tls(nobody).build()) {
-      assertThatThrownBy(() -> stranger.get("greeting")).hasMessageContaining("who is calling?");
+      assertThatThrownBy(() -> stranger.get("greeting")).hasMessageContaining("authentication required");
     }
   }
 

@@ -92,8 +92,8 @@ public final class BackupRun {
       plan = plan(plan.getAtTimestamp(), base);
     }
     throw new BackupException(
-        "tokens move between shards faster than they can be read; try again after halcyon admin"
-            + " rebalance pause");
+        "rebalancing moves data faster than the backup can read it; retry after halcyon "
+            + "admin rebalance pause");
   }
 
   private BeginExportResponse plan(long at, @Nullable Manifest base) {

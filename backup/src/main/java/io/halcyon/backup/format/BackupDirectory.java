@@ -112,13 +112,13 @@ public final class BackupDirectory {
   /// @throws BackupException if something is there already
   public void begin() throws IOException {
     if (isBackup()) {
-      throw new BackupException(store.place() + " holds a backup already; name a new place");
+      throw new BackupException(store.place() + " already holds a backup; choose a new location");
     }
     if (!store.isEmpty()) {
       throw new BackupException(
           store.place()
-              + " is not empty and holds no finished backup, perhaps one that was interrupted;"
-              + " delete it or name a new place");
+              + " is not empty and holds no finished backup, perhaps one that was interrupted; "
+            + "delete it or choose a new location");
     }
   }
 
@@ -194,11 +194,11 @@ public final class BackupDirectory {
     byte[] bytes = read(MANIFEST, size);
     long checksum = store.size(CHECKSUM);
     if (checksum < 0 || checksum > MANIFEST_BYTES_MAX) {
-      throw damaged("has lost its checksum, " + CHECKSUM);
+      throw damaged("is missing its checksum, " + CHECKSUM);
     }
     String sum = new String(read(CHECKSUM, checksum), StandardCharsets.ISO_8859_1);
     if (!sum.startsWith(sha256(bytes) + "  ")) {
-      throw damaged("does not fit its checksum");
+      throw damaged("does not match its checksum");
     }
     try {
       boolean sealed = JSON.readTree(bytes).has("sealed");
@@ -206,7 +206,7 @@ public final class BackupDirectory {
         bytes = unseal(JSON.readValue(bytes, SealedManifest.class));
       } else if (key != null) {
         throw new BackupException(
-            store.place() + " is not encrypted; leave the key out if you trust it all the same");
+            store.place() + " is not encrypted; omit the key to use it anyway");
       }
       return JSON.readValue(bytes, Manifest.class);
     } catch (JacksonException e) {

@@ -89,7 +89,7 @@ public final class RecordFileReader implements AutoCloseable {
     CRC32C crc = new CRC32C();
     crc.update(block);
     if ((int) crc.getValue() != numbers.getInt()) {
-      throw damaged("a block does not fit its checksum");
+      throw damaged("a block does not match its checksum");
     }
     count(block);
     return block;
@@ -106,7 +106,7 @@ public final class RecordFileReader implements AutoCloseable {
     try {
       length = Zstd.decompressByteArray(block, 0, block.length, compressed, 0, size);
     } catch (ZstdException e) {
-      throw damaged("a block cannot be expanded: " + e.getMessage());
+      throw damaged("a block cannot be decompressed: " + e.getMessage());
     }
     if (length != block.length) {
       throw damaged("a block is shorter than it says");
@@ -147,7 +147,7 @@ public final class RecordFileReader implements AutoCloseable {
     var _ = stored.transferTo(OutputStream.nullOutputStream());
     String found = HexFormat.of().formatHex(stored.getMessageDigest().digest());
     if (!found.equals(expected.sha256())) {
-      throw damaged("it does not fit its checksum in the manifest");
+      throw damaged("it does not match its checksum in the manifest");
     }
   }
 

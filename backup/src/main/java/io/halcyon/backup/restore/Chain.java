@@ -41,7 +41,7 @@ public record Chain(List<Link> links) {
     found.add(link);
     for (Manifest.Base base = link.manifest().base(); base != null; ) {
       if (found.size() == LINKS_MAX) {
-        throw new BackupException("more than " + LINKS_MAX + " backups add to one another");
+        throw new BackupException("more than " + LINKS_MAX + " backups are in the incremental chain");
       }
       link = base(link, base);
       found.add(link);
@@ -61,7 +61,7 @@ public record Chain(List<Link> links) {
     if (!directory.isBackup()) {
       throw new BackupException(
           own
-              + " is incremental, and the backup that it adds to ("
+              + " is incremental, and its base backup ("
               + base.id()
               + ") is not at "
               + place
@@ -71,9 +71,9 @@ public record Chain(List<Link> links) {
     if (!manifest.id().equals(base.id()) || manifest.timestamp() != base.timestamp()) {
       throw new BackupException(
           place
-              + " is not the backup that "
+              + " is not the base backup that "
               + own
-              + " adds to: it is "
+              + " needs: it is "
               + manifest.id()
               + ", not "
               + base.id());

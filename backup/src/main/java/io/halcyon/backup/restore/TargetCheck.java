@@ -26,9 +26,8 @@ final class TargetCheck {
     for (int shard : now.getShardsList()) {
       if (hasKey(now, shard, range)) {
         throw new BackupException(
-            "the cluster holds key-value pairs where the backup is to go: restore into an empty"
-                + " cluster, or write over what is there with --overwrite (also to go on with a"
-                + " restore that was interrupted)");
+            "the cluster already has key-value pairs in the restored range: restore into an "
+            + "empty cluster, or use --overwrite (also to resume an interrupted restore)");
       }
     }
   }
@@ -47,7 +46,7 @@ final class TargetCheck {
                   .setLimitBytes(4096)
                   .build());
       if (page.getRingMoved()) {
-        throw new BackupException("tokens are moving between shards; try again when they rest");
+        throw new BackupException("tokens are moving between shards; retry when rebalancing has finished");
       }
       if (page.getCount() > 0) {
         return true;

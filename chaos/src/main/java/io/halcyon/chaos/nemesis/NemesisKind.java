@@ -26,7 +26,7 @@ public enum NemesisKind {
   RESTART("restart", "restart", 1, "a node or router ends gracefully and starts again"),
   ROLL("roll", "restart", 1, "the nodes are killed one after the other, without waiting for them"),
   POWER_NODE(
-      "power-node", "power", 1, "kill -9 of a node, which loses what it had not forced to disk"),
+      "power-node", "power", 1, "kill -9 of a node, which loses what it had not synced to disk"),
   POWER_ALL("power-all", "power", 1, "the same for all nodes at once"),
   TORN_TAIL("torn-tail", "power", 1, "all nodes lose power in the middle of a write to each log"),
   CLOCK_SKEW("clock-skew", "clock", 2, "a node's clock is up to 0.4 s wrong, which is tolerated"),

@@ -151,8 +151,8 @@ public final class HtmlReport {
   private String conclusion() {
     return switch (overall()) {
       case VALID -> "nothing wrong was found";
-      case VIOLATED -> "a promise was broken";
-      case UNKNOWN -> "nothing wrong was found, but not everything could be decided";
+      case VIOLATED -> "a guarantee was violated";
+      case UNKNOWN -> "nothing wrong was found, but some checks were inconclusive";
     };
   }
 
@@ -181,7 +181,7 @@ public final class HtmlReport {
 
   private void overview(Markup out) {
     if (activity != null) {
-      out.element("h2", "What went on");
+      out.element("h2", "Activity over time");
       new ActivityChart(activity, faults).draw(out);
       faultTable(out);
     }
@@ -255,8 +255,8 @@ public final class HtmlReport {
     out.raw("<h2>How to read a cycle</h2>\n");
     out.element(
         "p",
-        "An arrow says that its source must have come before its target, if the promise holds. A"
-            + " circle of arrows cannot be: one of the transactions would come before itself.");
+        "An arrow means that its source must precede its target for the guarantee to "
+            + "hold. A cycle is a violation: a transaction would have to precede itself.");
     out.raw("<p><span class=\"chip ww\">ww</span> the target overwrote what the source wrote. ");
     out.raw("<span class=\"chip wr\">wr</span> the target read what the source wrote. ");
     out.raw("<span class=\"chip rw\">rw</span> the source read what the target then overwrote. ");

@@ -30,7 +30,7 @@ final class WorkloadSection implements Section {
   @Override
   public String headline() {
     if (verdict.valid()) {
-      return "keeps its promise";
+      return "no violation";
     }
     return verdict.problemCount() == 1 ? "1 problem" : verdict.problemCount() + " problems";
   }

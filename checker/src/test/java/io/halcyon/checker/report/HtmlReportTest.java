@@ -62,7 +62,7 @@ class HtmlReportTest {
             .render();
 
     assertThat(page)
-        .contains("a promise was broken", "violates strict serializability")
+        .contains("a guarantee was violated", "violates strict serializability")
         .contains("aria-label=\"cycle\"", "aria-label=\"timeline\"", "pause n2")
         .contains("T7 read x = [], without 5, which T3 appended; so T7 came before T3.")
         .contains("T3 would have to come before itself: a contradiction.");

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /// The commands of an operator.
 @Command(
     name = "admin",
-    header = "Looks after a running cluster.",
+    header = "Administers a running cluster.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon admin cluster",
@@ -66,7 +66,7 @@ public final class AdminCommand implements Runnable {
         spec.commandLine(), "name what to do: " + String.join(", ", spec.subcommands().keySet()));
   }
 
-  @Command(name = "cluster", header = "Shows nodes, shards, leaders and how far replicas lag.")
+  @Command(name = "cluster", header = "Shows nodes, shards, leaders and replication lag.")
   static final class Cluster implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
@@ -84,7 +84,7 @@ public final class AdminCommand implements Runnable {
     }
   }
 
-  @Command(name = "transfer-leader", header = "Makes another node the leader of a shard.")
+  @Command(name = "transfer-leader", header = "Transfers a shard's leadership to another node.")
   static final class TransferLeader implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;

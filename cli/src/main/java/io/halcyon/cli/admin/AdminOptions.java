@@ -24,7 +24,7 @@ final class AdminOptions {
       names = "--timeout",
       paramLabel = "TIME",
       defaultValue = "30s",
-      description = "How long to wait for the answer (${DEFAULT-VALUE}).")
+      description = "Request timeout (${DEFAULT-VALUE}).")
   Duration timeout = Duration.ZERO;
 
   AdminConnection connect() {

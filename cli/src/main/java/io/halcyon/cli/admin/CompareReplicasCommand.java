@@ -42,7 +42,7 @@ final class CompareReplicasCommand implements Callable<Integer> {
       names = "--wait",
       paramLabel = "TIME",
       defaultValue = "12h",
-      description = "How long the comparison of one shard may take (${DEFAULT-VALUE}).")
+      description = "Timeout for each shard (${DEFAULT-VALUE}).")
   private Duration wait = Duration.ZERO;
 
   CompareReplicasCommand(Terminal terminal) {

@@ -15,9 +15,10 @@ import picocli.CommandLine.Mixin;
 /// Looks at a cluster, names what is wrong and says what to do.
 @Command(
     name = "doctor",
-    header = "Looks at a cluster, names what is wrong and says what to do.",
+    header = "Checks the cluster's health and suggests a fix for each problem.",
     description = {
-      "Exit code 0 if nothing is urgent, 1 if something is critical or the next failure may do harm."
+      "Exit code 0 if nothing is urgent, 1 if a problem is critical or one more failure"
+            + " could cause an outage or data loss."
     },
     footerHeading = "%nExamples:%n",
     footer = {

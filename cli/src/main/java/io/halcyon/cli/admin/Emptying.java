@@ -23,7 +23,7 @@ final class Emptying {
       names = "--wait",
       paramLabel = "TIME",
       defaultValue = "1h",
-      description = "How long to wait for the end (${DEFAULT-VALUE}); exit code 1 after it.")
+      description = "How long to wait for completion (${DEFAULT-VALUE}); exit code 1 on timeout.")
   private Duration patience = Duration.ZERO;
 
   /// Returns how many replicas are left on the nodes when none are, or the time is over.
@@ -49,7 +49,7 @@ final class Emptying {
       progress.clear();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new HalcyonException(new Failure.Unavailable("interrupted; the move goes on"));
+      throw new HalcyonException(new Failure.Unavailable("interrupted; the move continues"));
     }
     return left;
   }

@@ -19,11 +19,12 @@ import picocli.CommandLine.Mixin;
 /// Names the keys that a cluster is asked for most.
 @Command(
     name = "hot",
-    header = "Names the keys that were asked for most in the last half minute.",
+    header = "Lists the hot keys of the last 30 seconds.",
     description = {
-      "One key is served by one shard, however many there are: spread what many write, cache what",
-      "many read. `halcyon admin shard list` shows how busy the shards are. The figures come from",
-      "a sample of requests for single keys; reads of ranges are not counted."
+      "A key is served by a single shard, so adding shards does not help a hot key: "
+            + "spread its writes over several keys, or cache its reads. `halcyon admin shard "
+            + "list` shows the load of each shard. Rates are sampled from single-key requests; "
+            + "range reads are not counted."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  halcyon admin hot", "  halcyon admin hot -o json"})
@@ -68,7 +69,7 @@ final class HotCommand implements Callable<Integer> {
               .map(Hot::row)
               .toList();
       if (rows.isEmpty()) {
-        terminal.err().println("no key stands out");
+        terminal.err().println("no hot keys");
       }
       new Printer(terminal, options.format()).rows(rows);
       return 0;

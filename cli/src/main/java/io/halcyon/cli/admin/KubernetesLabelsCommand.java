@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 /// pods. A failure is retried by Kubernetes, which restarts the init container.
 @Command(
     name = "kubernetes-labels",
-    header = "Writes a configuration file with the host, zone and region of a Kubernetes machine.",
+    header = "Writes a configuration file with the host, zone and region of a Kubernetes node.",
     description = "The chart runs it before each node if topology.readNodeLabels is set.",
     footerHeading = "%nExample:%n",
     footer = {
@@ -53,27 +53,27 @@ final class KubernetesLabelsCommand implements Callable<Integer> {
       names = "--account",
       required = true,
       paramLabel = "DIR",
-      description = "Has the files token and ca.crt of a service account that may get nodes.")
+      description = "Directory with the token and ca.crt of a service account that may get nodes.")
   private Path account = Path.of("");
 
   @Option(
       names = "--machine",
       required = true,
       paramLabel = "NAME",
-      description = "The name of Kubernetes' Node.")
+      description = "Name of the Kubernetes Node.")
   private String machine = "";
 
   @Option(
       names = "--zone-key",
       paramLabel = "LABEL",
       defaultValue = "topology.kubernetes.io/zone",
-      description = "The machine's label with its zone (${DEFAULT-VALUE}).")
+      description = "Node label that holds the zone (${DEFAULT-VALUE}).")
   private String zoneKey = "";
 
   @Option(
       names = "--label",
       paramLabel = "NAME=VALUE",
-      description = "Another label, or one that overrides the machine's; may be repeated.")
+      description = "Adds or overrides a label; may be repeated.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Option(names = "--to", required = true, paramLabel = "FILE", description = "The file to write.")
@@ -118,7 +118,8 @@ final class KubernetesLabelsCommand implements Callable<Integer> {
     }
     if (response.statusCode() != OK) {
       throw new IOException(
-          "cannot read %s: HTTP status %d; the service account needs the right to get nodes"
+          ("cannot read %s: HTTP status %d; the service account needs permission to get "
+            + "nodes")
               .formatted(node, response.statusCode()));
     }
     return JSON.readTree(response.body());

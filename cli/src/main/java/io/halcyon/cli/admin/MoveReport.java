@@ -60,13 +60,13 @@ record MoveReport(ShardRecord shard, @Nullable ReplicaCopy copy, boolean down) {
   private String now() {
     long to = shard.getMove().getTo();
     if (to == 0 || shard.getReplicasList().stream().anyMatch(replica -> replica.getNode() == to)) {
-      return "the old replica is taken out";
+      return "removing the old replica";
     }
     if (down) {
       return "waits for n" + to + ", which is down";
     }
     if (copy == null) {
-      return "the new replica catches up";
+      return "the new replica is catching up";
     }
     if (!copy.hasElapsedMillis()) {
       return "waits for other copies";

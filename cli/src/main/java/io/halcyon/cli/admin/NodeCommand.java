@@ -17,10 +17,11 @@ import picocli.CommandLine.Spec;
 /// Takes nodes out of service, for a while or for good.
 @Command(
     name = "node",
-    header = "Takes nodes out of service, for a while or for good.",
+    header = "Takes nodes out of service, temporarily or permanently.",
     description = {
-      "drain before you stop a node for a while: its leaders move away, its data stays.",
-      "decommission before you remove one for good, also one that is lost: its data moves away."
+      "Drain a node before a temporary stop: its leaders move away and its data stays.",
+      "Decommission a node, live or dead, to remove it permanently: its replicas move "
+            + "away."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -60,8 +61,8 @@ final class NodeCommand implements Runnable {
 
   @Command(
       name = "drain",
-      header = "Moves the leaders away from a node, and keeps them away.",
-      description = "Do so before you stop it: clients notice nothing then.")
+      header = "Transfers all leadership away from a node until it is undrained.",
+      description = "Drain a node before stopping it, so that clients are not interrupted.")
   static final class Drain implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
@@ -87,7 +88,7 @@ final class NodeCommand implements Runnable {
     }
   }
 
-  @Command(name = "undrain", header = "Lets a node lead again.")
+  @Command(name = "undrain", header = "Allows a drained node to lead shards again.")
   static final class Undrain implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
@@ -113,11 +114,11 @@ final class NodeCommand implements Runnable {
 
   @Command(
       name = "decommission",
-      header = "Moves all replicas of a node to others, so that it can be removed for good.",
+      header = "Moves all replicas off a node, so that it can be removed permanently.",
       description = {
-        "Waits until it holds nothing any more; interrupting the wait does not stop the move.",
-        "Refused if too few other nodes are there. A node that is lost is decommissioned likewise:",
-        "its replicas are made anew from the others."
+        "Waits until the node has no replicas; interrupting the wait does not stop the "
+            + "move. Fails if too few other nodes remain. A dead node can be decommissioned "
+            + "too: its replicas are rebuilt from the surviving ones."
       })
   static final class Decommission implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
@@ -128,7 +129,7 @@ final class NodeCommand implements Runnable {
 
     @Option(
         names = "--no-wait",
-        description = "Only begin; `halcyon admin cluster` shows the rest.")
+        description = "Return immediately; `halcyon admin cluster` shows the progress.")
     private boolean noWait;
 
     @Mixin private final Emptying emptying = new Emptying();
@@ -148,7 +149,7 @@ final class NodeCommand implements Runnable {
         printer.single(
             row(id, done ? "decommissioned" : "decommissioning").with("replicasLeft", left),
             done
-                ? "n" + id + " holds nothing any more: stop it, and delete its data"
+                ? "n" + id + " has no replicas left: stop it, and delete its data"
                 : "n" + id + " is being decommissioned, replicas left: " + left);
         return done || noWait ? 0 : 1;
       }
@@ -157,7 +158,7 @@ final class NodeCommand implements Runnable {
 
   @Command(
       name = "recommission",
-      header = "Lets a node that was decommissioned have replicas again.")
+      header = "Allows a decommissioned node to hold replicas again.")
   static final class Recommission implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;

@@ -24,8 +24,9 @@ import picocli.CommandLine.Spec;
 /// Watches, stops and undoes moves: of replicas between nodes, and of data between shards.
 @Command(
     name = "rebalance",
-    header = "Shows, stops and undoes moves of replicas between nodes, and of data between shards.",
-    description = "Replicas of lost and decommissioned nodes move all the same.",
+    header = "Shows, pauses and undoes the rebalancing of replicas between nodes and of data "
+            + "between shards.",
+    description = "Replicas of dead and decommissioned nodes move even while rebalancing is paused.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon admin rebalance status",
@@ -59,7 +60,7 @@ final class RebalanceCommand implements Runnable {
         spec.commandLine(), "name what to do: status, pause, resume, throttle, start, undo");
   }
 
-  @Command(name = "status", header = "Shows the replicas and the data that are on their way.")
+  @Command(name = "status", header = "Shows the replica and data moves in progress.")
   static final class Status implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
@@ -94,10 +95,10 @@ final class RebalanceCommand implements Runnable {
             .println(
                 "rebalancing is "
                     + (paused ? "paused" : "on")
-                    + (undoes ? ", except for the undo under way" : ""));
+                    + (undoes ? ", except for the undo in progress" : ""));
         terminal.out().println(tokens);
         if (moves.isEmpty()) {
-          terminal.out().println("no replica is on its way");
+          terminal.out().println("no replica is moving");
         }
         printer.rows(moves);
         return 0;
@@ -105,7 +106,7 @@ final class RebalanceCommand implements Runnable {
     }
   }
 
-  @Command(name = "pause", header = "Begins no more moves for balance.")
+  @Command(name = "pause", header = "Pauses rebalancing: no new moves start.")
   static final class Pause implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
@@ -120,7 +121,7 @@ final class RebalanceCommand implements Runnable {
     }
   }
 
-  @Command(name = "resume", header = "Allows moves for balance again.")
+  @Command(name = "resume", header = "Resumes rebalancing.")
   static final class Resume implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
@@ -137,8 +138,8 @@ final class RebalanceCommand implements Runnable {
 
   @Command(
       name = "throttle",
-      header = "Limits what is copied in a second while data moves between shards.",
-      description = "For replicas there is the setting node.placement.move-bytes-per-second.")
+      header = "Limits the rate at which data is copied between shards.",
+      description = "Replica moves are limited by node.placement.move-bytes-per-second instead.")
   static final class Throttle implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
@@ -166,8 +167,8 @@ final class RebalanceCommand implements Runnable {
 
   @Command(
       name = "start",
-      header = "Gives every shard the same share of the data.",
-      description = "Waits until it has it; interrupting the wait does not stop the move.")
+      header = "Rebalances the data evenly across all shards.",
+      description = "Waits for completion; interrupting the wait does not stop the move.")
   static final class Start implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     @Mixin private final ShardCommand.Pace pace = new ShardCommand.Pace();
@@ -188,9 +189,9 @@ final class RebalanceCommand implements Runnable {
 
   @Command(
       name = "undo",
-      header = "Goes back to where the data was when the move between shards began.",
+      header = "Reverts the data move between shards that is in progress.",
       description = {
-        "A shard that was being added ends; one that was being removed stays.",
+        "A shard that was being added is removed; one that was being removed stays.",
         "It runs even if rebalancing is paused; a later pause stops it."
       })
   static final class Undo implements Callable<Integer> {

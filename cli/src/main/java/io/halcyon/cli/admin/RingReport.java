@@ -98,7 +98,7 @@ record RingReport(ClusterState state, int left, int total, long nowMillis) {
   @Override
   public String toString() {
     if (settled()) {
-      return "no tokens are on their way between shards";
+      return "no tokens are moving between shards";
     }
     Duration eta = eta();
     TokenMove move = state.getTokenMove();

@@ -38,10 +38,10 @@ import picocli.CommandLine.Spec;
 /// Changes how many shards there are, and what they own, while everything goes on.
 @Command(
     name = "shard",
-    header = "Adds and removes shards, and moves data between them, while everything goes on.",
+    header = "Adds and removes shards and moves data between them, online.",
     description = {
-      "More shards use more cores; fewer cost less while nothing happens.",
-      "`halcyon admin rebalance` watches, pauses, slows and undoes what is begun here."
+      "More shards use more cores; fewer shards have less overhead when idle.",
+      "Use `halcyon admin rebalance` to monitor, pause, throttle or undo these moves."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -79,7 +79,7 @@ final class ShardCommand implements Runnable {
 
   @Command(
       name = "list",
-      header = "Shows the shards, their share of the ring, and how busy they are.")
+      header = "Shows each shard's share of the hash ring and its load.")
   static final class Listing implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
@@ -126,19 +126,19 @@ final class ShardCommand implements Runnable {
         names = "--throttle",
         paramLabel = "SIZE",
         description =
-            "Copy at most this much in a second, for instance 20MiB, beside what clients write.")
+            "Maximum bytes copied per second, for instance 20MiB, not counting client writes.")
     private @Nullable String throttle;
 
     @Option(
         names = "--no-wait",
-        description = "Only begin; `halcyon admin rebalance status` shows the rest.")
+        description = "Return immediately; `halcyon admin rebalance status` shows the progress.")
     private boolean noWait;
 
     @Option(
         names = "--wait",
         paramLabel = "TIME",
         defaultValue = "24h",
-        description = "How long to wait for the end (${DEFAULT-VALUE}); exit code 1 after it.")
+        description = "How long to wait for completion (${DEFAULT-VALUE}); exit code 1 on timeout.")
     private Duration patience = Duration.ZERO;
 
     /// Has the change made; returns the exit code.
@@ -198,7 +198,7 @@ final class ShardCommand implements Runnable {
         new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new HalcyonException(new Failure.Unavailable("interrupted; the move goes on"));
+        throw new HalcyonException(new Failure.Unavailable("interrupted; the move continues"));
       }
     }
   }
@@ -214,7 +214,7 @@ final class ShardCommand implements Runnable {
   @Command(
       name = "add",
       header = "Adds a shard, which takes its share of the data evenly from the others.",
-      description = "Waits until it has it; interrupting the wait does not stop the move.")
+      description = "Waits for completion; interrupting the wait does not stop the move.")
   static final class Add implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     @Mixin private final Pace pace = new Pace();
@@ -235,8 +235,8 @@ final class ShardCommand implements Runnable {
 
   @Command(
       name = "remove",
-      header = "Gives a shard's data to the others, and ends the shard.",
-      description = "Waits until it is gone; interrupting the wait does not stop the move.")
+      header = "Moves a shard's data to the other shards and removes it.",
+      description = "Waits for completion; interrupting the wait does not stop the move.")
   static final class Remove implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     @Mixin private final Pace pace = new Pace();

@@ -22,9 +22,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "shrink",
     header =
-        "Decommissions all nodes but those at some addresses, and waits until they hold nothing.",
+        "Decommissions all nodes except those at the given addresses, and waits until "
+            + "they have no replicas.",
     description =
-        "Refused as a whole if too few active nodes would be left. Does nothing if all nodes stay. The Helm chart runs it before it takes pods away.",
+        "Fails without changes if too few active nodes would remain. Does nothing if all "
+            + "nodes are kept. The Helm chart runs it before scaling down.",
     footerHeading = "%nExamples:%n",
     footer = "  halcyon admin node shrink --keep a:7410,b:7410,c:7410")
 final class ShrinkCommand implements Callable<Integer> {
@@ -37,7 +39,7 @@ final class ShrinkCommand implements Callable<Integer> {
       required = true,
       split = ",",
       paramLabel = "ADDRESS",
-      description = "The nodes that stay, as the column RPC of `halcyon admin cluster` has them.")
+      description = "The nodes to keep, as in the RPC column of `halcyon admin cluster`.")
   private List<String> keep = new ArrayList<>();
 
   ShrinkCommand(Terminal terminal) {
@@ -50,7 +52,7 @@ final class ShrinkCommand implements Callable<Integer> {
       ClusterState state = admin.cluster().getState();
       if (state.getNodesCount() == 0) {
         throw new HalcyonException(
-            new Failure.Unavailable("the router has not heard of the cluster yet"));
+            new Failure.Unavailable("the router has not received the cluster state yet"));
       }
       Set<Long> leaving =
           state.getNodesList().stream()

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /// Transactions under way, for operators.
 @Command(
     name = "txn",
-    header = "Shows and ends transactions that are under way.",
+    header = "Lists, shows and aborts open transactions.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon admin txn list --min-age 10s",
@@ -104,17 +104,17 @@ final class TxnAdminCommand implements Runnable {
         names = "--min-age",
         paramLabel = "TIME",
         defaultValue = "0s",
-        description = "Only those at least this old.")
+        description = "Only transactions at least this old.")
     private String minAge = "";
 
-    @Option(names = "--blocked", description = "Only those that wait, or that others wait for.")
+    @Option(names = "--blocked", description = "Only blocked or blocking transactions.")
     private boolean blocked;
 
     @Option(
         names = "--limit",
         paramLabel = "N",
         defaultValue = "100",
-        description = "Most transactions (${DEFAULT-VALUE}).")
+        description = "Maximum number of transactions (${DEFAULT-VALUE}).")
     private int limit;
 
     ListThem(Terminal terminal) {
@@ -148,12 +148,12 @@ final class TxnAdminCommand implements Runnable {
     }
   }
 
-  @Command(name = "show", header = "Shows a transaction, also one that has ended lately.")
+  @Command(name = "show", header = "Shows an open or recently finished transaction.")
   static final class Show implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "TRANSACTION", description = "As `list` names it.")
+    @Parameters(paramLabel = "TRANSACTION", description = "Transaction ID, as shown by `list`.")
     private String transaction = "";
 
     Show(Terminal terminal) {
@@ -189,13 +189,13 @@ final class TxnAdminCommand implements Runnable {
 
   @Command(
       name = "abort",
-      header = "Ends a transaction that is not decided yet; exit code 1 if it has committed.",
-      description = "Its abort is recorded, so that it cannot commit any more.")
+      header = "Aborts a transaction; exit code 1 if it has already committed.",
+      description = "The abort is recorded durably, so the transaction can no longer commit.")
   static final class Abort implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "TRANSACTION", description = "As `list` names it.")
+    @Parameters(paramLabel = "TRANSACTION", description = "Transaction ID, as shown by `list`.")
     private String transaction = "";
 
     Abort(Terminal terminal) {

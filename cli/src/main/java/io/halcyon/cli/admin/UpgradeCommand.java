@@ -19,10 +19,11 @@ import picocli.CommandLine.Spec;
 /// Shows how far an upgrade is, and ends it.
 @Command(
     name = "upgrade",
-    header = "Shows how far an upgrade to another release is, and ends it.",
+    header = "Shows the progress of a rolling upgrade and finalizes it.",
     description = {
-      "Restart one node after the other with the new release, then the routers. Until the upgrade is"
-          + " ended, the cluster writes as the old release does, and you can go back the same way."
+      "Restart the nodes one at a time with the new release, then the routers. Until "
+            + "the upgrade is finalized, the cluster keeps the old release's formats and you "
+            + "can roll back the same way."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  halcyon admin upgrade status", "  halcyon admin upgrade finalize"})
@@ -71,11 +72,11 @@ final class UpgradeCommand implements Runnable {
         terminal
             .out()
             .printf(
-                "%nthe cluster works at level %d%s%n",
+                "%nthe cluster version is %d%s%n",
                 level,
                 possible > level
-                    ? "; all nodes can " + possible + ": halcyon admin upgrade finalize"
-                    : ", the newest that all its nodes can");
+                    ? "; all nodes support " + possible + ": halcyon admin upgrade finalize"
+                    : ", the newest that all nodes support");
         return 0;
       }
     }
@@ -90,9 +91,11 @@ final class UpgradeCommand implements Runnable {
 
   @Command(
       name = "finalize",
-      header = "Puts to use what is new in a release that every node runs.",
+      header = "Raises the cluster version, which enables the features of the release that all "
+            + "nodes run.",
       description = {
-        "It cannot be taken back: older releases are refused from then on, nodes and routers.",
+        "This cannot be undone: nodes and routers of older releases are rejected "
+            + "afterwards.",
         "Upgrade all routers first: one that is too old stops serving."
       })
   static final class Finalize implements Callable<Integer> {
@@ -108,7 +111,7 @@ final class UpgradeCommand implements Runnable {
       try (var admin = options.connect()) {
         int level = admin.finalizeUpgrade();
         new Printer(terminal, options.format())
-            .single(Row.of("level", level), "the cluster works at level " + level);
+            .single(Row.of("level", level), "the cluster version is " + level);
         return 0;
       }
     }

@@ -20,9 +20,11 @@ import picocli.CommandLine.Option;
 /// Makes users of files, as a mounted secret has them, so that no password is on a command line.
 @Command(
     name = "users",
-    header = "Makes users, or sets their passwords, from a directory of files.",
+    header = "Creates users, or sets their passwords, from a directory of files.",
     description =
-        "A file's name is the user's, its content his password, without the line's end. Names that begin with a dot are passed over. Other users, and all privileges, stay as they are. Only SCRAM verifiers are sent.",
+        "Each file is named after a user and contains the password; a trailing newline is"
+            + " ignored. Names that begin with a dot are skipped. Other users and all "
+            + "privileges are unchanged. Only SCRAM verifiers are sent.",
     footerHeading = "%nExamples:%n",
     footer = "  halcyon admin users --from /run/secrets/users")
 final class UsersCommand implements Callable<Integer> {

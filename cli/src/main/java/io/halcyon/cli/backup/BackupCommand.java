@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 /// The commands that take and look at backups.
 @Command(
     name = "backup",
-    header = "Takes backups of a running cluster, lists them and checks them.",
+    header = "Creates, lists and verifies backups of a running cluster.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon backup create --to /backups/monday",
@@ -68,8 +68,8 @@ public final class BackupCommand implements Runnable {
 
   @Command(
       name = "create",
-      header = "Writes what the cluster holds at one moment to a new place.",
-      description = "Writers are not held up. What is written later is not in it.")
+      header = "Writes a consistent snapshot of the cluster to a new location.",
+      description = "Writes are not blocked. Writes after the backup's timestamp are not included.")
   static final class Create implements Callable<Integer> {
     @Mixin private final BackupOptions options = new BackupOptions();
     @Mixin private final PlaceOptions places = new PlaceOptions();
@@ -80,9 +80,9 @@ public final class BackupCommand implements Runnable {
         required = true,
         paramLabel = "PLACE",
         description = {
-          "A directory, new or empty; or s3://BUCKET/PATH, where nothing is yet. Where the store is and",
-          "who you are is found in the environment, as other programs do (AWS_ENDPOINT_URL, AWS_REGION,",
-          "AWS_ACCESS_KEY_ID, ~/.aws, a web identity)."
+          "A new or empty directory, or an unused s3://BUCKET/PATH. The endpoint and "
+            + "credentials come from the standard AWS sources (AWS_ENDPOINT_URL, AWS_REGION, "
+            + "AWS_ACCESS_KEY_ID, ~/.aws, a web identity)."
         })
     private String to = "";
 
@@ -90,16 +90,16 @@ public final class BackupCommand implements Runnable {
         names = "--at",
         paramLabel = "TIMESTAMP",
         description =
-            "The moment, not before the gc window: 1764000000000.3, or"
-                + " 2026-01-31T12:00:00Z. By default now.")
+            "Backup timestamp, within the GC window: 1764000000000.3 or 2026-01-31T12:00:00Z."
+            + " Default: now.")
     private @Nullable String at;
 
     @Option(
         names = "--incremental-from",
         paramLabel = "PLACE",
         description = {
-          "Only what was written or deleted after this backup, which is kept: a restore needs both,",
-          "in the same places as seen from one another. It must not be older than the gc window."
+          "Take an incremental backup on top of this base, which must be within the GC "
+            + "window. A restore needs both backups, at the same relative locations."
         })
     private @Nullable String base;
 
@@ -155,7 +155,7 @@ public final class BackupCommand implements Runnable {
 
   @Command(
       name = "list",
-      header = "Lists the backups in a place and in those directly below it, oldest first.")
+      header = "Lists the backups in a location and its immediate subdirectories, oldest first.")
   static final class ListThem implements Callable<Integer> {
     @Mixin private final Output output = new Output();
     @Mixin private final PlaceOptions places = new PlaceOptions();
@@ -231,7 +231,7 @@ public final class BackupCommand implements Runnable {
 
   @Command(
       name = "verify",
-      header = "Reads a backup, and those that it adds to, and compares every checksum.")
+      header = "Verifies every checksum of a backup and of its base backups.")
   static final class Verify implements Callable<Integer> {
     @Mixin private final Output output = new Output();
     @Mixin private final PlaceOptions places = new PlaceOptions();

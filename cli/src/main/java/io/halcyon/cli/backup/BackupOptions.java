@@ -25,7 +25,7 @@ final class BackupOptions {
   @Option(
       names = "--prefix",
       paramLabel = "PREFIX",
-      description = "Only the key-value pairs whose keys begin with it; nothing of SQL.")
+      description = "Only key-value pairs with this prefix; no SQL data.")
   private @Nullable String prefix;
 
   @Option(names = "--hex", description = "The prefix is written in hexadecimal.")

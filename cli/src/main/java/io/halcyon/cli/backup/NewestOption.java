@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 final class NewestOption {
   @Option(
       names = "--newest",
-      description = "PLACE has backups in its folders: take the one with the latest timestamp.")
+      description = "Use the newest of the backups in the subdirectories of PLACE.")
   private boolean newest;
 
   /// Returns the backup that is meant by a place.

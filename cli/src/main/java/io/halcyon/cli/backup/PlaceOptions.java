@@ -19,16 +19,16 @@ final class PlaceOptions implements AutoCloseable {
       paramLabel = "TIME",
       defaultValue = "60s",
       description =
-          "How long to retry a call to the cluster or the object store that fails for the moment"
-              + " (${DEFAULT-VALUE}).")
+          "How long to retry transient failures of the cluster or the object store "
+            + "(${DEFAULT-VALUE}).")
   private Duration patience = Duration.ZERO;
 
   @Option(
       names = "--encrypt-key-file",
       paramLabel = "FILE",
       description = {
-        "The key with which the backup is encrypted, and those that it adds to: a file with 64",
-        "hexadecimal digits, as made by `openssl rand -hex 32`. By default nothing is encrypted."
+        "Encryption key of the backup and its base backups: a file with 64 hexadecimal "
+            + "digits, as from `openssl rand -hex 32`. Default: no encryption."
       })
   private @Nullable Path keyFile;
 

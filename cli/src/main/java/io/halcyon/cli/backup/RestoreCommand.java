@@ -20,12 +20,13 @@ import picocli.CommandLine.Option;
 /// Writes a backup into a cluster.
 @Command(
     name = "restore",
-    header = "Restores a backup, with those that it adds to, or some tables of it.",
+    header = "Restores a full or incremental backup, or selected tables from it.",
     description = {
-      "Every file is read and checked before anything is written. The cluster may have another number"
-          + " of shards than the one that was backed up. It must be empty, except for single tables.",
-      "Tables appear at the end, all at once. A restore of key-value pairs that was interrupted is"
-          + " repeated with --overwrite."
+      "Every file is verified before anything is written. The cluster may have a "
+            + "different number of shards than the source. It must be empty unless you restore "
+            + "selected tables.",
+      "Tables become visible atomically at the end. Repeat an interrupted restore of "
+            + "key-value pairs with --overwrite."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -48,30 +49,31 @@ public final class RestoreCommand implements Callable<Integer> {
       required = true,
       paramLabel = "PLACE",
       description =
-          "The backup's directory or s3://BUCKET/PATH; of several that add to one another, the"
-              + " newest.")
+          "The backup's directory or s3://BUCKET/PATH; for an incremental chain, the newest"
+            + " backup.")
   private String from = "";
 
   @Option(
       names = "--at",
       paramLabel = "TIMESTAMP",
-      description = "The moment of one of the backups that it adds to; by default its own.")
+      description = "Timestamp of an earlier backup in the chain. Default: this backup's.")
   private @Nullable String at;
 
   @Option(
       names = "--table",
       paramLabel = "NAME",
       description = {
-        "Only this table, with its indexes and sequences, beside those that the cluster has; may be",
-        "repeated. What it refers to must be restored with it, or be in the cluster.",
-        "DATABASE.SCHEMA.TABLE names one that is not in the first database; the cluster must have that."
+        "Restore only this table, with its indexes and sequences, next to the existing "
+            + "tables; may be repeated. Objects that it references must exist or be restored "
+            + "with it. Use DATABASE.SCHEMA.TABLE outside the default database; that database "
+            + "must exist."
       })
   private List<String> tables = List.of();
 
   @Option(
       names = "--overwrite",
       description =
-          "Write over key-value pairs that are there; those that the backup does not have stay.")
+          "Overwrite existing key-value pairs; keys that are not in the backup are kept.")
   private boolean overwrite;
 
   public RestoreCommand(Terminal terminal) {

@@ -25,11 +25,13 @@ import picocli.CommandLine.Option;
 /// Takes backups that follow one another, for a scheduler to call.
 @Command(
     name = "rotate",
-    header = "Takes the next backup of a series, and deletes those that are too old.",
+    header = "Takes the next backup of a series and deletes expired ones.",
     description = {
-      "Each backup goes to a folder of its own, named by the time. It adds to the one before, if that is"
-          + " possible: not if the last full one is old, or the one before is older than the gc window.",
-      "Backups that it did not make stay, and so do those that a remaining backup needs."
+      "Each backup goes to a subdirectory named after its time. It is incremental "
+            + "unless the last full backup is too old or the previous backup is older than the "
+            + "GC window.",
+      "Backups that this command did not create are kept, as are the bases of remaining"
+            + " backups."
     },
     footerHeading = "%nExample:%n",
     footer = "  halcyon backup rotate --in s3://backups/shop --full-every 7d --keep 30d")
@@ -42,14 +44,14 @@ final class RotateCommand implements Callable<Integer> {
       names = "--in",
       required = true,
       paramLabel = "PLACE",
-      description = "Where the folders are: a directory, or s3://BUCKET/PATH.")
+      description = "Location of the series: a directory, or s3://BUCKET/PATH.")
   private String place = "";
 
   @Option(
       names = "--full-every",
       paramLabel = "TIME",
       defaultValue = "7d",
-      description = "How old a full backup becomes before there is another one (${DEFAULT-VALUE}).")
+      description = "Interval between full backups (${DEFAULT-VALUE}).")
   private Duration fullEvery = Duration.ZERO;
 
   @Option(
@@ -57,7 +59,8 @@ final class RotateCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "30d",
       description = {
-        "Delete a full backup with all that add to it when the last of these is older than this",
+        "Delete a full backup and its incremental backups when the newest of them is "
+            + "older than this",
         "(${DEFAULT-VALUE})."
       })
   private Duration keep = Duration.ZERO;

@@ -26,10 +26,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "try",
     header =
-        "Restores a backup into a cluster of its own, reads every table of every database, and ends it.",
+        "Tests a backup: restores it into a temporary cluster and reads every table of "
+            + "every database.",
     description = {
-      "The cluster runs in this process. Its files are among the temporary ones, and take about three"
-          + " times as much room as the backup. Other clusters are not touched."
+      "The cluster runs in this process and needs about three times the backup's size "
+            + "in the temporary directory. Other clusters are not affected."
     },
     footerHeading = "%nExample:%n",
     footer = "  halcyon backup try --newest s3://backups/shop")

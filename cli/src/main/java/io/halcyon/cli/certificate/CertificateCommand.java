@@ -20,10 +20,11 @@ import picocli.CommandLine.Spec;
 /// Makes certificates.
 @Command(
     name = "cert",
-    header = "Makes the certificates of a cluster.",
+    header = "Creates the TLS certificates of a cluster.",
     description = {
-      "An authority of your own certifies nodes, routers and users; it needs no network and no",
-      "server. Keep ca.key away from the cluster: whoever has it can be anybody."
+      "Your own certificate authority (CA) signs certificates for nodes, routers and "
+            + "users, offline. Keep ca.key away from the cluster: anyone who has it can "
+            + "impersonate any user or server."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -64,7 +65,7 @@ public final class CertificateCommand implements Runnable {
         .println("wrote " + certificate + " and " + certificate.toString().replace(".crt", ".key"));
   }
 
-  @Command(name = "create-ca", header = "Makes the authority: once for each cluster.")
+  @Command(name = "create-ca", header = "Creates the certificate authority; run once per cluster.")
   static final class CreateAuthority implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -75,7 +76,7 @@ public final class CertificateCommand implements Runnable {
         description = "Where to write ca.crt and ca.key (${DEFAULT-VALUE}).")
     private Path directory = Path.of("certificates");
 
-    @Option(names = "--validity", paramLabel = "TIME", description = "How long it holds (3650d).")
+    @Option(names = "--validity", paramLabel = "TIME", description = "Validity period (3650d).")
     private Duration validity = AUTHORITY_VALIDITY;
 
     CreateAuthority(Terminal terminal) {
@@ -99,7 +100,8 @@ public final class CertificateCommand implements Runnable {
     @Parameters(
         paramLabel = "HOST",
         arity = "1..*",
-        description = "Every name and address under which it is reached; *.example.com is one.")
+        description = "Every host name and address of the server; wildcards such as *.example.com are "
+            + "allowed.")
     private List<String> hosts = List.of();
 
     CreateServer(Terminal terminal, Subject subject) {

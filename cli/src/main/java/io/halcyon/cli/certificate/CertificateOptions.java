@@ -11,20 +11,20 @@ final class CertificateOptions {
       names = "--ca-dir",
       paramLabel = "DIR",
       defaultValue = "certificates",
-      description = "Where the authority's ca.crt and ca.key lie (${DEFAULT-VALUE}).")
+      description = "Directory of the CA's ca.crt and ca.key (${DEFAULT-VALUE}).")
   Path authority = Path.of("certificates");
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Where to write certificate and key; by default beside the authority's.")
+      description = "Where to write the certificate and key. Default: the CA's directory.")
   @Nullable Path directory;
 
   @Option(
       names = "--validity",
       paramLabel = "TIME",
       defaultValue = "365d",
-      description = "How long the certificate holds (${DEFAULT-VALUE}).")
+      description = "Validity period of the certificate (${DEFAULT-VALUE}).")
   Duration validity = Duration.ZERO;
 
   Path target() {

@@ -53,21 +53,21 @@ import picocli.CommandLine.Spec;
 /// promises and how soon it was available again.
 @Command(
     name = "chaos",
-    header = "Runs partition and crash tests against a cluster of its own.",
+    header = "Runs partition and crash tests against a temporary cluster.",
     description = {
-      "Starts nodes and routers as processes (in network namespaces, if this machine can) or"
-          + " containers, lets the workloads of `halcyon verify` run, and does bad things meanwhile."
-          + " The checkers judge what clients were told; a probe measures how soon everything can be"
-          + " written and read again.",
+      "Starts nodes and routers as processes (in network namespaces, if available) or "
+            + "containers, runs the workloads of `halcyon verify`, and injects faults. Checkers"
+            + " validate the recorded history; a probe measures how soon reads and writes "
+            + "recover.",
       "",
-      "Backends: containers needs root, Docker and the project's image, all of which"
-          + " deploy/docker/prepare-debian.sh makes ready; netns needs root and Debian's packages"
-          + " iproute2 and iptables; local needs nothing, and cannot disturb the network. Without"
-          + " --backend: netns if it is to be had.",
+      "Backends: containers needs root, Docker and the project's image "
+            + "(deploy/docker/prepare-debian.sh sets them up); netns needs root and the Debian "
+            + "packages iproute2 and iptables; local needs nothing but cannot inject network "
+            + "faults. Default: netns if available.",
       "",
-      "Exit codes: 0 valid, 1 a promise was broken, replicas differ or could not be compared,"
-          + " the cluster was not available again in"
-          + " time, or the run failed, 3 nothing was found but not everything could be decided."
+      "Exit codes: 0 valid; 1 a guarantee was violated, replicas differ or could not be"
+            + " compared, the cluster did not recover in time, or the run failed; 3 no "
+            + "violation was found but some checks were inconclusive."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -115,7 +115,7 @@ public final class ChaosCommand implements Callable<Integer> {
       names = "--time",
       paramLabel = "TIME",
       defaultValue = "2m",
-      description = "How long clients work; a number alone is seconds (${DEFAULT-VALUE}).")
+      description = "Duration of the workloads; a plain number is seconds (${DEFAULT-VALUE}).")
   private String time = "";
 
   @Option(
@@ -142,7 +142,7 @@ public final class ChaosCommand implements Callable<Integer> {
       })
   private List<String> workloads = List.of();
 
-  @Option(names = "--seed", paramLabel = "N", description = "Of operations and faults.")
+  @Option(names = "--seed", paramLabel = "N", description = "Random seed for operations and faults.")
   private @Nullable Long seed;
 
   @Option(
@@ -166,8 +166,8 @@ public final class ChaosCommand implements Callable<Integer> {
       paramLabel = "NAME",
       completionCandidates = DefectNames.class,
       description = {
-        "Safeguards that the servers of this run lack: ${COMPLETION-CANDIDATES}.",
-        "The run should find out."
+        "Safeguards to disable in this run: ${COMPLETION-CANDIDATES}.",
+        "The run should detect the resulting violations."
       })
   private List<String> defects = List.of();
 
@@ -178,22 +178,23 @@ public final class ChaosCommand implements Callable<Integer> {
       names = "--disks",
       paramLabel = "NAME",
       description =
-          "Gives each node a disk of its own, which needs root: tmpfs, or ext4, xfs or btrfs, which"
-              + " lose with the power what they have not written.")
+          "Gives each node its own disk (needs root): tmpfs, or ext4, xfs or btrfs, which "
+            + "lose unsynced writes on a power cut.")
   private @Nullable String disks;
 
   @Option(
       names = "--log-entries",
       paramLabel = "N",
       description =
-          "Nodes keep about so many entries of a log; with 20, one that was away needs a checkpoint.")
+          "Approximate number of Raft log entries to retain; with 20, a node that was down "
+            + "needs a snapshot.")
   private @Nullable Integer logEntries;
 
   @Option(
       names = "--image",
       paramLabel = "NAME",
       defaultValue = LocalSpec.IMAGE,
-      description = "What containers run, built from this version (${DEFAULT-VALUE}).")
+      description = "Container image, built from this version (${DEFAULT-VALUE}).")
   private String image = "";
 
   @Option(
@@ -235,7 +236,8 @@ public final class ChaosCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "40",
       description =
-          "Most operations of each workload a second; 0: as many as go (${DEFAULT-VALUE}).")
+          "Maximum operations per second for each workload; 0 for no limit "
+            + "(${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(

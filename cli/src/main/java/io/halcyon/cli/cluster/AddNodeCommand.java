@@ -11,7 +11,8 @@ import picocli.CommandLine.Mixin;
     name = "add-node",
     header = "Starts one more node, which joins the cluster.",
     description =
-        "It takes its share of the replicas by itself: see `halcyon admin rebalance status`.")
+        "Replicas are rebalanced to it automatically: see `halcyon admin rebalance "
+            + "status`.")
 final class AddNodeCommand implements Callable<Integer> {
   private final Terminal terminal;
 

@@ -46,7 +46,7 @@ final class ClusterControl implements AutoCloseable {
     FileLock lock = lockFile.tryLock();
     if (lock == null) {
       lockFile.close();
-      throw new CommandFailure("another `halcyon cluster` command is at work in " + directory);
+      throw new CommandFailure("another `halcyon cluster` command is running in " + directory);
     }
     LocalCluster cluster = LocalCluster.load(directory).orElse(founded);
     return new ClusterControl(directory, terminal, lockFile, cluster);

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "kill", header = "Ends processes at once, as `kill -9` does.")
+@Command(name = "kill", header = "Kills processes immediately, like `kill -9`.")
 final class KillCommand implements Callable<Integer> {
   private final Terminal terminal;
 

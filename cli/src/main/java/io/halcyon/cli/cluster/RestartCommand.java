@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "restart",
-    header = "Stops processes gracefully if they run, and starts them, one after another.")
+    header = "Restarts processes gracefully, one at a time, and starts those that are stopped.")
 final class RestartCommand implements Callable<Integer> {
   private final Terminal terminal;
 

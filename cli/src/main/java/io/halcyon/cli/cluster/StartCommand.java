@@ -68,7 +68,7 @@ final class StartCommand implements Callable<Integer> {
 
   @Option(
       names = "--tls",
-      description = "Protect all connections of a new cluster; makes the certificates, too.")
+      description = "Use TLS for all connections of a new cluster, and create the certificates.")
   private boolean tls;
 
   StartCommand(Terminal terminal) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     header = "Shows the processes; exit code 1 unless all are ready.",
-    description = "What the cluster thinks of itself is shown by `halcyon admin cluster`.")
+    description = "For the state of nodes and shards, use `halcyon admin cluster`.")
 final class StatusCommand implements Callable<Integer> {
   private final Terminal terminal;
 

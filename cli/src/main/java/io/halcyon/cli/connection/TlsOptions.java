@@ -27,8 +27,7 @@ public final class TlsOptions implements Protection {
       paramLabel = "FILE",
       defaultValue = "${env:HALCYON_TLS_CA:-}",
       description =
-          "Connect with TLS, and trust servers certified by this authority: a PEM file (env"
-              + " HALCYON_TLS_CA).")
+          "Connect with TLS and trust this CA certificate, a PEM file (env HALCYON_TLS_CA).")
   private String ca = "";
 
   @Option(
@@ -50,9 +49,8 @@ public final class TlsOptions implements Protection {
       paramLabel = "NAME",
       defaultValue = "${env:HALCYON_USER:-}",
       description = {
-        "Who you are (env HALCYON_USER). With TLS and without a certificate of your own, the"
-            + " password",
-        "is that of the variable HALCYON_PASSWORD, or asked for."
+        "User name (env HALCYON_USER). With TLS and no client certificate, the password "
+            + "is read from HALCYON_PASSWORD or prompted for."
       })
   private String user = "";
 

@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
     header =
         "Starts a cluster in this process, loads a small data set and opens a SQL and key-value shell.",
     description = {
-      "Everything is real: Raft, RocksDB, three copies of each shard, gRPC on loopback. Without",
-      "--data the data is in a temporary directory, and deleted at the end."
+      "The cluster uses Raft, RocksDB, three replicas per shard and gRPC on loopback. "
+            + "Without --data, the data is in a temporary directory that is deleted on exit."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -58,13 +58,13 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Data shards of a new cluster (${DEFAULT-VALUE}).")
   private int shards;
 
-  @Option(names = "--data", paramLabel = "DIR", description = "Keep the data there.")
+  @Option(names = "--data", paramLabel = "DIR", description = "Keep the data in this directory.")
   private @Nullable Path data;
 
   @Option(names = "--no-shell", description = "Open no shell; serve until Ctrl-C.")
   private boolean noShell;
 
-  @Option(names = "--empty", description = "Load nothing.")
+  @Option(names = "--empty", description = "Do not load the sample data.")
   private boolean empty;
 
   @Option(
@@ -74,7 +74,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Option(
       names = "--tls",
-      description = "Protect all connections; the certificates lie beside the data.")
+      description = "Use TLS for all connections; the certificates are in the data directory.")
   private boolean tls;
 
   public DemoCommand(Terminal terminal) {

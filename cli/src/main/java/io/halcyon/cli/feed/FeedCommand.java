@@ -34,10 +34,11 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "feed",
-    header = "Tells every committed change of tables or keys, once and in order.",
+    header = "Streams every committed change to tables or keys, once and in order (change data"
+            + " capture).",
     description = {
-      "Goes on until it is interrupted, over failovers of routers and leaders and while shards are"
-          + " added. With --to, the same command goes on where it ended."
+      "Runs until interrupted, across router and leader failovers and resharding. With "
+            + "--to, running the same command again resumes the feed."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -59,13 +60,13 @@ public final class FeedCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "TABLE",
       arity = "0..*",
-      description = "Tables, as SQL names them; DATABASE.SCHEMA.TABLE outside the first database.")
+      description = "Table names; DATABASE.SCHEMA.TABLE outside the default database.")
   private List<String> tables = new ArrayList<>();
 
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
-      description = "Key-value pairs whose keys begin so; may be given several times.")
+      description = "Follow key-value pairs with this prefix; may be repeated.")
   private List<String> prefixes = new ArrayList<>();
 
   @Option(
@@ -80,20 +81,20 @@ public final class FeedCommand implements Callable<Integer> {
   @Option(
       names = "--until",
       paramLabel = "WHEN",
-      description = "End when everything up to now, or up to a timestamp, has been told.")
+      description = "Stop after all changes up to now, or up to a timestamp, have been emitted.")
   private @Nullable String until;
 
-  @Option(names = "--initial-scan", description = "First tell all that is there.")
+  @Option(names = "--initial-scan", description = "Emit all existing rows or pairs first.")
   private boolean initialScan;
 
-  @Option(names = "--before", description = "Also tell what there was before each change.")
+  @Option(names = "--before", description = "Include the previous value with each change.")
   private boolean before;
 
   @Option(
       names = "--resolved",
       paramLabel = "TIME",
       defaultValue = "1s",
-      description = "How often to tell up to when all is told (${DEFAULT-VALUE}).")
+      description = "Interval between resolved timestamps (${DEFAULT-VALUE}).")
   private Duration progress = Duration.ZERO;
 
   @Option(
@@ -227,7 +228,7 @@ public final class FeedCommand implements Callable<Integer> {
 
   private boolean isOver(FeedBatch batch, HlcTimestamp end) {
     if (batch.ended()) {
-      terminal.err().println("the feed has ended: there is no such table any more");
+      terminal.err().println("the feed has ended: its tables have been dropped");
     }
     return batch.ended() || batch.resolved().filter(at -> at.compareTo(end) >= 0).isPresent();
   }

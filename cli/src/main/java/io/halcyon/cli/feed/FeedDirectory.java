@@ -74,7 +74,7 @@ final class FeedDirectory implements FeedSink {
       JsonNode read = JSON.readTree(Files.readAllBytes(known));
       if (!read.path("follows").equals(JSON.readTree(follows))) {
         throw new IOException(
-            "%s keeps a feed of %s: give this one another directory"
+            "%s holds a feed of %s: use another directory for this feed"
                 .formatted(directory, read.path("follows")));
       }
       position = read.path("position").asText();

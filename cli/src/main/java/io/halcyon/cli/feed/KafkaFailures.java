@@ -74,7 +74,8 @@ final class KafkaFailures {
                 .formatted(root)
             : root.getMessage();
     return new IOException(
-        "cannot write to Kafka's topic %s (the same command goes on where this one ended): %s"
+        ("cannot write to Kafka's topic %s (the same command resumes where this one "
+            + "ended): %s")
             .formatted(topic, problem),
         failure);
   }

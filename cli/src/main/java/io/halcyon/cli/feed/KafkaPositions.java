@@ -74,7 +74,7 @@ final class KafkaPositions {
     JsonNode last = JSON.readTree(lastBefore(end, settings));
     if (!last.isMissingNode() && !last.path("follows").equals(JSON.readTree(follows))) {
       throw new IOException(
-          "%s keeps a feed of %s: give this one another topic"
+          "%s holds a feed of %s: use another topic for this feed"
               .formatted(topic, last.path("follows")));
     }
     return last.path("position").asText();
@@ -124,7 +124,8 @@ final class KafkaPositions {
       if (last.isEmpty() && expired) {
         throw new IOException(
             own.topic()
-                + " has lost the feed's position; it needs cleanup.policy=compact. Delete it to begin anew");
+                + " has lost the feed's position; it needs cleanup.policy=compact. Delete it to "
+            + "start over");
       }
     }
     return last;

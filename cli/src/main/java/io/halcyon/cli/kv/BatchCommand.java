@@ -16,10 +16,10 @@ import picocli.CommandLine.Parameters;
     name = "batch",
     header = "Writes several keys in one request.",
     description = {
-      "Each write is `put KEY VALUE`, `delete KEY` or `increment KEY [DELTA]`; without any on the",
-      "command line they are read from standard input, one a line. The writes to one shard are",
-      "applied together or not at all; writes to several shards are not yet one transaction (give",
-      "the keys a common hash tag, {like-this}, to keep them on one shard)."
+      "Each write is `put KEY VALUE`, `delete KEY` or `increment KEY [DELTA]`. Without "
+            + "arguments, writes are read from standard input, one per line. The batch is "
+            + "atomic. It is fastest on a single shard: give the keys a common hash tag, "
+            + "{like-this}."
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -18,8 +18,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "cas",
-    header = "Writes a key if it is as expected; exit code 1 if it is not.",
-    description = "Compares and sets in one atomic step. If the key differs, shows what it is.",
+    header = "Compare-and-set: writes a key if a condition holds; exit code 1 if it does not.",
+    description = "The comparison and the write are atomic. If the condition fails, shows the key's"
+            + " current state.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon kv cas leader node7 --absent",
@@ -49,7 +50,7 @@ final class CasCommand implements Callable<Integer> {
     @Option(
         names = "--unchanged-since",
         paramLabel = "TIMESTAMP",
-        description = "The key's newest version is the one of this timestamp.")
+        description = "The key's latest version has this timestamp.")
     @Nullable String timestamp;
   }
 

@@ -29,10 +29,10 @@ import picocli.CommandLine.Parameters;
     name = "import",
     header = "Writes the records of a JSON or CSV file, or of a built-in data set.",
     description = {
-      "A record is a pair with the fields `key` and `value`, as `export` writes it; or any object or",
-      "row: then --key names the field that becomes its key, and the record becomes its value as",
-      "JSON. Writing the same file again does no harm. If it breaks off, it says from which line to",
-      "go on (--from-line).",
+      "A record is either a pair with the fields `key` and `value`, as written by "
+            + "`export`, or any object or row: then --key names the key field, and the whole "
+            + "record is stored as JSON. Imports are idempotent. A failed import prints the "
+            + "line to resume from (--from-line).",
       "",
       "JSON is one object a line, or an array of objects. The header of a CSV file is the first row",
       "that names the key's column, in any letter case; titles above it and empty rows are skipped.",
@@ -66,14 +66,15 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "${COMPLETION-CANDIDATES}; by default as the file's name or content says.")
+      description = "${COMPLETION-CANDIDATES}; by default detected from the file's name or content.")
   private @Nullable FileFormat format;
 
   @Option(
       names = "--delimiter",
       paramLabel = "CHAR",
       description =
-          "Between the fields of CSV: one character, or `tab`; by default as the header shows.")
+          "CSV field delimiter: one character, or `tab`; by default detected from the "
+            + "header.")
   private @Nullable String delimiter;
 
   @Option(
@@ -89,7 +90,7 @@ final class ImportCommand implements Callable<Integer> {
       names = "--key-prefix",
       paramLabel = "TEXT",
       defaultValue = "",
-      description = "Put before each key.")
+      description = "Prefix added to each key.")
   private String keyPrefix = "";
 
   @Option(
@@ -102,7 +103,7 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      description = "After which the imported keys disappear.")
+      description = "Time to live of the imported keys.")
   private @Nullable String ttl;
 
   ImportCommand(KvContext context) {
@@ -192,7 +193,7 @@ final class ImportCommand implements Callable<Integer> {
           .println(
               "Everything before line "
                   + result.failedLine()
-                  + " is written; go on with --from-line "
+                  + " is written; resume with --from-line "
                   + result.failedLine());
     }
   }

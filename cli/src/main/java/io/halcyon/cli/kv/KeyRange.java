@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 
 /// The options that choose a range of keys.
 final class KeyRange {
-  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Keys that begin with it.")
+  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys with this prefix.")
   @Nullable String prefix;
 
   @Option(names = "--from", paramLabel = "KEY", description = "First key, inclusive.")

@@ -28,7 +28,7 @@ final class KvOptions {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "How long to try, retries included (10s; each batch of an import: 1m).")
+      description = "Timeout, including retries (10s; 1m for each batch of an import).")
   private @Nullable Duration timeout;
 
   @Option(names = "--hex", description = "Keys and values are read and shown in hexadecimal.")

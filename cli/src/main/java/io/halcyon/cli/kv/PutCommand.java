@@ -42,7 +42,7 @@ final class PutCommand implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      description = "After which the key disappears, for instance 90s, 30m, 7d.")
+      description = "Time to live, for instance 90s, 30m, 7d.")
   private @Nullable String ttl;
 
   @Option(names = "--lease", paramLabel = "ID", description = "Attach the key to this lease.")

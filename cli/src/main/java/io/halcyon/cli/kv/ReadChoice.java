@@ -19,7 +19,7 @@ final class ReadChoice {
   @Option(
       names = "--max-staleness",
       paramLabel = "TIME",
-      description = "Any replica may answer with a state at most this old, for instance 5s.")
+      description = "Allow a follower read that is at most this stale, for instance 5s.")
   @Nullable String staleness;
 
   ReadOptions options(KvOptions options) {

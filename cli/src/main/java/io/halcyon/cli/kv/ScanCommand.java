@@ -37,7 +37,7 @@ final class ScanCommand implements Callable<Integer> {
       names = "--limit",
       paramLabel = "N",
       defaultValue = "100",
-      description = "Most pairs (${DEFAULT-VALUE}); 0 for all.")
+      description = "Maximum number of pairs (${DEFAULT-VALUE}); 0 for all.")
   private long limit;
 
   @Option(names = "--keys-only", description = "Leave the values out.")

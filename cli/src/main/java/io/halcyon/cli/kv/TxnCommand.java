@@ -31,9 +31,10 @@ import picocli.CommandLine.Parameters;
       "Quotes keep blanks together. A backslash escapes a quote, a blank, # or a backslash, and is",
       "otherwise text; within single quotes only \\' is an escape. # and a blank begin a comment.",
       "",
-      "Ends at the first failure, which rolls back what is under way; so does the end of the input.",
-      "Nothing is tried again: a transaction that loses to another fails. In `halcyon kv shell` the",
-      "same statements can be typed."
+      "Stops at the first failure. A failure or the end of the input rolls back the "
+            + "open transaction.",
+      "Serialization failures are not retried. The same statements work in `halcyon kv "
+            + "shell`."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -45,7 +46,7 @@ final class TxnCommand implements Callable<Integer> {
   @Mixin private final EncodingOption encoding = new EncodingOption();
   private final KvContext context;
 
-  @Parameters(arity = "0..1", paramLabel = "FILE", description = "Statements; - or none: stdin.")
+  @Parameters(arity = "0..1", paramLabel = "FILE", description = "File of statements; - or omitted for standard input.")
   private @Nullable Path file;
 
   TxnCommand(KvContext context) {

@@ -18,9 +18,10 @@ import picocli.CommandLine.Spec;
 /// What became of transactions.
 @Command(
     name = "txn",
-    header = "Asks what became of a transaction.",
+    header = "Looks up the outcome of a transaction.",
     description =
-        "Transactions are run by `halcyon kv txn`; those under way are shown by `halcyon admin txn`.",
+        "Use `halcyon kv txn` to run transactions and `halcyon admin txn` to list open "
+            + "ones.",
     footerHeading = "%nExamples:%n",
     footer = "  halcyon txn status 00c0ffee00c0ffee-1-1795319748147 --anchor alice")
 public final class TxnGroupCommand implements Runnable {
@@ -44,24 +45,24 @@ public final class TxnGroupCommand implements Runnable {
 
   @Command(
       name = "status",
-      header = "Tells whether a request has committed; exit code 1 if it has not so far.",
+      header = "Shows whether a request has committed; exit code 1 if it has not committed yet.",
       description = {
-        "The way out of an ambiguous commit, which names the request and its anchor. A request that",
-        "is undecided may still commit while an attempt of it is under way."
+        "Resolves an ambiguous commit, whose error names the request ID and anchor key. "
+            + "An undecided request may still commit while one of its attempts is running."
       },
       footerHeading = "%nExamples:%n",
       footer = "  halcyon txn status 00c0ffee00c0ffee-1-1795319748147 --anchor alice")
   static final class Status implements Callable<Integer> {
     @Mixin private final KvOptions options;
 
-    @Parameters(paramLabel = "REQUEST", description = "As the begin or the failure named it.")
+    @Parameters(paramLabel = "REQUEST", description = "Request ID, as printed by begin or by the error.")
     private String request = "";
 
     @Option(
         names = "--anchor",
         required = true,
         paramLabel = "KEY",
-        description = "The key at whose shard the transaction was decided.")
+        description = "The anchor key, whose shard holds the transaction record.")
     private String anchor = "";
 
     Status(KvContext context) {

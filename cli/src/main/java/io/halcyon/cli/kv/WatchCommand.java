@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "watch",
     header = "Prints changes as they happen, without gap or duplicate.",
-    description = "Goes on until it is interrupted, over failovers of routers and leaders.",
+    description = "Runs until interrupted, across router and leader failovers.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon kv watch counter",
@@ -35,7 +35,7 @@ final class WatchCommand implements Callable<Integer> {
   @Mixin private final KvOptions options;
   private final KvContext context;
 
-  @Parameters(paramLabel = "KEY", description = "A key; with --prefix what keys begin with.")
+  @Parameters(paramLabel = "KEY", description = "A key, or a key prefix with --prefix.")
   private String key = "";
 
   @Option(names = "--prefix", description = "Watch all keys that begin with KEY.")
@@ -44,7 +44,7 @@ final class WatchCommand implements Callable<Integer> {
   @Option(
       names = "--after",
       paramLabel = "TIMESTAMP",
-      description = "Also what happened since then; without it only from now on.")
+      description = "Start after this timestamp. Default: now.")
   private @Nullable String after;
 
   @Option(

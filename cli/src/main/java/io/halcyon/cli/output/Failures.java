@@ -12,7 +12,7 @@ public final class Failures {
       case Failure.Unavailable _, Failure.Blocked _, Failure.DeadlineExceeded _ ->
           "Is a cluster running there? Start one with `halcyon demo` or `halcyon cluster start`,"
               + " or name its routers with --router or HALCYON_ROUTER.";
-      case Failure.Overloaded _ -> "The cluster sheds load: try again with less at a time.";
+      case Failure.Overloaded _ -> "The cluster is overloaded: retry with lower concurrency.";
       case Failure.Ambiguous _ ->
           "Read the key to see whether it was applied before you repeat the command.";
       case Failure.OutOfRange _ ->

@@ -131,7 +131,7 @@ public final class Terminal implements AutoCloseable {
   public void deliver() {
     if (rawOut.checkError()) {
       throw new UncheckedIOException(
-          "the output cannot be written: its disk is full, or its reader has gone",
+          "the output cannot be written: its disk is full, or the pipe is closed",
           new IOException());
     }
   }

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 /// Cuts damaged logs of a stopped node after their last good entry.
 @Command(
     name = "cut",
-    header = "Cuts a damaged log after its last good entry. Acknowledged writes may be lost.",
+    header = "Truncates a damaged Raft log after its last valid entry. Acknowledged writes may"
+            + " be lost.",
     description = {
       "For a shard that has no intact replica left. A damaged replica that has healthy peers is repaired from them when its node runs, and a torn, unacknowledged tail is cut off at each start; neither needs this command.",
       "Without --accept-loss it only shows what would be dropped."
@@ -46,7 +47,7 @@ final class CutCommand implements Callable<Integer> {
       names = "--accept-loss",
       split = ",",
       paramLabel = "SHARD",
-      description = "Cuts the logs of these shards, for instance s1,s2.")
+      description = "Truncates the logs of these shards, for instance s1,s2.")
   private List<String> accepted = List.of();
 
   @Option(
@@ -122,7 +123,8 @@ final class CutCommand implements Callable<Integer> {
                 + RecoverCommand.names(List.copyOf(cuts.keySet()))
             : "Cut: "
                 + String.join(",", accepted)
-                + ". Start the node, or go on with `halcyon recover inspect` if a majority is lost.";
+                + ". Start the node, or continue with `halcyon recover inspect` if a majority is "
+            + "lost.";
     return "%n%s%n%s".formatted(risk, next);
   }
 }

@@ -29,10 +29,13 @@ import picocli.CommandLine.Spec;
 /// The last resort when shards have lost their majority.
 @Command(
     name = "recover",
-    header = "Brings back a cluster that has lost the majority of some shard's replicas for good.",
+    header = "Recovers a cluster in which a shard has permanently lost its quorum.",
     description = {
-      "Acknowledged writes may be lost, and transactions in part. If a lost node's disk can be had again, start that node instead; if a recent backup will do, restore that.",
-      "Stop all nodes that are left, copy their data directories, inspect each, apply all reports on each, and start them. docs/recovery.md has the whole of it."
+      "Acknowledged writes may be lost and transactions may be partially applied. "
+            + "Prefer restarting a lost node if its disk can be recovered, or restoring a "
+            + "recent backup.",
+      "Stop all surviving nodes, copy their data directories, inspect each node, apply "
+            + "all reports on each node, then start them. See docs/recovery.md."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -79,7 +82,7 @@ public final class RecoverCommand implements Runnable {
     @Parameters(
         arity = "1..*",
         paramLabel = "REPORT",
-        description = "The reports of all nodes that are left.")
+        description = "The reports of all surviving nodes.")
     private List<Path> files = new ArrayList<>();
 
     @Option(
@@ -119,7 +122,7 @@ public final class RecoverCommand implements Runnable {
     }
   }
 
-  @Command(name = "plan", header = "Shows what would become of each shard. Changes nothing.")
+  @Command(name = "plan", header = "Shows the recovery plan for each shard. Changes nothing.")
   static final class Plan implements Callable<Integer> {
     @Mixin private final Reports reports = new Reports();
     private final Terminal terminal;
@@ -138,7 +141,9 @@ public final class RecoverCommand implements Runnable {
       }
       printer.single(
           Row.of("lost", plan.lost()).with("shards", shards),
-          "%nLost: %s. Their disks must never be used again: together they would be a second cluster.%nTo go on, on each node that is left: halcyon recover apply --data DIR --lost=%<s REPORT..."
+          ("%nLost: %s. Their disks must never be used again: together they would be a "
+            + "second cluster.%nTo continue, run on each surviving node: halcyon recover apply "
+            + "--data DIR --lost=%<s REPORT...")
               .formatted(names(plan.lost())));
       if (plan.state().hasRingChange()) {
         terminal
@@ -159,7 +164,7 @@ public final class RecoverCommand implements Runnable {
     }
   }
 
-  @Command(name = "apply", header = "Does a stopped node's part of the plan. Cannot be undone.")
+  @Command(name = "apply", header = "Applies the recovery plan to a stopped node. Cannot be undone.")
   static final class Apply implements Callable<Integer> {
     @Mixin private final Data data = new Data();
     @Mixin private final Reports reports = new Reports();
@@ -169,7 +174,7 @@ public final class RecoverCommand implements Runnable {
         names = "--lost",
         required = true,
         paramLabel = "NODES",
-        description = "The nodes that will never come back, as `plan` names them.")
+        description = "The permanently lost nodes, as listed by `plan`.")
     private String lost = "";
 
     Apply(Terminal terminal) {
@@ -184,14 +189,15 @@ public final class RecoverCommand implements Runnable {
             new Failure.Invalid(
                 "the nodes without a report are "
                     + plan.lost()
-                    + ": name just these by --lost, or add the reports of those that are left"));
+                    + ": pass exactly these to --lost, or add the reports of the surviving nodes"));
       }
       try (StoppedNode node = StoppedNode.open(data.directory)) {
         List<ShardId> own = node.apply(plan);
         new Printer(terminal, reports.format)
             .single(
                 Row.of("shards", own),
-                "Shards that go on from this node alone: %s.%nWhen all nodes that are left are done: start them, and add new ones for the lost."
+                ("Shards recovered from this node alone: %s.%nAfter applying the plan on all "
+            + "surviving nodes, start them and add nodes to replace the lost ones.")
                     .formatted(own.isEmpty() ? "none" : names(own)));
         return 0;
       }

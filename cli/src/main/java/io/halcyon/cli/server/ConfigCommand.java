@@ -43,7 +43,7 @@ public final class ConfigCommand implements Callable<Integer> {
   @Mixin private final ConfigOptions configuration = new ConfigOptions();
   @Unmatched private List<String> flags = new ArrayList<>();
 
-  @Option(names = "--changed", description = "Only what is not the default.")
+  @Option(names = "--changed", description = "Only settings that differ from their defaults.")
   private boolean changed;
 
   @Option(

@@ -15,8 +15,8 @@ final class LogOption {
       paramLabel = "FORM",
       defaultValue = "text",
       description =
-          "text or json, one line an event, to standard output (${DEFAULT-VALUE}); the level is"
-              + " HALCYON_LOG_LEVEL.")
+          "Log format on standard output: text or json, one line per event "
+            + "(${DEFAULT-VALUE}). HALCYON_LOG_LEVEL sets the log level.")
   private Form form = Form.TEXT;
 
   boolean json() {

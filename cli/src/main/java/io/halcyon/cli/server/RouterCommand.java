@@ -19,8 +19,8 @@ import picocli.CommandLine.Unmatched;
     header = "Runs a router: the stateless server process that clients connect to.",
     description = {
       "Settings are layered: defaults, then the YAML file, then environment variables, then flags;",
-      "`halcyon config router` shows them all. SIGTERM finishes what is under way, then ends the",
-      "process with 0."
+      "`halcyon config router` shows them all. On SIGTERM the router finishes in-flight"
+            + " requests, then exits with code 0."
     },
     customSynopsis = "halcyon router [--config=FILE] [--log=text|json] [--router.KEY=VALUE...]",
     footerHeading = "%nExamples:%n",

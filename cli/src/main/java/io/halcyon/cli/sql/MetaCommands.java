@@ -90,7 +90,7 @@ final class MetaCommands {
         yield true;
       }
       default -> {
-        terminal.err().println("invalid command " + command + "; \\? lists what there is");
+        terminal.err().println("invalid command " + command + "; \\? lists the commands");
         yield false;
       }
     };

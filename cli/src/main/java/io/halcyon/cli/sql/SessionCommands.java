@@ -110,7 +110,7 @@ final class SessionCommands {
     state.encoding().reset();
     runner.tell(
         "You are now connected to "
-            + (database.isEmpty() ? "the first database." : "database \"" + database + "\"."));
+            + (database.isEmpty() ? "the default database." : "database \"" + database + "\"."));
   }
 
   private static String database(String word) {

@@ -23,11 +23,9 @@ import picocli.CommandLine.Option;
     name = "sql",
     header = "Runs SQL: an interactive shell, or statements and files.",
     description = {
-      "Without -e and -f it opens a shell or, when standard input is not a terminal, runs what it"
-          + " reads",
-      "there. Statements stop at the first that fails, unless --keep-going is given; then the exit"
-          + " code",
-      "is 1 all the same."
+      "Without -e and -f, opens a shell or, if standard input is not a terminal, runs "
+            + "the statements read from it. Execution stops at the first error unless "
+            + "--keep-going is given; the exit code is 1 in both cases."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -70,13 +68,13 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = {"-d", "--database"},
       paramLabel = "NAME",
-      description = "Name of the database; left out, the first one.")
+      description = "Database name; if omitted, the default database.")
   private String database = "";
 
   @Option(names = "--timing", description = "Print how long each statement takes.")
   private boolean timing;
 
-  @Option(names = "--keep-going", description = "Go on after a statement that has failed.")
+  @Option(names = "--keep-going", description = "Continue after a failed statement.")
   private boolean keepGoing;
 
   public SqlCommand(Terminal terminal) {

@@ -92,7 +92,7 @@ final class SqlShell {
     } catch (EndOfFileException end) {
       return null;
     } catch (UserInterruptException e) {
-      throw new IOException("given up", e);
+      throw new IOException("canceled by user", e);
     }
   }
 

@@ -123,7 +123,7 @@ public final class TxnConversation implements AutoCloseable {
           "Invalid",
           broken
               ? "the transaction has failed: roll it back"
-              : "no transaction is under way: begin one");
+              : "no transaction is in progress: begin one");
     }
     switch (statement) {
       case Statement.Begin _ -> throw new AssertionError("handled above");
@@ -179,7 +179,7 @@ public final class TxnConversation implements AutoCloseable {
 
   private boolean begin(Statement.Begin begin) {
     if (open != null) {
-      return failed("begin", "Invalid", "a transaction is under way: commit it or roll it back");
+      return failed("begin", "Invalid", "a transaction is already in progress: commit it or roll it back");
     }
     TransactionOptions options =
         TransactionOptions.DEFAULT.isolation(begin.isolation()).label("halcyon cli");

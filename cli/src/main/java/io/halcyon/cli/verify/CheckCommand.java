@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "check",
-    header = "Judges recorded histories again.",
-    description = "Exit code as of `halcyon verify`; no cluster is needed.",
+    header = "Checks recorded histories again.",
+    description = "Exit codes are those of `halcyon verify`. No cluster is needed.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon verify check data/verify/*/bank.jsonl",
@@ -34,7 +34,7 @@ final class CheckCommand implements Callable<Integer> {
   @Parameters(arity = "1..*", paramLabel = "FILE", description = "Histories of `halcyon verify`.")
   private List<Path> files = List.of();
 
-  @Option(names = "--report", paramLabel = "FILE", description = "Write a report there.")
+  @Option(names = "--report", paramLabel = "FILE", description = "Directory for the report.")
   private @Nullable Path report;
 
   @Option(

@@ -41,17 +41,17 @@ import picocli.CommandLine.Spec;
     name = "verify",
     header = "Checks a running cluster's guarantees with workloads.",
     description = {
-      "Clients work on a scratch range of keys while, if you say so, processes of a local cluster"
-          + " are killed, paused and restarted. Every operation is recorded, and the checkers say"
-          + " whether any order explains the answers.",
+      "Clients run on a scratch key range, optionally while processes of a local "
+            + "cluster are killed, paused and restarted. Every operation is recorded, and "
+            + "checkers search the history for consistency violations.",
       "",
       "Workloads: bank, list-append, register, long-fork, write-skew, monotonic, sets,"
           + " causal-reverse (or: comments), feed; each of them over SQL, as sql-bank; queue,"
           + " sequence, constraints, jobs, scans, triggers, bookings; fencing.",
       "Faults: kill-node, pause-node, restart-node, kill-router, pause-router, restart-router.",
       "",
-      "Exit codes: 0 valid, 1 a promise was broken (or the run failed), 3 nothing was found but not"
-          + " everything could be decided."
+      "Exit codes: 0 valid; 1 a guarantee was violated or the run failed; 3 no "
+            + "violation was found but some checks were inconclusive."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -85,7 +85,7 @@ public final class VerifyCommand implements Callable<Integer> {
       names = "--time",
       paramLabel = "TIME",
       defaultValue = "30s",
-      description = "How long clients work; a number alone is seconds (${DEFAULT-VALUE}).")
+      description = "Duration of the workloads; a plain number is seconds (${DEFAULT-VALUE}).")
   private String time = "";
 
   @Option(
@@ -100,7 +100,8 @@ public final class VerifyCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "150",
       description =
-          "Most operations of each workload a second; 0: as many as go (${DEFAULT-VALUE}).")
+          "Maximum operations per second for each workload; 0 for no limit "
+            + "(${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
@@ -108,23 +109,23 @@ public final class VerifyCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "200000",
       description =
-          "Most operations of each workload, which are kept in memory (${DEFAULT-VALUE}).")
+          "Maximum operations per workload; they are kept in memory (${DEFAULT-VALUE}).")
   private int operationsMax;
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
       defaultValue = "5s",
-      description = "How long a client tries an operation, retries included (${DEFAULT-VALUE}).")
+      description = "Timeout of an operation, including retries (${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ZERO;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Of operations and faults.")
+  @Option(names = "--seed", paramLabel = "N", description = "Random seed for operations and faults.")
   private @Nullable Long seed;
 
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
-      description = "Of all keys that are written (verify/<run>/).")
+      description = "Prefix of all keys written (verify/<run>/).")
   private @Nullable String prefix;
 
   @Option(names = "--keep", description = "Leave the keys in the cluster.")
@@ -140,7 +141,7 @@ public final class VerifyCommand implements Callable<Integer> {
       names = "--fault",
       split = ",",
       paramLabel = "FAULT",
-      description = "Disturb the local cluster of --data, with these faults in turn, or all.")
+      description = "Faults to inject in turn into the local cluster in --data, or all.")
   private List<String> faults = List.of();
 
   @Option(

@@ -42,6 +42,6 @@ class MoveReportTest {
   void withoutAPaceThereIsNoEstimate() {
     assertThat(json(ReplicaCopy.getDefaultInstance())).contains("waits for other copies");
     assertThat(json(ReplicaCopy.newBuilder().setElapsedMillis(0).build())).contains("begins");
-    assertThat(json(null)).contains("catches up", "\"etaSeconds\":null");
+    assertThat(json(null)).contains("is catching up", "\"etaSeconds\":null");
   }
 }

@@ -308,10 +308,10 @@ class BackupIT {
           .contains("database \"shop\" does not exist");
       sql(target, "CREATE DATABASE shop");
       assertThat(restore(target, backup, "--table=shop.s.t").err())
-          .contains("function", "make it first");
+          .contains("function", "create it first");
       sql(target, "shop", function.formatted("anew") + ";" + indexed.formatted("lower"));
       assertThat(restore(target, backup, "--table=shop.s.t").err())
-          .contains("make them as they were");
+          .contains("recreate them as in the backup");
       sql(target, "shop", indexed.formatted("upper"));
       assertThat(restore(target, backup, "--table=shop.s.t").err()).isEmpty();
       assertThat(sql(target, "shop", "TABLE s.t")).isEqualTo("shop");
@@ -519,9 +519,9 @@ class BackupIT {
         .contains("is not empty");
     whole[whole.length / 2] ^= 1;
     Files.write(manifest, whole);
-    assertThat(restore(cluster, backup, "--overwrite").err()).contains("does not fit its checksum");
+    assertThat(restore(cluster, backup, "--overwrite").err()).contains("does not match its checksum");
     assertThat(halcyon("backup", "create", router(cluster), "--to=" + backup).err())
-        .contains("holds a backup already");
+        .contains("already holds a backup");
   }
 
   @Test

@@ -75,6 +75,6 @@ class FeedDirectoryTest {
           .isInstanceOf(java.nio.channels.OverlappingFileLockException.class);
     }
     assertThatThrownBy(() -> FeedDirectory.open(directory, "{\"tables\":[\"u\"]}"))
-        .hasMessageContaining("keeps a feed of {\"tables\":[\"t\"]}");
+        .hasMessageContaining("holds a feed of {\"tables\":[\"t\"]}");
   }
 }

@@ -14,7 +14,7 @@ class ConfigurationDocumentTest {
       # Configuration
 
       Generated from the configuration records; `mvn -pl cli -am test -Dhalcyon.rewrite=true
-      -Dtest=ConfigurationDocumentTest -Dsurefire.failIfNoSpecifiedTests=false` writes it anew.
+      -Dtest=ConfigurationDocumentTest -Dsurefire.failIfNoSpecifiedTests=false` regenerates it.
 
       A setting comes from the strongest of four layers: its default, the YAML file (`--config FILE` or
       `HALCYON_CONFIG`), the environment, a flag. `node.data` is `data:` below `node:` in the file,
@@ -39,7 +39,7 @@ class ConfigurationDocumentTest {
     assertThat(file).content().as("run the command at its top").isEqualTo(expected);
   }
 
-  private static Path root() {
+  static Path root() {
     Path directory = Path.of("").toAbsolutePath();
     while (!Files.exists(directory.resolve("LICENSE"))) {
       Path parent = directory.getParent();

@@ -156,7 +156,7 @@ class SqlCommandIT {
     Run missing = piped("\\d nothing");
     assertThat(missing.code()).isEqualTo(1);
     assertThat(missing.err()).contains("Did not find any relation named \"nothing\"");
-    assertThat(piped("\\unknown").err()).contains("\\? lists what there is");
+    assertThat(piped("\\unknown").err()).contains("\\? lists the commands");
   }
 
   @Test

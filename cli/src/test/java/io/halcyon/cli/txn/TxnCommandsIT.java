@@ -153,7 +153,7 @@ class TxnCommandsIT {
   @Test
   void aStatementOutsideOfATransactionIsRefused() {
     assertThat(piped("put a 2\n", "kv", "txn").err()).contains("begin one");
-    assertThat(piped("begin\nbegin\n", "kv", "txn").err()).contains("is under way");
+    assertThat(piped("begin\nbegin\n", "kv", "txn").err()).contains("is already in progress");
     assertThat(piped("begin\nget \"a\n", "kv", "txn").code()).isEqualTo(1);
     assertThat(piped("", "kv", "txn", directory.resolve("none").toString()).code()).isEqualTo(2);
   }

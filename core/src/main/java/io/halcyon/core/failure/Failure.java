@@ -48,7 +48,8 @@ public sealed interface Failure {
     /// Returns the failure of a read whose answer was made and dropped.
     public static Overloaded noRoom(long answerBytes) {
       return new Overloaded(
-          "no memory for an answer of %d bytes beside other large ones: read less at a time, or give the servers more heap"
+          ("no memory for an answer of %d bytes while other large responses are in flight: "
+            + "read less at a time, or give the servers more heap")
               .formatted(answerBytes),
           Duration.ofMillis(20),
           Math.toIntExact(answerBytes));

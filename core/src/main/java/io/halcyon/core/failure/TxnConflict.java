@@ -56,9 +56,9 @@ public record TxnConflict(Cause cause, String other, byte[] key, long waitedMill
           case DEADLOCK -> "deadlock with " + who + where;
           case LOCK_NOT_AVAILABLE -> who + " holds the lock" + where;
           case LOCK_TIMEOUT -> who + " held the lock" + where + " for too long";
-          case ABORTED_BY_OTHER -> "it was ended by others, or lost a lock";
-          case PUSHED -> "readers kept ahead of its commit timestamp";
-          case TOO_LATE -> "what it relied on was promised for a shorter time than it took";
+          case ABORTED_BY_OTHER -> "it was aborted by another transaction or an operator, or lost a lock";
+          case PUSHED -> "concurrent reads repeatedly pushed its commit timestamp";
+          case TOO_LATE -> "its commit deadline expired";
         };
     String waited = waitedMillis == 0 ? "" : ", after waiting " + waitedMillis + " ms";
     return what + waited + (hint.isEmpty() ? "" : "; " + hint);

@@ -4,12 +4,13 @@ import java.time.Duration;
 
 /// Settings of liveness, prefix `node.liveness`.
 ///
-/// @param lease how long a node may serve after its last granted request; a dead node holds answers
-///   back for about this long
-/// @param renewEvery pause between requests; several must fit into a lease. Each is an entry of the
-///   system shard, which is most of what an idle cluster does
-/// @param slowAfter a node whose disk or network has been much slower than the others' for so long
-///   leads no shard until it has recovered; 0 never looks. That of the system shard's leader counts
+/// @param lease how long a node may serve after its last lease renewal; a dead node delays
+///   responses for about this long
+/// @param renewEvery interval between lease renewals; several must fit into a lease. Each is a Raft
+///   entry on the system shard, and they are most of an idle cluster's load
+/// @param slowAfter how long a node's disk or network must be much slower than the others' before
+///   it gives up leadership until it recovers; 0 disables this. The value on the system shard's
+///   leader applies
 public record LivenessConfig(Duration lease, Duration renewEvery, Duration slowAfter) {
   public static final LivenessConfig DEFAULT =
       new LivenessConfig(Duration.ofMillis(1500), Duration.ofMillis(500), Duration.ofMillis(2500));

@@ -92,7 +92,7 @@ public final class Members {
             if (hlc < 0 || !clock.merge(hlc)) {
               throw new HalcyonException(
                   new Failure.ClockSkew(
-                      "the newcomer's clock is too far ahead of node " + self + "; check NTP"));
+                      "the joining node's clock is too far ahead of node " + self + "; check NTP"));
             }
           }
           case MemberTable.Effect.Left _ -> left = true;

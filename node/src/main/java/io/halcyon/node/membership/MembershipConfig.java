@@ -5,11 +5,11 @@ import java.util.List;
 /// How a node finds its cluster, prefix `node.membership`.
 ///
 /// @param join gRPC addresses (`host:port`) of nodes to contact; may contain the node's own
-/// @param bootstrapNodes with how many nodes a new cluster begins: when so many of the `join`
-///   addresses answer and none belongs to a cluster, the one whose address sorts first creates it;
-///   0 never creates one
+/// @param bootstrapNodes number of nodes needed to bootstrap a cluster: when this many `join`
+///   addresses respond and none belongs to a cluster, the one whose address sorts first creates it;
+///   0 never bootstraps
 /// @param shards data shards of a new cluster
-/// @param replication replicas of each shard of a new cluster
+/// @param replication replication factor of a new cluster
 public record MembershipConfig(List<String> join, int bootstrapNodes, int shards, int replication) {
   public static final MembershipConfig DEFAULT = new MembershipConfig(List.of(), 0, 3, 3);
 

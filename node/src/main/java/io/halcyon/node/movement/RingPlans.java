@@ -68,7 +68,7 @@ public final class RingPlans {
       return undone(state);
     }
     if (state.hasRingChange() || state.hasTokenMove()) {
-      throw invalid("tokens are on the move already; wait for the end, or undo it");
+      throw invalid("tokens are already moving; wait for the move to finish, or undo it");
     }
     Ring ring = Rings.parse(state.getRing());
     try {
@@ -87,10 +87,10 @@ public final class RingPlans {
           yield changed(state, ring, ring.withMoved(Set.of(token), to, ring.epoch()), 0, 0);
         }
         case EVEN_SHARES -> changed(state, ring, ring.evened(), 0, 0);
-        case UNDO, CHANGE_NOT_SET -> throw invalid("say what is to change");
+        case UNDO, CHANGE_NOT_SET -> throw invalid("no change was specified");
       };
     } catch (IllegalArgumentException e) {
-      throw invalid("the ring cannot change so: " + e.getMessage());
+      throw invalid("invalid ring change: " + e.getMessage());
     }
   }
 
@@ -151,7 +151,7 @@ public final class RingPlans {
   /// What has moved goes back, what is on its way turns round; a shard that was added ends.
   private ClusterState undone(ClusterState state) {
     if (!state.hasRingChange()) {
-      throw invalid("no tokens are on the move");
+      throw invalid("no tokens are moving");
     }
     RingChange change = state.getRingChange();
     int added =
@@ -191,7 +191,7 @@ public final class RingPlans {
     }
     if (request.hasBytesPerSecond()) {
       if (!state.hasRingChange()) {
-        throw invalid("no tokens are on the move");
+        throw invalid("no tokens are moving");
       }
       after.getRingChangeBuilder().setBytesPerSecond(request.getBytesPerSecond());
     }

@@ -7,21 +7,24 @@ import java.time.Duration;
 /// system shard count, but for the limits of bandwidth, which each node keeps for what it receives.
 public record PlacementConfig(
     @Describe(
-            "After being down for so long a node is taken for lost, and its replicas are placed"
-                + " on others; 0 never does.")
+            "How long a node may be down before it is declared dead and its replicas are "
+            + "rebuilt on other nodes; 0 disables this.")
         Duration lostAfter,
-    @Describe("Replicas that may be on their way at a time, in the whole cluster.") int movesMax,
-    @Describe("Whether replicas move to even out load and zones; false only repairs.")
+    @Describe("Maximum concurrent replica moves in the cluster.") int movesMax,
+    @Describe("Whether replicas are rebalanced across nodes and zones; if false, they are only "
+            + "repaired.")
         boolean balance,
     @Describe(
-            "When a shard has been much busier than the others for so long, some of its virtual"
-                + " nodes move to the idlest one; 0 never moves any.")
+            "How long a shard must be much busier than the others before some of its virtual "
+            + "nodes move to the least loaded shard; 0 disables load-based rebalancing.")
         Duration loadAfter,
     @Describe(
-            "Limit of what a node fetches for replicas that move from a node that is up; 0 for none.")
+            "Rate limit per node for receiving replicas that move from a live node; 0 for no "
+            + "limit.")
         long moveBytesPerSecond,
     @Describe(
-            "Limit of what a node fetches for replicas that are lost, damaged or behind; 0 for none.")
+            "Rate limit per node for rebuilding lost, damaged or lagging replicas; 0 for no "
+            + "limit.")
         long repairBytesPerSecond) {
   public static final PlacementConfig DEFAULT =
       new PlacementConfig(

@@ -6,9 +6,11 @@ import java.time.Duration;
 /// Settings of the background check of stored data, prefix `node.scrub`.
 public record ScrubConfig(
     @Describe(
-            "Pause between two checks of all tables and log files, each followed by a comparison of the replicas of the shards that the node leads; 0 turns both off.")
+            "Interval between scrubs. A scrub verifies all SST and log files, then compares "
+            + "the replicas of the shards that the node leads; 0 disables both.")
         Duration every,
-    @Describe("Bytes read per second at most, on average, by the check and by each comparison.")
+    @Describe("Maximum average read rate of a scrub and of each replica comparison, in bytes "
+            + "per second.")
         long bytesPerSecond) {
   public static final ScrubConfig DEFAULT = new ScrubConfig(Duration.ofHours(1), 16L << 20);
 

@@ -45,7 +45,7 @@ final class Backlog {
     // Beside those, it waits for what is in flight and for its own entry.
     long waitNanos = (entriesAhead / config.entriesInFlightMax() + 2) * entryNanos.get();
     return entriesAhead > 0 && waitNanos > nanosLeft.getAsLong()
-        ? refuse(size, "more writes queued than it can do before this one's deadline")
+        ? refuse(size, "the write queue is too long to meet this write's deadline")
         : null;
   }
 

@@ -127,7 +127,7 @@ final class Fragments {
     if (!replica.bound().covers(term, readAt)) {
       var _ = replica.own().renewBound();
       throw failed(
-          new Failure.Unavailable("the replica has yet to find out whether it still leads"));
+          new Failure.Unavailable("the replica has not confirmed its leadership yet"));
     }
   }
 

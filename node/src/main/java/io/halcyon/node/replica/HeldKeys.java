@@ -49,7 +49,8 @@ public final class HeldKeys {
       return null;
     }
     return new Failure.TxnTooLarge(
-        "the transactions under way have locked or written more keys than a node has room for, %d MiB: change fewer rows at once, or give the nodes more memory"
+        ("open transactions have locked or written more keys than fit in the node's memory"
+            + " limit of %d MiB: change fewer rows at once, or give the nodes more memory")
             .formatted(bytesMax >> 20));
   }
 

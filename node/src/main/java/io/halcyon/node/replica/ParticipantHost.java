@@ -395,7 +395,7 @@ final class ParticipantHost {
 
   private static Failure uncertain(HostedCall call, Failure failure) {
     return call instanceof HostedCall.Write
-        ? new Failure.Ambiguous("the shard's leader changed while the write was under way")
+        ? new Failure.Ambiguous("the shard's leader changed while the write was in flight")
         : failure;
   }
 }

@@ -4,15 +4,16 @@ import java.time.Duration;
 
 /// Settings of a shard replica, prefix `node.replica`.
 ///
-/// @param entriesInFlightMax log entries proposed and not yet applied; few, so that entries fill
-/// @param gatheringMax longest wait of a busy shard for the writers that it has just answered, so
-///   that its next entry is full; 0 for none
+/// @param entriesInFlightMax maximum log entries proposed and not yet applied; a low value gives
+///   larger batches
+/// @param gatheringMax maximum group commit delay: how long a busy shard waits for more writes to
+///   fill its next entry; 0 for none
 /// @param entryOpsMax operations in one entry
 /// @param entryBytesMax bytes of operations in one entry, unless a single one is larger
-/// @param queuedOpsMax operations waiting for evaluation; more are refused as overload
-/// @param queuedBytesMax their bytes
-/// @param retryWindow for how long the outcome of a request id is remembered
-/// @param gcWindow for how long versions that are no longer the newest can be read
+/// @param queuedOpsMax maximum operations queued for evaluation; more fail with `Overloaded`
+/// @param queuedBytesMax maximum bytes of queued operations
+/// @param retryWindow how long the outcome of a request ID is kept to deduplicate retries
+/// @param gcWindow how long old MVCC versions stay readable before garbage collection
 public record ReplicaConfig(
     int entriesInFlightMax,
     Duration gatheringMax,

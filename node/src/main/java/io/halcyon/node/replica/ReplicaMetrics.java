@@ -49,7 +49,7 @@ public final class ReplicaMetrics {
     this.tags = Tags.of("shard", Integer.toString(shard.value()));
     this.entryOps =
         DistributionSummary.builder("halcyon.replica.entry.ops")
-            .description("Writes in one log entry: how well the cost of an entry is shared")
+            .description("Writes batched into one Raft log entry")
             .tags(tags)
             .register(registry);
     this.entryBytes =
@@ -60,7 +60,7 @@ public final class ReplicaMetrics {
             .register(registry);
     this.logSync =
         Timer.builder("halcyon.replica.log.sync.duration")
-            .description("Time that forcing the Raft log to disk (fdatasync) takes")
+            .description("Duration of Raft log syncs (fdatasync)")
             .publishPercentileHistogram()
             .minimumExpectedValue(Duration.ofNanos(50_000))
             .maximumExpectedValue(Duration.ofSeconds(5))
@@ -89,9 +89,9 @@ public final class ReplicaMetrics {
     this.followerReads =
         counter("halcyon.replica.reads.follower", "Reads served at a closed timestamp");
     this.boundRenewals =
-        counter("halcyon.replica.bound.renewals", "Reads that had to wait for a new bound (C1)");
+        counter("halcyon.replica.bound.renewals", "Reads that waited for a new timestamp bound (C1)");
     this.floorWaits =
-        counter("halcyon.replica.reads.floor.waits", "Reads held back by the floor (C2)");
+        counter("halcyon.replica.reads.floor.waits", "Reads delayed until the timestamp floor passed them (C2)");
   }
 
   /// Returns metrics that nobody reads, for a replica on its own.

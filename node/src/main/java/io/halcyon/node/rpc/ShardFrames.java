@@ -96,7 +96,7 @@ final class ShardFrames implements FrameHandler {
     long waited = clock.physical().monotonicNanos() - arrivedNanos;
     if (TimeUnit.NANOSECONDS.toMillis(waited) > request.deadlineMillis()) {
       // It has been asked again by now: to serve both would make the queue ever longer.
-      reply.fail(new Failure.DeadlineExceeded("the read has waited too long behind others"));
+      reply.fail(new Failure.DeadlineExceeded("the read timed out in the queue"));
       return;
     }
     try {

@@ -34,7 +34,7 @@ public final class HistoryHolds {
       ClusterState before, HoldHistoryRequest request, long nowMillis) {
     if (request.getTimestamp() < 0 || request.getHolder().length() > HOLDER_CHARS_MAX) {
       throw new HalcyonException(
-          new Failure.Invalid("a hold needs a timestamp that is not negative, and a short name"));
+          new Failure.Invalid("a protected timestamp must not be negative, and needs a short name"));
     }
     ClusterState others = without(before, hold -> hold.getId() == request.getId());
     if (request.getTimestamp() == 0) {
@@ -42,7 +42,7 @@ public final class HistoryHolds {
     }
     if (others.getHoldsCount() >= HOLDS_MAX) {
       throw new HalcyonException(
-          new Failure.Overloaded(HOLDS_MAX + " routers hold old versions already", LENGTH));
+          new Failure.Overloaded(HOLDS_MAX + " routers already have protected timestamps", LENGTH));
     }
     return others.toBuilder()
         .addHolds(

@@ -203,7 +203,7 @@ public final class ShardWatch {
   }
 
   private void evict() {
-    fail(new Failure.Unavailable("the watch was not read, and others need its memory"));
+    fail(new Failure.Unavailable("the watch was canceled to free memory because its client stopped reading"));
   }
 
   /// Returns the next changes; null if the live ones have been forgotten meanwhile.

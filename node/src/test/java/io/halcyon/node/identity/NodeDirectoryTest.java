@@ -140,7 +140,7 @@ class NodeDirectoryTest {
     }
     assertThatThrownBy(() -> NodeDirectory.open(parent))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("too old for the cluster, which works at level 1000");
+        .hasMessageContaining("too old for cluster version 1000");
   }
 
   @Test

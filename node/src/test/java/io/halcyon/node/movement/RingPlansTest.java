@@ -151,7 +151,7 @@ class RingPlansTest {
     ClusterState planned = planned(state(), ADD);
     assertThatThrownBy(() -> planned(planned, ADD))
         .isInstanceOf(HalcyonException.class)
-        .hasMessageContaining("on the move already");
+        .hasMessageContaining("already moving");
   }
 
   @Test

@@ -245,7 +245,7 @@ class ReadC1Test {
           shard.read(1, Requests.readCall(Call.newBuilder().setShardFragment(fragment).build()));
 
       assertThat(answer.failure()).isInstanceOf(Failure.Unavailable.class);
-      assertThat(answer.failure().message()).contains("still leads");
+      assertThat(answer.failure().message()).contains("has not confirmed its leadership");
     }
   }
 }

@@ -319,7 +319,7 @@ class SystemLeaderTest {
     shard.call(() -> leader.change(before -> before.toBuilder().setLevel(2).build()));
 
     assertThatThrownBy(() -> register(newcomer("a:1").setRelease("1.0").setNewestLevel(1)))
-        .hasMessageContaining("halcyon 1.0 is too old for the cluster, which works at level 2");
+        .hasMessageContaining("halcyon 1.0 is too old for cluster version 2");
     assertThatThrownBy(
             () -> register(newcomer("a:1").setRelease("4.0").setOldestLevel(3).setNewestLevel(4)))
         .hasMessageContaining("too new");

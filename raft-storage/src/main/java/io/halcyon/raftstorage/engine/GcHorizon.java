@@ -30,7 +30,7 @@ final class GcHorizon {
     if (ts < now) {
       throw new HalcyonException(
           new Failure.OutOfRange(
-              "timestamp " + ts + " lies before what is kept, which begins at " + now));
+              "timestamp " + ts + " is before the GC threshold, which is " + now));
     }
   }
 }

@@ -33,7 +33,7 @@ final class NativeLibrary {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "RocksDB cannot be unpacked; name a directory with room by -Djava.io.tmpdir", e);
+          "RocksDB cannot be unpacked; name a directory with free space in -Djava.io.tmpdir", e);
     }
     RocksDB.loadLibrary();
     loaded = true;

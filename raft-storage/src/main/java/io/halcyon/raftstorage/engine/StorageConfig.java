@@ -9,12 +9,12 @@ package io.halcyon.raftstorage.engine;
 ///   with the largest is flushed
 /// @param shardWriteBufferBytes memtable of one column family before it is flushed, at most; each
 ///   replica takes up to a third less, so that those of a shard do not flush at the same time
-/// @param recentRowsBytes heap for the rows that were read or written last, of all stores together;
-///   a power of two of at least 64 KiB, or 0 for none
-/// @param scanCacheBytes heap for the columns that SQL has read of long ranges, of all stores
-///   together; 0 for none
+/// @param recentRowsBytes heap for the row cache, shared by all stores; a power of two of at least
+///   64 KiB, or 0 for none
+/// @param scanCacheBytes heap for the scan cache, which holds columns of long SQL range scans,
+///   shared by all stores; 0 for none
 /// @param compactionBytesPerSecond limit of flush and compaction writes; 0 for none
-/// @param backgroundJobs most flushes and compactions at a time
+/// @param backgroundJobs maximum concurrent flushes and compactions
 /// @param openFilesMax files that one store keeps open, each of 4 to 16 MiB; a read of another
 ///   costs several times as much. The process's limit of open files must suffice for all stores
 /// @param statistics whether RocksDB counts cache hits, stalls and the like

@@ -34,16 +34,16 @@ public final class StoreMetrics {
     counter(environment, "flush.written", "bytes", TickerType.FLUSH_WRITE_BYTES);
     counter(environment, "stall", "us", TickerType.STALL_MICROS);
     FunctionCounter.builder("halcyon.storage.rows.hits", environment.rows(), RowCache::hits)
-        .description("rows that were found in the row cache")
+        .description("Row cache hits")
         .register(registry);
     FunctionCounter.builder("halcyon.storage.rows.misses", environment.rows(), RowCache::misses)
-        .description("rows that were looked for there in vain")
+        .description("Row cache misses")
         .register(registry);
     FunctionCounter.builder("halcyon.storage.scans.hits", environment.scans(), ScanCache::hits)
-        .description("rows of long ranges that were found in the scan cache")
+        .description("Rows of long range scans served from the scan cache")
         .register(registry);
     FunctionCounter.builder("halcyon.storage.scans.misses", environment.scans(), ScanCache::misses)
-        .description("rows of long ranges that were read from RocksDB")
+        .description("Rows of long range scans read from RocksDB")
         .register(registry);
     Gauge.builder("halcyon.storage.scans.used", environment.scans(), ScanCache::bytes)
         .baseUnit("bytes")

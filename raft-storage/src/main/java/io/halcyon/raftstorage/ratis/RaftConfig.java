@@ -5,12 +5,12 @@ import java.time.Duration;
 /// Settings of Raft on a node, prefix `node.raft`. The defaults suit eight shards in a process of
 /// less than 512 MiB.
 ///
-/// @param electionTimeoutMin a follower that hears nothing for this long, and up to
-///   `electionTimeoutMax`, starts an election
-/// @param electionTimeoutMax see `electionTimeoutMin`; each election draws a time in between
+/// @param electionTimeoutMin minimum time without contact from the leader before a follower starts
+///   an election
+/// @param electionTimeoutMax maximum of that time; each election timeout is random between the two
 /// @param stepDownWait after losing its majority, or after a pause longer than this, a leader steps
 ///   down; it then starts no election for this long
-/// @param requestTimeout limit of one call between servers
+/// @param requestTimeout timeout of a Raft RPC
 /// @param pauseMax a process that was suspended for longer stops its Raft server
 /// @param entryBytesMax largest entry; also the size of the write buffer of each shard. Must not be
 ///   lowered below the largest entry in an existing log
@@ -18,7 +18,7 @@ import java.time.Duration;
 /// @param pendingBytesMax bytes of one shard that wait for their commit; more are refused
 /// @param segmentBytes size of a log file; each shard keeps the entries of its open one in the heap
 /// @param cachedSegments closed log files of one shard whose entries stay in memory
-/// @param cacheBytes limit in bytes of the same; one file's worth at least is taken
+/// @param cacheBytes maximum bytes of cached log segments; at least one segment is cached
 /// @param flushEntries the store is flushed, so that the log can be purged, after this many entries
 /// @param retainedEntries entries kept below the purge position for followers that are a bit behind
 /// @param logBytesMax a shard's log that is larger is purged to half of this, however few entries

@@ -7,15 +7,15 @@ import java.time.Duration;
 /// @param eventLoops threads that carry all peers; one is best on few cores
 /// @param frameBytesMax largest frame sent or accepted, which bounds a message
 /// @param frameBytesTarget a frame is closed once it has this size; larger messages go alone
-/// @param queueBytesMax what may wait for one peer; more is refused
+/// @param queueBytesMax maximum bytes queued for one peer; more messages are rejected
 /// @param inboundBytesMax requests of one connection in progress; beyond, reading pauses
-/// @param reconnectMin first wait before dialling again
-/// @param reconnectMax longest wait before dialling again
-/// @param handshakeTimeout longest time from dialling to being connected
-/// @param keepAlive an idle connection carries a clock reading this often, each way
-/// @param silenceMax a connection that brought nothing for so long is closed
-/// @param clockAnswerDelay how long a receiver waits for other traffic to carry the clock reading
-///   that a frame asked for, before it sends one by itself; zero answers at the end of the turn
+/// @param reconnectMin initial reconnect backoff
+/// @param reconnectMax maximum reconnect backoff
+/// @param handshakeTimeout timeout for establishing a connection
+/// @param keepAlive heartbeat interval of an idle connection; heartbeats carry clock gossip
+/// @param silenceMax a connection that receives nothing for this long is closed
+/// @param clockAnswerDelay how long requested clock gossip waits to piggyback on other traffic
+///   before it is sent alone; zero sends it at the end of the event loop iteration
 public record PeerTransportConfig(
     int eventLoops,
     int frameBytesMax,

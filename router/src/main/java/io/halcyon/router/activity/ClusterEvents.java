@@ -67,9 +67,9 @@ public final class ClusterEvents {
           new Fact("data begins to move between shards", "data has stopped moving between shards"));
     }
     if (ClusterSettings.PAUSED.equals(state.getSettingsOrDefault(ClusterSettings.REBALANCE, ""))) {
-      facts.put("paused", new Fact("rebalancing is paused", "rebalancing goes on"));
+      facts.put("paused", new Fact("rebalancing is paused", "rebalancing has resumed"));
     }
-    facts.put("level", new Fact("the cluster works at level " + Levels.of(state), ""));
+    facts.put("level", new Fact("the cluster version is " + Levels.of(state), ""));
     return facts;
   }
 

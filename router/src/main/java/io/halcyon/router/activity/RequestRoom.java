@@ -65,10 +65,11 @@ public final class RequestRoom {
   ///   request is cancelled
   public void awaitMessage(long bytes) {
     if (bytes > MESSAGE_BYTES_MAX) {
-      throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for a message of the client")
-          .withDetail("It has %d bytes, and may have %d.".formatted(bytes, MESSAGE_BYTES_MAX))
+      throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for a client message")
+          .withDetail("The message has %d bytes; the limit is %d.".formatted(bytes, MESSAGE_BYTES_MAX))
           .withHint(
-              "Send less at a time, or give the router more heap: a message gets a sixteenth.");
+              "Send smaller messages, or increase the router's heap: a message may use one "
+            + "sixteenth of it.");
     }
     await(MESSAGE_WEIGHT * bytes);
   }
@@ -107,6 +108,6 @@ public final class RequestRoom {
   /// Returns the error of a request that gets no room.
   public static SqlError full() {
     return new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for large statements at this router")
-        .withHint("Send fewer large ones at a time, or give the router more heap.");
+        .withHint("Send fewer large statements concurrently, or increase the router's heap.");
   }
 }

@@ -74,7 +74,7 @@ public final class Checkup {
           Severity.CRITICAL,
           "cluster",
           "this router has reached no node",
-          "see that nodes run, and that router.contacts names some of them");
+          "check that the nodes are running and that router.contacts lists some of them");
       return;
     }
     clocks.forEach(this::clock);
@@ -107,26 +107,26 @@ public final class Checkup {
           add(
               Severity.WARNING,
               name,
-              holds ? "down, with replicas that are missed" : "down",
-              "start it again; if it is lost for good: halcyon admin node decommission " + name);
+              holds ? "down, and its replicas are unavailable" : "down",
+              "restart it; if it is permanently lost: halcyon admin node decommission " + name);
         }
       }
       case JOINING ->
-          add(Severity.NOTICE, name, "joining", "its log says what it waits for, if it stays so");
+          add(Severity.NOTICE, name, "joining", "if this persists, check its log for what it is waiting for");
       case ACTIVE -> {
         if (!node.getSlow().isEmpty()) {
           add(
               Severity.WARNING,
               name,
               "much slower than the others, so it leads no shard: " + node.getSlow(),
-              "see what else uses its disk and network, or replace the machine");
+              "check for other load on its disk and network, or replace the machine");
         }
         if (node.getDecommissioning()) {
           add(
               Severity.NOTICE,
               name,
               holds ? "its replicas are being moved away" : "decommissioned, and empty",
-              holds ? "stop it when none is left" : "it can be stopped for good");
+              holds ? "stop it when it has no replicas left" : "it can be removed permanently");
         } else if (node.getDraining()) {
           add(
               Severity.NOTICE,
@@ -158,7 +158,8 @@ public final class Checkup {
           Severity.CRITICAL,
           name,
           shard.getId() == 0
-              ? "the system shard has no leader: nothing can be changed, and soon nothing served"
+              ? "the system shard has no leader: cluster metadata cannot change, and nodes will "
+            + "soon stop serving"
               : "no leader: its keys can neither be read nor written",
           healthy.size() >= majority
               ? "an election takes up to two seconds; see the logs of " + names(shard)
@@ -167,8 +168,8 @@ public final class Checkup {
       add(
           Severity.WARNING,
           name,
-          "%d of %d replicas work: one more loss and it stops".formatted(healthy.size(), members),
-          "bring back the nodes that are down, or see why replicas have failed");
+          "%d of %d replicas are healthy: one more failure loses the quorum".formatted(healthy.size(), members),
+          "restart the nodes that are down, or check why the replicas failed");
     }
     if (leader != null) {
       if (!leader.getDivergence().isEmpty()) {
@@ -187,7 +188,7 @@ public final class Checkup {
                   Severity.WARNING,
                   name + " on n" + r.getNode(),
                   "%,d entries behind".formatted(leader.getCommitIndex() - r.getAppliedIndex()),
-                  "it is catching up; if not, its disk or processor is too slow"));
+                  "wait for it to catch up; if it does not, its disk or CPU is too slow"));
     }
   }
 
@@ -199,7 +200,8 @@ public final class Checkup {
           shard,
           "%,d unresolved intents, the oldest for %,d s: watches, feeds and backups wait for them"
               .formatted(leader.getIntents(), age.toSeconds()),
-          "halcyon admin txn list shows a large commit; those of a dead router are swept once their anchor's shard has a leader");
+          "look for a large commit with halcyon admin txn list; intents of a dead router "
+            + "are resolved once the anchor's shard has a leader");
     }
   }
 
@@ -214,7 +216,8 @@ public final class Checkup {
             shard,
             "%.0f %% of %,.0f requests a second are for one key"
                 .formatted(100 * part, load.getRate()),
-            "halcyon admin hot names it; spread what is written to it, or cache what is read");
+            "find the key with halcyon admin hot; spread its writes over several keys, or "
+            + "cache its reads");
       }
     }
   }
@@ -270,7 +273,8 @@ public final class Checkup {
       add(
           Severity.WARNING,
           "router " + hold.getHolder(),
-          "reads what was %d h %d min ago: all versions since then take room on the disks"
+          ("holds a snapshot that is %d h %d min old: MVCC versions written since then "
+            + "cannot be garbage collected")
               .formatted(age.toHours(), age.toMinutesPart()),
           "unless it is a backup or a feed: halcyon admin txn list shows the transaction, and"
               + " halcyon admin txn abort ends it");
@@ -289,13 +293,15 @@ public final class Checkup {
           Severity.NOTICE,
           "cluster",
           "nodes run different releases: " + String.join(", ", releases),
-          "go on with the upgrade; halcyon admin upgrade status shows who runs what");
+          "continue the rolling upgrade; halcyon admin upgrade status shows each node's "
+            + "release");
     } else if (Levels.possible(state) > Levels.of(state)) {
       add(
           Severity.NOTICE,
           "cluster",
-          "every node is upgraded, but what is new in the release is not in use",
-          "when all routers are upgraded, too, and you will not go back: halcyon admin upgrade finalize");
+          "every node is upgraded, but the upgrade is not finalized",
+          "once all routers are upgraded too and you will not roll back: halcyon admin "
+            + "upgrade finalize");
     }
   }
 
@@ -311,13 +317,13 @@ public final class Checkup {
           Severity.WARNING,
           String.join(", ", fewer),
           "fewer than %d replicas".formatted(wanted),
-          "add nodes: replicas are made by themselves where there is room");
+          "add nodes: missing replicas are created automatically");
     }
     if (state.getShardsList().stream().allMatch(shard -> shard.getReplicasCount() == 1)) {
       add(
           Severity.NOTICE,
           "cluster",
-          "a single copy of everything",
+          "the data is not replicated",
           "take backups: if the disk is lost, so is the data");
     }
     if (ClusterSettings.PAUSED.equals(state.getSettingsOrDefault(ClusterSettings.REBALANCE, ""))) {
@@ -325,7 +331,7 @@ public final class Checkup {
           Severity.NOTICE,
           "cluster",
           "balancing is paused",
-          "to let it go on: halcyon admin rebalance resume");
+          "to resume it: halcyon admin rebalance resume");
     }
   }
 }

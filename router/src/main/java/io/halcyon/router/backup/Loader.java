@@ -135,7 +135,7 @@ public final class Loader {
     List<Write> left = all;
     for (int round = 0; !left.isEmpty(); round++) {
       if (round == ROUNDS_MAX) {
-        throw new HalcyonException(new Failure.Unavailable("the ring does not come to rest"));
+        throw new HalcyonException(new Failure.Unavailable("the hash ring keeps changing"));
       }
       left = writeOnce(left, calls.mapAfter(round));
     }

@@ -243,7 +243,7 @@ public final class RunningScan implements ShardScan {
     ShardMap map = calls.mapAfter(part.refusals++);
     if (map.epoch() == part.map.epoch()) {
       if (part.refusals > REFUSALS_MAX) {
-        throw new HalcyonException(new Failure.Unavailable("the ring does not come to rest"));
+        throw new HalcyonException(new Failure.Unavailable("the hash ring keeps changing"));
       }
       unasked.add(part);
       return;
@@ -289,7 +289,7 @@ public final class RunningScan implements ShardScan {
     if (part.waited.compareTo(RESOLVED_WITHIN) > 0) {
       throw new HalcyonException(
           new Failure.DeadlineExceeded(
-              "s%d has had transactions under way in the range for more than %d s"
+              "s%d has had transactions open in the range for more than %d s"
                   .formatted(part.shard, RESOLVED_WITHIN.toSeconds())));
     }
     calls.decide(page.getBlockingList(), readAt, part.shard, part.map.epoch());

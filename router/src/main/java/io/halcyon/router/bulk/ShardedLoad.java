@@ -99,7 +99,7 @@ final class ShardedLoad implements KeyLoad {
   private void awaitNewerMap() {
     // By a new ring each shard may refuse once what was gathered by the old one.
     if (++refusals > ROUNDS_MAX + gathered.size()) {
-      throw new HalcyonException(new Failure.Unavailable("the ring does not come to rest"));
+      throw new HalcyonException(new Failure.Unavailable("the hash ring keeps changing"));
     }
     long before = map.epoch();
     map = loads.mapAfter(refusals);

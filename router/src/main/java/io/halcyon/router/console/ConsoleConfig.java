@@ -10,7 +10,8 @@ public record ConsoleConfig(
             "With `router.tls`: the port on which superusers get the whole console over HTTPS; 0 for none.")
         int httpsPort,
     @Describe(
-            "A statement that takes this long is logged and listed, without its constants; 0s for none.")
+            "Slow-statement threshold: slower statements are logged and listed with their "
+            + "constants redacted; 0s disables this.")
         Duration slowStatement) {
   public static final ConsoleConfig DEFAULT = new ConsoleConfig(0, Duration.ofSeconds(1));
 

@@ -329,7 +329,7 @@ public final class Dispatcher {
     }
     Duration most = config.attemptTimeout();
     return windows.values().stream().anyMatch(window -> window.backlog().compareTo(most) > 0)
-        ? new Failure.Overloaded("more large writes wait than the shards can do soon", most)
+        ? new Failure.Overloaded("too many large writes are queued for the shards", most)
         : null;
   }
 
@@ -453,7 +453,7 @@ public final class Dispatcher {
 
   private static Failure ambiguous(Failure last) {
     return new Failure.Ambiguous(
-        "an earlier try was not answered, a later one failed: " + last.message());
+        "an earlier attempt was not answered, and a later one failed: " + last.message());
   }
 
   private static void end(Operation operation, Failure failure) {

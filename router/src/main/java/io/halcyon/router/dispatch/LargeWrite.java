@@ -60,7 +60,7 @@ record LargeWrite(
     Dispatcher.giveUp(
         operation,
         new Failure.Overloaded(
-            "more large writes wait for shard s%d than it can do before this one's deadline"
+            "too many large writes are queued for shard s%d to meet this write's deadline"
                 .formatted(route.shard()),
             usual));
   }

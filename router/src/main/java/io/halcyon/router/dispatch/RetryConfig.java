@@ -11,15 +11,16 @@ import java.time.Duration;
 /// @param attemptTimeout how long the first try may take before another replica is asked; doubles
 ///   with each try that times out
 /// @param attemptsMax tries of one operation, at most
-@Describe("Retries towards nodes.")
+@Describe("Retries of requests to nodes.")
 public record RetryConfig(
-    @Describe("Pause before the first delayed retry; doubles with each, jittered down to half.")
+    @Describe("Initial retry backoff; doubles with each retry, with jitter down to half.")
         Duration backoffMin,
-    @Describe("Longest pause between two tries.") Duration backoffMax,
+    @Describe("Maximum retry backoff.") Duration backoffMax,
     @Describe(
-            "How long the first try may take before another replica is asked; doubles with each try that times out.")
+            "Timeout of the first attempt, after which another replica is tried; doubles with"
+            + " each timeout.")
         Duration attemptTimeout,
-    @Describe("Tries of one operation, at most.") int attemptsMax) {
+    @Describe("Maximum attempts per operation.") int attemptsMax) {
   public static final RetryConfig DEFAULT =
       new RetryConfig(Duration.ofMillis(4), Duration.ofMillis(200), Duration.ofSeconds(2), 1000);
 

@@ -44,7 +44,8 @@ record FeedRights(Access access, StoredEngine engine, Caller caller) {
               if (authority.isUnderPoliciesOf(catalog.table(table.id()))) {
                 throw new SqlError(
                     SqlState.INSUFFICIENT_PRIVILEGE,
-                    "a feed would tell of rows that the policies of table \"%s\" hide: it needs BYPASSRLS"
+                    ("a feed would expose rows hidden by the row-level security policies of table "
+            + "\"%s\": it needs BYPASSRLS")
                         .formatted(table.name()));
               }
             });

@@ -101,7 +101,7 @@ public final class Feeds implements AutoCloseable {
             outlet.fail(e.failure());
           } catch (RuntimeException e) {
             log.atError().setCause(e).log("feed broke");
-            outlet.fail(new Failure.Internal("the feed broke: " + e));
+            outlet.fail(new Failure.Internal("the feed failed: " + e));
           } finally {
             open.remove(running);
           }

@@ -10,9 +10,10 @@ import java.time.Duration;
 /// @param retryAfter what a shed client is told to wait
 @Describe("Load shedding.")
 public record AdmissionConfig(
-    @Describe("Operations in flight through the router, at most.") int operationsMax,
-    @Describe("Bytes of requests in flight through the router, at most.") long bytesMax,
-    @Describe("What a shed client is told to wait; as long for each 64 KiB of a large request.")
+    @Describe("Maximum operations in flight through the router.") int operationsMax,
+    @Describe("Maximum bytes of requests in flight through the router.") long bytesMax,
+    @Describe("Retry delay suggested to a client rejected by admission control; per 64 KiB for "
+            + "large requests.")
         Duration retryAfter) {
   public static final AdmissionConfig DEFAULT =
       new AdmissionConfig(20_000, 64L << 20, Duration.ofMillis(50));

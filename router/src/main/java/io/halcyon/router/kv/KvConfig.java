@@ -8,11 +8,11 @@ import java.time.Duration;
 /// @param deadlineDefault the deadline of a request that names none
 /// @param deadlineMax the longest deadline a request is given
 /// @param scan settings of calls over several keys
-@Describe("The key-value front.")
+@Describe("The key-value API.")
 public record KvConfig(
-    @Describe("Deadline of a request that names none.") Duration deadlineDefault,
-    @Describe("Longest deadline a request is given.") Duration deadlineMax,
-    @Describe("Calls over several keys.") ScanConfig scan) {
+    @Describe("Deadline of a request that does not set one.") Duration deadlineDefault,
+    @Describe("Maximum deadline of a request.") Duration deadlineMax,
+    @Describe("Scans and multi-key requests.") ScanConfig scan) {
   public static final KvConfig DEFAULT =
       new KvConfig(Duration.ofSeconds(10), Duration.ofMinutes(5), ScanConfig.DEFAULT);
 

@@ -8,13 +8,13 @@ import io.halcyon.core.config.Describe;
 /// @param pageItemsMax pairs in a page, at most
 /// @param pageBytesMax bytes of a page, at most; a single larger pair still makes a page
 /// @param keysMax keys of one multi-get, batch or conditional call, at most
-@Describe("Calls over several keys.")
+@Describe("Scans and multi-key requests.")
 public record ScanConfig(
-    @Describe("Pairs in a page when the request names no limit.") int pageItemsDefault,
-    @Describe("Pairs in a page, at most.") int pageItemsMax,
-    @Describe("Bytes of a page, at most; a single larger pair still makes a page.")
+    @Describe("Pairs per page when the request sets no limit.") int pageItemsDefault,
+    @Describe("Maximum pairs per page.") int pageItemsMax,
+    @Describe("Maximum bytes per page; a single larger pair is still returned.")
         int pageBytesMax,
-    @Describe("Keys of one multi-get, batch or conditional call, at most.") int keysMax) {
+    @Describe("Maximum keys in one multi-get, batch or conditional request.") int keysMax) {
   // Below 4 MiB, the usual limit of a received gRPC message, by room for the message's other parts.
   private static final int PAGE_BYTES_DEFAULT = (4 << 20) - (64 << 10);
 

@@ -40,15 +40,15 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   private final Map<RetryCause, Counter> retries = new EnumMap<>(RetryCause.class);
   private final Counter leaderMisses =
       Counter.builder("halcyon.router.leader.misses")
-          .description("Operations that found no believed leader for their shard")
+          .description("Operations for whose shard no leader was known")
           .register(registry);
   private final Counter heldBack =
       Counter.builder("halcyon.router.writes.held.back")
-          .description("Large writes that had to wait for others to the same node")
+          .description("Large writes queued behind others to the same node")
           .register(registry);
 
   private final Timer statements =
-      timer("halcyon.router.sql.statement", "Statements of SQL, however they ended")
+      timer("halcyon.router.sql.statement", "SQL statements, successful or not")
           .register(registry);
 
   private final TransactionMetrics transactions = new TransactionMetrics(registry);
@@ -62,7 +62,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
       retries.put(
           cause,
           Counter.builder("halcyon.router.retries")
-              .description("Operations sent to a node again, by cause")
+              .description("Retries of operations sent to nodes, by cause")
               .tag("cause", name(cause))
               .register(registry));
     }
@@ -77,7 +77,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
 
   private Timer timer(KvOperation operation) {
     return timer(
-            "halcyon.router.operation", "Operations answered with success, from arrival to answer")
+            "halcyon.router.operation", "Latency of successful operations")
         .tag("operation", name(operation))
         .register(registry);
   }
@@ -130,7 +130,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
 
   private Counter failureCounter(KvOperation operation, Class<?> kind) {
     return Counter.builder("halcyon.router.failures")
-        .description("Operations answered with a failure, by its kind")
+        .description("Failed operations, by kind of failure")
         .tag("operation", name(operation))
         .tag("kind", kind.getSimpleName())
         .register(registry);

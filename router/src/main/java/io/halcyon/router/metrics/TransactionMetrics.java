@@ -29,7 +29,7 @@ final class TransactionMetrics implements TransactionEvents {
             End.class,
             end ->
                 Counter.builder("halcyon.router.transactions")
-                    .description("Transactions ended, by how")
+                    .description("Finished transactions, by outcome")
                     .tag("end", name(end))
                     .register(registry));
     this.restarts =
@@ -37,7 +37,7 @@ final class TransactionMetrics implements TransactionEvents {
             Conflict.Kind.class,
             cause ->
                 Counter.builder("halcyon.router.transactions.restarts")
-                    .description("Attempts of transactions that lost, by cause")
+                    .description("Transaction attempts that failed with a conflict, by cause")
                     .tag("cause", name(cause))
                     .register(registry));
     this.phases =
@@ -48,7 +48,7 @@ final class TransactionMetrics implements TransactionEvents {
                     .tag("phase", name(phase))
                     .register(registry));
     this.lockWaits =
-        timer("halcyon.router.transactions.lock.wait", "Locks that had to be waited for")
+        timer("halcyon.router.transactions.lock.wait", "Lock waits")
             .register(registry);
   }
 

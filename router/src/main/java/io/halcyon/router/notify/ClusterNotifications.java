@@ -106,7 +106,7 @@ public final class ClusterNotifications implements NotificationFeed {
                   SqlState.ADMIN_SHUTDOWN,
                   "terminating connection because notifications may have been lost")
               .withDetail(String.valueOf(new HalcyonException(failure).getMessage()))
-              .withHint("Connect and LISTEN again, then look at what has changed meanwhile.");
+              .withHint("Reconnect and LISTEN again, then query for changes that you missed.");
       listeners.forEach(listener -> listener.fail(why));
       listeners.clear();
     }

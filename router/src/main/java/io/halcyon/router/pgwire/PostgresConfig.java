@@ -14,15 +14,17 @@ import java.time.Duration;
 @Describe("SQL over the PostgreSQL protocol.")
 public record PostgresConfig(
     @Describe("Whether SQL is served over the PostgreSQL protocol.") boolean enabled,
-    @Describe("Connections at a time, at most; more are refused (53300).") int connectionsMax,
-    @Describe("Bytes of one message of a client, at most; never more than a sixteenth of the heap.")
+    @Describe("Maximum concurrent connections; more are rejected (53300).") int connectionsMax,
+    @Describe("Maximum size of a client message; capped at one sixteenth of the heap.")
         int messageBytesMax,
     @Describe(
-            "Bytes of notifications that wait for one client, at most; one that lets more wait loses its connection (53400).")
+            "Maximum bytes of notifications queued for one client; beyond that it is "
+            + "disconnected (53400).")
         int notificationBytesMax,
-    @Describe("How long a client may take to say who it is.") Duration startupTimeout,
+    @Describe("Timeout for connection startup and authentication.") Duration startupTimeout,
     @Describe(
-            "How long a connection may be silent before TCP asks whether its client's machine is still there. Without an answer its session ends after as long again.")
+            "Idle time before TCP keepalive probes start. If they go unanswered for the same "
+            + "time again, the session is closed.")
         Duration keepAlive) {
   public static final PostgresConfig DEFAULT =
       new PostgresConfig(

@@ -333,9 +333,9 @@ final class PostgresConnection implements OpenSession.Control {
     private SqlError whyEnded() {
       if (terminated == OpenSession.Ending.EVICTED) {
         return new SqlError(
-                SqlState.OUT_OF_MEMORY, "terminating connection because others need its memory")
+                SqlState.OUT_OF_MEMORY, "terminating stalled connection to free memory")
             .withHint(
-                "Go on with cursors and COPY without long pauses, or give the router more heap.");
+                "Avoid long pauses in cursors and COPY, or increase the router's heap.");
       }
       return new SqlError(
           SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");

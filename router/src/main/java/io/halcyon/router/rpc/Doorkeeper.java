@@ -110,7 +110,8 @@ final class Doorkeeper implements ServerInterceptor {
     if (name.isEmpty()) {
       throw new SqlError(
           SqlState.INVALID_AUTHORIZATION,
-          "who is calling? Show a user's certificate, or give user and password");
+          "authentication required: present a client certificate, or a user name and "
+            + "password");
     }
     return access.admit(Counterpart.isMember(name) ? RoleDescriptor.FIRST.name() : name, from);
   }

@@ -139,7 +139,7 @@ public final class ClusterSessions implements Sessions {
               SqlState.CANNOT_CONNECT_NOW,
               "session %d was not found, but there is no answer from %s"
                   .formatted(processId, String.join(", ", answers.silent())))
-          .withHint("Try again. The sessions of a router that hangs end with its process.");
+          .withHint("Retry. The sessions of an unresponsive router end when its process exits.");
     }
   }
 

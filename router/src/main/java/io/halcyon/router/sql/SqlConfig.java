@@ -15,33 +15,33 @@ import org.jspecify.annotations.Nullable;
 /// @param spillBytesMax bytes that all temporary files may have, at most
 /// @param catalogLease for how long transactions go by this router's copy of the catalog
 /// @param jobLease for how long a job stays this router's without a sign of life
-@Describe("SQL, however it is asked for.")
+@Describe("SQL, over both gRPC and the PostgreSQL protocol.")
 public record SqlConfig(
-    @Describe("Sessions over gRPC at a time, at most; more are refused (Overloaded).")
+    @Describe("Maximum concurrent SQL sessions over gRPC; more are rejected (Overloaded).")
         int sessionsMax,
     @Describe(
-            "Bytes of rows that one statement may keep in memory, at most. Beyond, sorts, hash joins and"
-                + " groups go on in temporary files; what cannot fails (53200).")
+            "Memory limit for the rows of one statement. Beyond it, sorts, hash joins and "
+            + "aggregations spill to disk; other operators fail (53200).")
         long statementBytesMax,
     @Describe(
-            "Bytes of rows that all statements may keep in memory together, at most; never more than a"
-                + " quarter of the heap. Beyond, those that can go on in temporary files, and for the"
-                + " others the statement that keeps the most is cancelled (53200).")
+            "Memory limit for the rows of all statements; capped at a quarter of the heap. "
+            + "Beyond it, statements spill to disk if they can; otherwise the largest is "
+            + "canceled (53200).")
         long memoryBytesMax,
     @Describe(
-            "Directory for the temporary files of statements; without it the system's. The files have no"
-                + " names there, and are gone when the router ends.")
+            "Directory for spill files; by default the system's temporary directory. The "
+            + "files are unlinked, so they disappear when the router exits.")
         @Nullable Path spillDirectory,
     @Describe(
-            "Bytes that all temporary files may have together, at most (53100). 0: there are none.")
+            "Maximum total size of spill files (53100); 0 disables spilling.")
         long spillBytesMax,
     @Describe(
-            "For how long transactions go by this router's copy of the catalog without looking; a"
-                + " change of the schema waits for that long at most. 0s: they look each time.")
+            "How long transactions may use this router's cached catalog without revalidating "
+            + "it, and so the longest that DDL waits for the cache. 0s revalidates every time.")
         Duration catalogLease,
     @Describe(
-            "For how long a long change of the schema stays this router's job without a sign of life;"
-                + " then another router carries it on.")
+            "How long a router keeps a schema change job without a heartbeat before another "
+            + "router resumes the job.")
         Duration jobLease) {
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
 

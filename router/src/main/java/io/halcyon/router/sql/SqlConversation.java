@@ -132,7 +132,7 @@ public final class SqlConversation implements OpenSession.Control {
     dismiss(
         switch (why) {
           case ORDERED -> "the session was ended by pg_terminate_backend()";
-          case EVICTED -> "the session was ended: it has stalled, and others need its memory";
+          case EVICTED -> "the stalled session was terminated to free memory";
         });
     cancel();
   }
@@ -277,7 +277,7 @@ public final class SqlConversation implements OpenSession.Control {
         case OPEN -> throw new MessageClient.OutOfOrder("the session is open already");
         case KIND_NOT_SET ->
             throw new MessageClient.OutOfOrder(
-                "request %d says nothing that this router knows".formatted(request.getId()));
+                "request %d is of a kind that this router does not support".formatted(request.getId()));
       }
     }
   }

@@ -161,7 +161,7 @@ final class Answers {
       case INVALID ->
           over
               ? new Failure.TxnEnded(
-                  Failure.EndCause.TIMEOUT, "the transaction outlived its limit and was undone")
+                  Failure.EndCause.TIMEOUT, "the transaction exceeded its maximum lifetime and was rolled back")
               : new Failure.Invalid(failed.detail());
     };
   }

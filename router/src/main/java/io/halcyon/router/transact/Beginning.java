@@ -98,7 +98,7 @@ record Beginning(CoordinatorConfig settings, Coordinator.Start start, Origin ori
           new Failure.OutOfRange(
               "the snapshot at "
                   + new HlcTimestamp(timestamp)
-                  + " lies ahead of the cluster's clocks"));
+                  + " is ahead of the cluster's clocks"));
     }
     return timestamp;
   }

@@ -173,7 +173,7 @@ final class OneShot {
                       + answer.bytes().length
                       + " bytes exceed the "
                       + Statements.ANSWER_BYTES_MAX
-                      + " that are remembered with a program; read them apart")));
+                      + " that are stored for retries of a program; read the keys separately")));
       return;
     }
     for (Map.Entry<ByteString, @Nullable Cell> write : run.writes().entrySet()) {

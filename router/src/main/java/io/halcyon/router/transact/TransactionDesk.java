@@ -94,7 +94,7 @@ public final class TransactionDesk {
             case Response.TooOld _ ->
                 reply.failed(
                     new Failure.RetryWindowPassed(
-                        "the request is older than what is remembered of requests"));
+                        "the request is older than the retry window"));
             default -> reply.failed(unexpected(response));
           }
         });
@@ -300,7 +300,7 @@ public final class TransactionDesk {
 
   private static Failure unknown() {
     return new Failure.TxnEnded(
-        Failure.EndCause.UNKNOWN, "nobody knows a transaction of this name (any more)");
+        Failure.EndCause.UNKNOWN, "no transaction has this ID, or it has expired");
   }
 
   private static Failure unexpected(Response response) {

@@ -120,7 +120,7 @@ final class TransactionDriver {
   /// Says a statement; none may be under way. The hearer may be called before this returns.
   void say(Statement statement, Hearer hearer) {
     if (waiting != null) {
-      throw new IllegalStateException("a statement is under way");
+      throw new IllegalStateException("a statement is in progress");
     }
     waiting = hearer;
     saidMillis = transactions.millis();
@@ -388,7 +388,7 @@ final class TransactionDriver {
     var txn = coordinator.ref();
     Hearer hearer = waiting;
     waiting = null;
-    Failure why = new Failure.Internal("the transaction broke: " + cause.getMessage());
+    Failure why = new Failure.Internal("the transaction failed: " + cause.getMessage());
     ended = why;
     contender.leave();
     leave();

@@ -189,7 +189,7 @@ public final class TransactionSession {
       if (request.hasBegin()) {
         begin(request, open);
       } else if (own == null) {
-        answer(Answers.failed(new Failure.Invalid("no transaction is under way"), false));
+        answer(Answers.failed(new Failure.Invalid("no transaction is in progress"), false));
       } else if (open && refusesCommit(request)) {
         own.giveUp();
         answer(TxnResponse.newBuilder().setFailed(failedWrite));
@@ -222,7 +222,7 @@ public final class TransactionSession {
 
   private void begin(TxnRequest request, boolean open) {
     if (open) {
-      answer(Answers.failed(new Failure.Invalid("a transaction is under way already"), true));
+      answer(Answers.failed(new Failure.Invalid("a transaction is already in progress"), true));
       return;
     }
     transactions.whenRouting(

@@ -160,13 +160,13 @@ public final class Transactions {
     if (open.size() >= config.openMax()) {
       throw new HalcyonException(
           new Failure.Overloaded(
-              "the router has " + config.openMax() + " transactions under way", RETRY_AFTER));
+              "the router has " + config.openMax() + " open transactions", RETRY_AFTER));
     }
     RequestId request = start.request();
     if (request.createdMillis() < clock.millis() - config.retryWindow().toMillis()) {
       throw new HalcyonException(
           new Failure.RetryWindowPassed(
-              "the request was created longer ago than outcomes are remembered"));
+              "the request is older than the retry window"));
     }
     if (request.createdMillis()
         > Math.max(clock.millis(), clock.wallMillis()) + config.retryWindow().toMillis()) {
@@ -243,7 +243,7 @@ public final class Transactions {
     if (bufferedBytes.addAndGet(bytes) > bufferedBytesMax) {
       bufferedBytes.addAndGet(-bytes);
       return new Failure.Overloaded(
-          "the router's transactions have buffered all that they may, "
+          "the router's transaction write buffers have reached their limit of "
               + bufferedBytesMax
               + " bytes: split large ones, or give the router more memory",
           RETRY_AFTER);

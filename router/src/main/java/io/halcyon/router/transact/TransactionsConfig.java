@@ -26,39 +26,43 @@ import java.time.Duration;
 /// @param callTimeout how long a shard's leader is looked for before a request is sent anew
 @Describe("Transactions.")
 public record TransactionsConfig(
-    @Describe("Sessions open at a time, at most.") int sessionsMax,
+    @Describe("Maximum concurrent transaction sessions.") int sessionsMax,
     @Describe(
-            "Transactions under way at a time, at most, those included whose intents are being resolved.")
+            "Maximum open transactions, including those whose intents are being resolved.")
         int openMax,
-    @Describe("Requests of one session that are taken before earlier ones are answered.")
+    @Describe("Maximum pipelined requests per session.")
         int pipelinedMax,
     @Describe("Keys that one transaction may write.") int writesMax,
     @Describe("Bytes of keys and values that one transaction may write.") long writeBytesMax,
     @Describe(
-            "Bytes of keys and values buffered by all transactions together, at most; never more than"
-                + " a quarter of the heap.")
+            "Maximum bytes of keys and values buffered by all transactions; capped at a "
+            + "quarter of the heap.")
         long bufferedBytesMax,
     @Describe(
             "Reads of one transaction that are validated one by one; more are validated as one range.")
         int readSpansMax,
-    @Describe("How often a transaction may restart.") int restartsMax,
-    @Describe("Longest silence of a key-value session whose transaction holds locks.")
+    @Describe("Maximum restarts of a transaction.") int restartsMax,
+    @Describe("Idle timeout of a key-value transaction that holds locks.")
         Duration idleTimeout,
     @Describe(
-            "Longest life of a transaction that writes or locks; in SQL from its first lock, or its commit, or when it has written a 64th of what it may.")
+            "Maximum duration of a transaction that writes or locks. In SQL it counts from "
+            + "the first lock, from the commit, or from when the transaction has written 1/64 "
+            + "of its write limit.")
         Duration lifetime,
-    @Describe("Longest life of one until then; old versions are kept for it. A day at most.")
+    @Describe("Maximum duration of a transaction before it writes or locks; the MVCC versions "
+            + "that it reads are retained. At most one day.")
         Duration readLifetime,
     @Describe(
-            "Age of a snapshot from which on nodes are told to keep what it reads, also for backups,"
-                + " feeds and scans. Must be well below `node.replica.gc-window`.")
+            "Snapshot age at which the router sets a protected timestamp for it, also for "
+            + "backups, feeds and scans. Must be well below `node.replica.gc-window`.")
         Duration holdAfter,
-    @Describe("How long nodes remember outcomes; older requests are refused at once.")
+    @Describe("How long nodes keep request outcomes for deduplication; older requests are "
+            + "rejected.")
         Duration retryWindow,
-    @Describe("A read that may be staler than this is not given anything staler.")
+    @Describe("Upper limit on the staleness of a bounded-staleness read.")
         Duration stalenessMax,
-    @Describe("How often the anchor is told that this router lives.") Duration heartbeat,
-    @Describe("How long a shard's leader is looked for before a request is sent anew.")
+    @Describe("Interval between transaction heartbeats to the anchor's shard.") Duration heartbeat,
+    @Describe("How long to look for a shard's leader before a request is resent.")
         Duration callTimeout) {
   public static final TransactionsConfig DEFAULT =
       new TransactionsConfig(

@@ -390,7 +390,7 @@ public final class Watch {
     }
     long now = dispatcher.nowNanos();
     if (!sink.ready() && now - takenNanos > config.slowClientTimeout().toNanos()) {
-      finish(overloaded("the client does not take what the watch has to tell"));
+      finish(overloaded("the client is not reading the watch's events"));
       return;
     }
     drain();

@@ -14,15 +14,17 @@ import java.time.Duration;
 /// @param slowClientTimeout how long a client may take nothing while events wait
 @Describe("Watches and change feeds.")
 public record WatchConfig(
-    @Describe("Watches open at a time, at most.") int watchesMax,
-    @Describe("Change feeds open at a time, at most.") int feedsMax,
+    @Describe("Maximum concurrent watches.") int watchesMax,
+    @Describe("Maximum concurrent change feeds.") int feedsMax,
     @Describe(
-            "Bytes of events of one watch that wait for a slow shard or client, besides one message of each shard. A larger transaction ends a watch, but no feed.")
+            "Bytes of events that one watch may buffer for a slow shard or client, plus one "
+            + "message per shard. A larger transaction ends a watch, but not a feed.")
         int bufferBytesMax,
     @Describe(
-            "Bytes of events in one message to the client, about; the events of one timestamp are never parted.")
+            "Target size of a message to the client; the events of one timestamp are never "
+            + "split.")
         int messageBytesMax,
-    @Describe("How long a client may take nothing while events wait.") Duration slowClientTimeout) {
+    @Describe("How long a client may stop reading while events are pending.") Duration slowClientTimeout) {
   public static final WatchConfig DEFAULT =
       new WatchConfig(1_000, 200, 16 << 20, 1 << 20, Duration.ofSeconds(30));
 

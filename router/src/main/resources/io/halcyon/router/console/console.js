@@ -30,14 +30,14 @@ const millis = seconds => seconds * 1000 < 10 ? (seconds * 1000).toFixed(1) : St
 function findings(list) {
   const worst = list.some(f => f.severity === "CRITICAL") ? "bad" : list.some(f => f.severity === "WARNING") ? "warn" : "good";
   $("health").className = "pill " + worst;
-  $("health").textContent = { bad: "not available in part", warn: "needs attention", good: "all is well" }[worst];
+  $("health").textContent = { bad: "partly unavailable", warn: "needs attention", good: "healthy" }[worst];
   const rows = list.map(f => {
     const row = element("li");
     const kind = { CRITICAL: "bad", WARNING: "warn", NOTICE: "soft" }[f.severity];
     row.append(element("strong", f.where + ": ", { class: kind }), f.what, element("div", f.advice, { class: "soft" }));
     return row;
   });
-  $("findings").replaceChildren(...(rows.length ? rows : [element("li", "Nothing: every node serves, every shard has its leader and all its replicas.", { class: "soft" })]));
+  $("findings").replaceChildren(...(rows.length ? rows : [element("li", "No problems: every node is serving, and every shard has a leader and all its replicas.", { class: "soft" })]));
 }
 
 function point(fraction, radius) {
@@ -55,7 +55,7 @@ function arc(from, to, inner, outer, shard, title) {
 // Outside the virtual nodes where they lie, inside each shard's share of them.
 function ring(cluster) {
   const arcs = cluster.ring.map(([from, to, shard, goal]) => {
-    const vnode = arc(from, to, 92, 104, shard, goal === shard ? `s${shard}` : `s${shard}, on its way to s${goal}`);
+    const vnode = arc(from, to, 92, 104, shard, goal === shard ? `s${shard}` : `s${shard}, moving to s${goal}`);
     if (goal !== shard) { vnode.setAttribute("stroke", "var(--text)"); vnode.setAttribute("stroke-width", "1.2"); }
     return vnode;
   });
@@ -129,7 +129,7 @@ async function order(what) {
     $("ordered").textContent = `No answer, so it may or may not have happened: ${failure.message}`;
   }
 }
-$("undo").onclick = () => confirm("Move all data back to where it was when this change began?") && order("undo");
+$("undo").onclick = () => confirm("Undo this rebalancing and move its data back?") && order("undo");
 
 // ---- what goes on
 
@@ -155,7 +155,7 @@ function table(id, items, none, cells) {
 }
 
 function happenings(cluster) {
-  table("hot", cluster.hot, "Too few requests to tell.", vnode => [
+  table("hot", cluster.hot, "Too few requests to sample.", vnode => [
     cell("", element("span", null, { class: "dot", style: `background:${colour(vnode.shard)}` }), `s${vnode.shard}`),
     cell("", element("code", vnode.token.slice(0, 6) + "…", { title: vnode.token })),
     cell("number", Math.round(vnode.rate).toLocaleString("en")), cell("number", `${Math.round(100 * vnode.share)} %`)]);
@@ -247,7 +247,7 @@ async function refresh() {
     await activity(await fetch("activity.json"));
   } catch (failure) {
     $("health").className = "pill bad";
-    $("health").textContent = "this router does not answer";
+    $("health").textContent = "this router is not responding";
   }
   setTimeout(refresh, INTERVAL);
 }

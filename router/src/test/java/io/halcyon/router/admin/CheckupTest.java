@@ -91,7 +91,7 @@ class CheckupTest {
         .singleElement()
         .satisfies(finding -> {
           assertThat(finding.where()).isEqualTo("router r1:7400");
-          assertThat(finding.what()).startsWith("reads what was 2 h 5 min ago");
+          assertThat(finding.what()).startsWith("holds a snapshot that is 2 h 5 min old");
         });
   }
 

@@ -108,13 +108,14 @@ public record Levels(int oldest, int newest) {
   public Optional<String> refusal(String who, int level) {
     if (level > newest) {
       return Optional.of(
-          "%s is too old for the cluster, which works at level %d: it can up to %d. Install a newer release"
+          ("%s is too old for cluster version %d: it supports up to %d. Install a newer "
+            + "release")
               .formatted(who, level, newest));
     }
     if (level < oldest) {
       return Optional.of(
-          ("%s is too new for the cluster, which works at level %d: it needs %d. Start the release before it,"
-                  + " end that upgrade (halcyon admin upgrade finalize), then install this one")
+          ("%s is too new for cluster version %d: it needs %d. Start the previous release, "
+            + "finalize that upgrade (halcyon admin upgrade finalize), then install this one")
               .formatted(who, level, oldest));
     }
     return Optional.empty();

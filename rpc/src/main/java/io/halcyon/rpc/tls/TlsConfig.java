@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
 /// @param cert the server's certificate
 /// @param key the certificate's private key
 /// @param insecure allows to listen where others can reach the server although TLS is off
-@Describe("TLS, on if its files are named; they are read again when they change.")
+@Describe("TLS is enabled when its files are set; they are reloaded when they change.")
 public record TlsConfig(
-    @Describe("PEM file with the certificates of the cluster's authority.") @Nullable Path ca,
+    @Describe("PEM file with the cluster's CA certificates.") @Nullable Path ca,
     @Describe("PEM file with the server's certificate, intermediate ones after it.")
         @Nullable Path cert,
     @Describe("PEM file with the certificate's private key, not encrypted.") @Nullable Path key,
     @Describe(
-            "Listen beyond this machine without TLS: whoever can read the network reads the data.")
+            "Allow listening on non-loopback addresses without TLS; anyone on the network can"
+            + " then read the data.")
         boolean insecure) {
   public static final TlsConfig OFF = new TlsConfig(null, null, null, false);
 

@@ -86,8 +86,9 @@ final class Expansion {
   private static void require(boolean fits) {
     if (!fits) {
       throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "statement is too complex")
-          .withDetail("It is too large with its views, WITH queries, BETWEEN and IN written out.")
-          .withHint("Keep what it uses many times in a temporary table.");
+          .withDetail("The statement is too large after expanding its views, WITH queries, BETWEEN and "
+            + "IN.")
+          .withHint("Store repeatedly used results in a temporary table.");
     }
   }
 }

@@ -75,7 +75,7 @@ public final class UpdatableViews {
         throw e;
       }
       // One such view must not keep everybody from reading the catalog.
-      return new Refusal(relation, "that are too large when written out");
+      return new Refusal(relation, "that are too large when expanded");
     }
   }
 
@@ -94,7 +94,7 @@ public final class UpdatableViews {
             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
             "cannot %s view \"%s\"".formatted(verb, refusal.view().name()))
         .withDetail(refusal.reason())
-        .withHint("Change the tables that it reads, or give it a trigger INSTEAD OF that.");
+        .withHint("Modify the underlying tables, or add an INSTEAD OF trigger.");
   }
 
   private Finding find(RelationDescriptor relation) {

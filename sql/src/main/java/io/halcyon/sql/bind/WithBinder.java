@@ -242,7 +242,7 @@ final class WithBinder {
   private BoundQuery.Changed changed(
       Query.CommonTable table, DataStatement statement, CommonTables known) {
     if (context.targets == null) {
-      throw SqlError.unsupported("a WITH query that changes rows, here", table.at());
+      throw SqlError.unsupported("a data-modifying WITH query in this position", table.at());
     }
     if (statement instanceof DataStatement.Merge merge) {
       throw new SqlError(

@@ -90,7 +90,7 @@ final class CatalogChange {
   void requireIndependentOf(CatalogChange first, Set<Integer> written) {
     RoleDescriptor role = first.sweeping == null ? sweeping : first.sweeping;
     if (role != null) {
-      throw lost("One of them changes role \"%s\", which may bear on all objects.", role.name());
+      throw lost("One of the transactions changes role \"%s\", which may affect all objects.", role.name());
     }
     Set<Integer> mine = new TreeSet<>(touched);
     written.stream().filter(id -> !(before.find(id) instanceof RoleDescriptor)).forEach(mine::add);
@@ -101,18 +101,18 @@ final class CatalogChange {
     }
     for (int id : restingOn(mine)) {
       if (first.touched.contains(id)) {
-        throw lost("That one has changed \"%s\", which this one depends on.", nameOf(id, first));
+        throw lost("It changed \"%s\", which this transaction depends on.", nameOf(id, first));
       }
     }
     for (int id : first.restingOn(first.touched)) {
       if (mine.contains(id)) {
-        throw lost("This one changes \"%s\", which that one depends on.", nameOf(id, first));
+        throw lost("This transaction changes \"%s\", which the other depends on.", nameOf(id, first));
       }
     }
     Set<Name> taken = first.names().collect(Collectors.toSet());
     Name twice = names().filter(taken::contains).findFirst().orElse(null);
     if (twice != null) {
-      throw lost("Both give something the name \"%s\".", twice.name());
+      throw lost("Both transactions use the name \"%s\".", twice.name());
     }
   }
 

@@ -96,8 +96,8 @@ public final class CatalogLevel {
   public static SqlError tooLow() {
     return new SqlError(
         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "this needs a higher level of compatibility than the cluster works at: upgrade all"
-            + " nodes and routers, then run halcyon admin upgrade finalize");
+        "this feature needs a newer cluster version: upgrade all nodes and routers, then "
+            + "run halcyon admin upgrade finalize");
   }
 
   private static boolean needsDatabases(CatalogSnapshot catalog) {

@@ -44,9 +44,10 @@ final class CatalogSize {
     if (now > Math.max(BYTES_MAX, before)) {
       throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "the catalog would be too large")
           .withDetail(
-              "The definitions of all objects would take %d bytes; they may take %d."
+              "The definitions of all objects would take %d bytes; the limit is %d."
                   .formatted(now, BYTES_MAX))
-          .withHint("Drop some, or give all routers more heap: the catalog gets a sixteenth.");
+          .withHint("Drop unused objects, or increase the heap of all routers: the catalog may use "
+            + "one sixteenth of it.");
     }
     return temporary;
   }

@@ -180,7 +180,7 @@ public final class CatalogSnapshot {
       throw new SqlError(
               SqlState.INVALID_CATALOG_NAME,
               "database with OID %d does not exist".formatted(database))
-          .withDetail("It has been dropped, or was not made yet at the time that is read.");
+          .withDetail("It has been dropped, or did not exist at the read timestamp.");
     }
     scopes.putIfAbsent(scope, this);
     return scopes.computeIfAbsent(

@@ -128,7 +128,7 @@ public final class CatalogStore {
   public static SqlError changedMeanwhile() {
     return new SqlError(
         SqlState.SERIALIZATION_FAILURE,
-        "could not serialize access due to a concurrent change of the schema");
+        "could not serialize access due to a concurrent schema change");
   }
 
   /// As {@link #changedMeanwhile()}, of one table.
@@ -185,7 +185,7 @@ public final class CatalogStore {
   public static int takeIds(StorageTransaction transaction, int count) {
     int first = count(transaction, CatalogIndex.NEXT_ID, CatalogSnapshot.FIRST_USER_ID, count);
     if (StorageNumbers.isDraft(first + count - 1)) {
-      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "the ids of objects are used up")
+      throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "object IDs are exhausted")
           .withHint("Move the database to a new cluster with pg_dump.");
     }
     return first;
@@ -253,7 +253,7 @@ public final class CatalogStore {
     if (from > 0 && Integer.parseInt(mark.group(1)) > CatalogLevel.NEWEST) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          "an object of the catalog needs level %s of compatibility: install a newer release"
+          "a catalog object needs cluster version %s: install a newer release"
               .formatted(mark.group(1)));
     }
     try {

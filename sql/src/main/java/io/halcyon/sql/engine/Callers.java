@@ -155,7 +155,8 @@ final class Callers {
           && isVolatile(each.called)
           && statement.scans(scan -> each.heldBack.contains((int) scan.relation().id()))) {
         throw SqlError.unsupported(
-                "a volatile function (%s) that reads a table in the midst of a MERGE, or a statement of several parts, that changes it"
+                ("a volatile function (%s) that reads a table while a MERGE or multi-part "
+            + "statement modifies it")
                     .formatted(each.called.descriptor().name()))
             .withHint("If it need not see these changes, declare it STABLE.");
       }
@@ -172,7 +173,7 @@ final class Callers {
     if (!statement.changesRows() && any(each -> each.called != null && each.usesTables)) {
       throw SqlError.unsupported(
               "this statement in a trigger, or in a function whose caller uses tables,")
-          .withHint("Call the function by itself: SELECT f().");
+          .withHint("Call the function in a separate statement: SELECT f().");
     }
   }
 
@@ -181,7 +182,7 @@ final class Callers {
     if (any(each -> each.called != null && each.called.reach() != Reach.WRITES)) {
       throw new SqlError(
           SqlState.FEATURE_NOT_SUPPORTED,
-          "a statement that changes anything is not allowed in a non-volatile function");
+          "a DML or DDL statement is not allowed in a non-volatile function");
     }
   }
 

@@ -40,13 +40,13 @@ public record EngineConfig(
       throw new IllegalArgumentException("a statement needs 1 MiB at least");
     }
     if (spillBytesMax < 0) {
-      throw new IllegalArgumentException("files cannot have less than no bytes");
+      throw new IllegalArgumentException("the spill limit must not be negative");
     }
     if (catalogLease.isNegative()) {
-      throw new IllegalArgumentException("a lease cannot be shorter than nothing");
+      throw new IllegalArgumentException("the catalog lease must not be negative");
     }
     if (!jobLease.isPositive()) {
-      throw new IllegalArgumentException("a job's lease must be of some length");
+      throw new IllegalArgumentException("the job lease must be positive");
     }
     memoryBytesMax = Math.min(memoryBytesMax, Runtime.getRuntime().maxMemory() / HEAP_PART);
   }

@@ -339,8 +339,8 @@ public final class EngineTransaction {
         && engine.catalog().version() != committed.snapshot().version()) {
       throw CatalogStore.changedMeanwhile()
           .withHint(
-              "Retry. With REPEATABLE READ any other change of the schema is in the way; with"
-                  + " SERIALIZABLE or READ COMMITTED only one of the same objects.");
+              "Retry the transaction. Under REPEATABLE READ it conflicts with any concurrent "
+            + "DDL; under SERIALIZABLE or READ COMMITTED only with DDL on the same objects.");
     }
   }
 

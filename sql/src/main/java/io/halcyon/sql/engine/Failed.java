@@ -32,7 +32,8 @@ final class Failed {
             case TIMEOUT ->
                 new SqlError(SqlState.TRANSACTION_TIMEOUT, "terminating transaction due to timeout")
                     .withHint(
-                        "It must end within router.transactions.lifetime from when it first locks a row or has written megabytes, and within read-lifetime in any case.");
+                        "A transaction must finish within router.transactions.lifetime of its first row "
+            + "lock or large write, and always within router.transactions.read-lifetime.");
             case OPERATOR ->
                 new SqlError(
                     SqlState.QUERY_CANCELED, "canceling transaction due to operator request");
@@ -46,7 +47,7 @@ final class Failed {
       case Failure.Overloaded _ -> new SqlError(SqlState.INSUFFICIENT_RESOURCES, message);
       case Failure.Unavailable _, Failure.NotLeader _, Failure.NotOwner _, Failure.Blocked _ ->
           new SqlError(SqlState.CANNOT_CONNECT_NOW, message)
-              .withHint("The cluster could not serve the request for the moment: retry.");
+              .withHint("The cluster is temporarily unavailable. Retry the request.");
       case Failure.DeadlineExceeded _ ->
           new SqlError(SqlState.QUERY_CANCELED, "canceling statement: " + message);
       case Failure.OutOfRange _ -> new SqlError(SqlState.INVALID_PARAMETER_VALUE, message);

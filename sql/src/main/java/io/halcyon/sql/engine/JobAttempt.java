@@ -101,10 +101,10 @@ final class JobAttempt implements AutoCloseable {
         if (beginnings == BEGINNINGS_MAX) {
           throw new SqlError(
                   SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                  "job %d had to begin anew again and again".formatted(lease.job().id()))
+                  "schema change job %d failed after repeated attempts".formatted(lease.job().id()))
               .withDetail("The last time, " + e.getMessage() + ".")
               .withHint(
-                  "Nothing was changed. Run the statement again when the table is left more in peace.");
+                  "No changes were applied. Retry when the table has less concurrent activity.");
         }
         from = null;
       }
@@ -140,7 +140,7 @@ final class JobAttempt implements AutoCloseable {
       finish(rehearsal, pass);
     } catch (HalcyonException e) {
       throw e.failure() instanceof Failure.OutOfRange
-          ? new Outdated("the versions that it needed were no more")
+          ? new Outdated("the MVCC versions that it needed were garbage collected")
           : e;
     } catch (SqlError e) {
       // Rows of another schema may seem wrong.
@@ -205,7 +205,7 @@ final class JobAttempt implements AutoCloseable {
   private JobRun kept(StorageTransaction transaction, JobRun.Checkpoint checkpoint) {
     for (int draft : checkpoint.drafts()) {
       if (!StorageNumbers.keep(transaction, draft)) {
-        throw new Outdated("its draft was given up");
+        throw new Outdated("its backfill was abandoned");
       }
     }
     return lease.run().reached(checkpoint, positions);
@@ -234,7 +234,7 @@ final class JobAttempt implements AutoCloseable {
       Schema.Changed changed = runner.change(session, true, positions());
       RowWork work = changed.work();
       if (rehearsal != null && work != null && !work.digest(before).equals(rehearsal.digest())) {
-        throw new Outdated("its names came to mean something else");
+        throw new Outdated("its names now resolve to different objects");
       }
       runner.complete(before, changed, pass, session);
       JobStore.end(transaction.storage(), job, pass == null ? 0 : pass.rows(), null);

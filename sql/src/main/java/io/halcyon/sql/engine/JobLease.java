@@ -45,7 +45,7 @@ final class JobLease implements AutoCloseable {
     private static final long serialVersionUID = 1L;
 
     Lost() {
-      super("the job is not this process's any more", null, false, false);
+      super("the job's lease has passed to another process", null, false, false);
     }
   }
 
@@ -104,9 +104,9 @@ final class JobLease implements AutoCloseable {
       SqlError stuck =
           new SqlError(
                   SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                  "job %d was interrupted again and again, and came no further".formatted(id))
+                  "schema change job %d was interrupted repeatedly without making progress".formatted(id))
               .withDetail(run.trouble())
-              .withHint("Nothing was changed. Run halcyon doctor, then the statement again.");
+              .withHint("No changes were applied. Run halcyon doctor, then retry the statement.");
       JobStore.end(transaction, job, run.rows(), stuck);
     }
     JobStore.removeRun(transaction, id);

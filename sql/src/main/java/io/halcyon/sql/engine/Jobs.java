@@ -113,8 +113,8 @@ public final class Jobs implements AutoCloseable {
   }
 
   private static SqlError goesOn(int id, String state, String why) {
-    return new SqlError(state, "job %d goes on without this session: %s".formatted(id, why))
-        .withHint("SHOW JOBS tells what becomes of it; CANCEL JOB %d ends it.".formatted(id));
+    return new SqlError(state, "job %d continues in the background: %s".formatted(id, why))
+        .withHint("SHOW JOBS shows its progress; CANCEL JOB %d cancels it.".formatted(id));
   }
 
   /// Looks at a job, and helps it on if nobody does.

@@ -152,7 +152,7 @@ final class OvertakenScans {
     private void requireUnspoilt() {
       if (spoilt) {
         throw SqlError.unsupported(
-                "a statement that goes on to read \"%s\" after a function has changed it"
+                "a statement that continues to read \"%s\" after a function has changed it"
                     .formatted(access.relation().name()))
             .withHint("Read it first: WITH rows AS MATERIALIZED (…), or FOR … IN query LOOP.");
       }

@@ -32,8 +32,7 @@ record Patience(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeout
       if (lockTimeoutMillis > 0 && waited >= lockTimeoutMillis) {
         throw new SqlError(SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout")
             .withDetail(
-                "A change of a table's schema and the transactions that use the table wait for"
-                    + " each other.");
+                "DDL on a table and transactions that use the table block each other.");
       }
     };
   }

@@ -242,7 +242,8 @@ public final class RowLoad implements AutoCloseable {
       transaction.drafts().reserve((long) left * CHECK_BYTES);
     } catch (SqlError e) {
       throw e.withHint(
-          "Rows of \"%s\" refer to many that are yet to come: add the foreign key afterwards."
+          ("Too many rows of \"%s\" reference rows that are not loaded yet: add the foreign "
+            + "key after the load.")
               .formatted(now.name()));
     }
   }

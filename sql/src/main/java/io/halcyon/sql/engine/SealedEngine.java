@@ -105,7 +105,7 @@ final class SealedEngine implements EngineSession {
     return new SqlError(
             SqlState.FEATURE_NOT_SUPPORTED,
             "a function in a check, an index or a generated column cannot " + what)
-        .withDetail("It must always return the same for the same arguments.")
+        .withDetail("The function must be immutable.")
         .withHint("A trigger can.");
   }
 

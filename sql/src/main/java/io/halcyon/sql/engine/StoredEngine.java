@@ -92,7 +92,7 @@ public final class StoredEngine implements SqlEngine {
     } catch (HalcyonException e) {
       throw new SqlError(
               SqlState.CANNOT_CONNECT_NOW, "the catalog cannot be read: " + e.failure().message())
-          .withHint("Try again; halcyon doctor tells what is wrong with the cluster.");
+          .withHint("Retry, or run halcyon doctor to check the cluster.");
     }
   }
 

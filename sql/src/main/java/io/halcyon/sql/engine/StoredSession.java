@@ -244,7 +244,7 @@ final class StoredSession implements EngineSession {
     if (hasRead() && !newMode.readsAs(mode)) {
       throw new SqlError(
           SqlState.ACTIVE_SQL_TRANSACTION,
-          "what a transaction reads must be said before any query");
+          "the transaction's read timestamp must be set before any query");
     }
     beginAnewIfBlank();
     EngineTransaction now = transaction;

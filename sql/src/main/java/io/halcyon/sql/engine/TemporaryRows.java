@@ -96,7 +96,7 @@ final class TemporaryRows {
     long more = size(key, value);
     if (bytes + more > memory.statementBytesMax()) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
-          .withDetail("A session may have %d bytes of them.".formatted(memory.statementBytesMax()));
+          .withDetail("The limit per session is %d bytes.".formatted(memory.statementBytesMax()));
     }
     change(more);
     undo.add(new Change(key, set(key, value)));

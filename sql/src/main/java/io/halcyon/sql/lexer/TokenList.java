@@ -64,7 +64,7 @@ public final class TokenList {
   private void grow() {
     if (count > TOKENS_MAX) {
       throw new SqlError(SqlState.PROGRAM_LIMIT_EXCEEDED, "statement is too long")
-          .withDetail("It has more than %d words and symbols.".formatted(count))
+          .withDetail("It has more than %d tokens.".formatted(count))
           .withHint("Send it in parts, use COPY or an array parameter, or give routers more heap.");
     }
     int capacity = count * 2;

@@ -76,7 +76,7 @@ public final class PreparedMemory {
           .withDetail(
               "Prepared statements, settings and savepoints of all sessions of this router may take %d bytes; this session's %s take %d."
                   .formatted(bytesMax, use.what, has))
-          .withHint(use.remedy + ", or give the router more heap: they get a quarter.");
+          .withHint(use.remedy + ", or increase the router's heap: they may use a quarter of it.");
     }
   }
 }

@@ -117,10 +117,11 @@ public final class ProcessMemory {
   SqlError exhausted() {
     return new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the statements of this router")
         .withDetail(
-            "All together may keep %d bytes of rows; the one with the most has to end."
+            "All statements together may hold %d bytes of rows; the largest is canceled."
                 .formatted(bytesMax))
         .withHint(
-            "Try again when fewer run, read fewer rows, or raise router.sql.memory-bytes-max.");
+            "Retry with fewer concurrent statements, read fewer rows, or raise "
+            + "router.sql.memory-bytes-max.");
   }
 
   /// Takes memory for temporary tables, or gives it back if the count is negative. They stay when
@@ -135,9 +136,11 @@ public final class ProcessMemory {
       temporary.addAndGet(-count);
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
           .withDetail(
-              "Those of all sessions of this router may take %d bytes; this one's take %d."
+              ("Temporary tables of all sessions of this router may use %d bytes; this session's"
+            + " use %d.")
                   .formatted(bytesMax / 2, has))
-          .withHint("Use an ordinary table, or give the router more heap: they get an eighth.");
+          .withHint("Use a regular table, or increase the router's heap: temporary tables may use one"
+            + " eighth of it.");
     }
     bytes.addAndGet(count);
   }
@@ -149,9 +152,10 @@ public final class ProcessMemory {
     if (passing.addAndGet(count) > PASSING_BYTES_MAX) {
       passed(count);
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the values of expressions")
-          .withDetail("Those that are under way may take %d bytes.".formatted(PASSING_BYTES_MAX))
+          .withDetail("Values being computed may use %d bytes in total.".formatted(PASSING_BYTES_MAX))
           .withHint(
-              "Compute smaller values, try again when fewer run, or give the servers more heap.");
+              "Compute smaller values, retry with fewer concurrent statements, or increase the "
+            + "servers' heap.");
     }
   }
 

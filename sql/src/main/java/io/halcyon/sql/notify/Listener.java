@@ -114,7 +114,7 @@ public final class Listener {
   private SqlError tooSlow() {
     return new SqlError(
             SqlState.CONFIGURATION_LIMIT_EXCEEDED,
-            "terminating connection because its client does not take its notifications")
+            "terminating connection because its client is not reading its notifications")
         .withDetail("More than %d bytes of them were waiting.".formatted(bytesMax))
         .withHint("Read them more often, or raise router.postgres.notification-bytes-max.");
   }

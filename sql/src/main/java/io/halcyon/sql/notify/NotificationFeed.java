@@ -9,7 +9,7 @@ public interface NotificationFeed {
       new NotificationFeed() {
         @Override
         public void follow(Listener listener) {
-          throw SqlError.unsupported("LISTEN on a server by itself");
+          throw SqlError.unsupported("LISTEN without a cluster");
         }
 
         @Override

@@ -100,7 +100,8 @@ final class Choice {
         .equals(new PinnedFunctions(target).meaning(table))) {
       throw new SqlError(
           SqlState.INVALID_FUNCTION_DEFINITION,
-          "%s has stored results of functions that are others in the cluster: make them as they were"
+          ("%s stores results of functions that are defined differently in the cluster: "
+            + "recreate them as in the backup")
               .formatted(named(table.schema(), table.name())));
     }
     for (Descriptor object : saved.all()) {
@@ -129,7 +130,7 @@ final class Choice {
           case CompositeDescriptor _ ->
               throw new SqlError(
                   SqlState.UNDEFINED_OBJECT,
-                  "%s names the type %s, which the cluster does not have: make it first"
+                  "%s names the type %s, which the cluster does not have: create it first"
                       .formatted(name, named(type.schema(), type.name())));
         }
       }
@@ -171,7 +172,7 @@ final class Choice {
         || there.result() != known.getOrDefault(function.result(), function.result())) {
       throw new SqlError(
           SqlState.UNDEFINED_FUNCTION,
-          "%s calls the function %s, which the cluster does not have: make it first"
+          "%s calls the function %s, which the cluster does not have: create it first"
               .formatted(caller, named(function.schema(), function.name())));
     }
     known.put(function.id(), there.id());
@@ -258,7 +259,8 @@ final class Choice {
     if (!same) {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,
-          "the domain %s says something else in the cluster than in the backup: rename it first"
+          ("the domain %s is defined differently in the cluster than in the backup: rename "
+            + "it first")
               .formatted(named(domain.schema(), domain.name())));
     }
     known.put(id, there.id());

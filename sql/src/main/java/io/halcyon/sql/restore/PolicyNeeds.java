@@ -38,7 +38,8 @@ record PolicyNeeds(CatalogSnapshot saved, CatalogSnapshot target) {
         if (there == null) {
           throw new SqlError(
               SqlState.UNDEFINED_OBJECT,
-              "%s needs \"%s\", which the cluster does not have as it was: make it first, or restore it along"
+              ("%s needs \"%s\", which is missing or different in the cluster: create it first, "
+            + "or restore it too")
                   .formatted(policy.described(table), object.name()));
         }
         ids.put(id, there.id());

@@ -82,7 +82,7 @@ public final class TableRestore {
   private static SqlError givenUp() {
     return new SqlError(
         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "the restore was silent for too long, and what it had loaded was given up: begin it again");
+        "the restore timed out and its loaded data was discarded: run it again");
   }
 
   /// Has the catalog lead to what was loaded. May be repeated.
@@ -100,7 +100,8 @@ public final class TableRestore {
     if (!numbers.keySet().equals(numbers(wanted.objects()))) {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          "the cluster's types or sequences have changed since the restore began: begin it again");
+          "the cluster's types or sequences have changed since the restore began: run it "
+            + "again");
     }
     for (int number : numbers.values()) {
       if (!StorageNumbers.keep(transaction, number)) {

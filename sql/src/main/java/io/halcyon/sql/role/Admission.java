@@ -32,7 +32,7 @@ public record Admission(DatabaseDescriptor database, Map<String, String> stored)
     if (database == null) {
       throw DatabaseDescriptor.missing(name)
           .withHint(
-              "Connect to \"%s\", where CREATE DATABASE makes others."
+              "Connect to \"%s\" and use CREATE DATABASE to create other databases."
                   .formatted(catalog.whole().database().name()));
     }
     if (!database.allowsConnections()) {

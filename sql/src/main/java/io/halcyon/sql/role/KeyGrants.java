@@ -24,7 +24,7 @@ record KeyGrants(EngineTransaction transaction, SessionContext session) {
     if (!Authority.of(transaction.snapshot(), session).isSuperuser()) {
       throw new SqlError(
           SqlState.INSUFFICIENT_PRIVILEGE,
-          "permission denied for keys: only superusers grant rights on them");
+          "permission denied for keys: only superusers grant privileges on them");
     }
     Set<KeyRight> rights = rights(grant);
     List<String> prefixes = grant.prefixes().stream().map(KeyRights::prefix).toList();

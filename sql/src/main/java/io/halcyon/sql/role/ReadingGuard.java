@@ -255,7 +255,7 @@ public final class ReadingGuard implements Catalog {
     // Policies ask who the current user is.
     if (policed && !Objects.equals(owner.role(), authority.role())) {
       throw SqlError.unsupported(
-              "to refresh another's materialized view of rows that policies choose")
+              "refreshing another role's materialized view over tables with row-level security")
           .withHint("SET ROLE to its owner first.");
     }
   }

@@ -103,7 +103,7 @@ record DatabaseMaker(Schema schema) {
       throw new SqlError(SqlState.OBJECT_IN_USE, "cannot drop the currently open database");
     }
     if (isFirst(database)) {
-      throw SqlError.unsupported("dropping the first database")
+      throw SqlError.unsupported("dropping the default database")
           .withHint("DROP SCHEMA … CASCADE empties it.");
     }
     awaitUnused(database, drop.force());
@@ -138,7 +138,7 @@ record DatabaseMaker(Schema schema) {
       if (!force && !listing.silent().isEmpty()) {
         throw inUse(database)
             .withDetail(
-                "It may be: there is no answer from %s."
+                "It may be in use: there is no response from %s."
                     .formatted(String.join(", ", listing.silent())));
       }
       if (others.isEmpty()) {

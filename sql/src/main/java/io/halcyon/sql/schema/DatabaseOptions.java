@@ -58,13 +58,13 @@ record DatabaseOptions(Schema schema, List<Option> options) {
           require(
               text(option).matches("template[01]"),
               option,
-              "Make an empty database, and fill it by pg_dump … | psql.");
-      case "encoding" -> require(value.matches("utf8|unicode|6"), option, "All texts are UTF8.");
+              "Create an empty database and fill it with pg_dump … | psql.");
+      case "encoding" -> require(value.matches("utf8|unicode|6"), option, "All text is encoded as UTF8.");
       case "tablespace" ->
-          require(value.equals("pgdefault"), option, "The cluster places all data by itself.");
+          require(value.equals("pgdefault"), option, "The cluster places data automatically.");
       case "connection_limit" ->
-          require(text(option).equals("-1"), option, "Roles have a CONNECTION LIMIT.");
-      case "is_template" -> require(!truth(option), option, "No database can be copied.");
+          require(text(option).equals("-1"), option, "Set a CONNECTION LIMIT on roles instead.");
+      case "is_template" -> require(!truth(option), option, "Databases cannot be used as templates.");
       case "oid" -> require(false, option, "Leave it out.");
       // Every dump of a database names the locale of the machine that it comes from.
       case "locale",

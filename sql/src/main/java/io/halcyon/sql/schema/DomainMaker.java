@@ -149,8 +149,8 @@ final class DomainMaker {
               .condition(condition);
       Texts.requireNoSubquery(bound, "check constraint");
       if (!UserCalls.in(List.of(bound)).isEmpty()) {
-        throw SqlError.unsupported("a user's function in the check of a domain")
-            .withHint("Write its expression there, or check the columns of tables.");
+        throw SqlError.unsupported("a user-defined function in the check of a domain")
+            .withHint("Inline the function's expression, or use CHECK constraints on the table columns.");
       }
     } catch (SqlError e) {
       throw e.nowhere();

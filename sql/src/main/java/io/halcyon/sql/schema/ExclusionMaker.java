@@ -79,7 +79,7 @@ record ExclusionMaker(Schema schema, TableDescriptor table) {
       throw SqlError.unsupported(
               "operator %s of type %s in an exclusion constraint".formatted(symbol, type),
               element.element().at())
-          .withHint("There are = and <>, and for ranges && and -|-.");
+          .withHint("Supported operators are = and <>, and for ranges && and -|-.");
     }
     if (operator != Exclusion.Operator.EQUAL && !method.endsWith("gist")) {
       throw new SqlError(

@@ -44,7 +44,8 @@ final class FunctionAttributes {
     attributes.forEach(each -> take(each, schema));
     if (definer && !settings.containsKey("search_path")) {
       schema.remark(
-          "callers choose what the names in this SECURITY DEFINER routine mean: give it SET search_path");
+          "callers control name resolution in this SECURITY DEFINER routine: add SET "
+            + "search_path");
     }
   }
 

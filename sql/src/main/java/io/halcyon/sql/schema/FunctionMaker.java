@@ -116,7 +116,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
       case "plpgsql" -> Language.PLPGSQL;
       default ->
           throw SqlError.unsupported("language \"%s\"".formatted(language))
-              .withHint("There are sql and plpgsql.");
+              .withHint("Supported languages are sql and plpgsql.");
     };
   }
 
@@ -214,7 +214,7 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         expressions.assigned(value, Objects.requireNonNullElse(written.name(), ""), type, -1);
     // It is bound with each call that leaves it out, and so could be without end.
     if (!UserCalls.in(List.of(bound)).isEmpty()) {
-      throw SqlError.unsupported("a user's function in the default of a parameter", value.at());
+      throw SqlError.unsupported("a user-defined function in the default of a parameter", value.at());
     }
     String text = Texts.of(value, bound, schema.view());
     SqlType own = expressions.bind(value).type();

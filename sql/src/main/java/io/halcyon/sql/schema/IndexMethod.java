@@ -45,7 +45,7 @@ enum IndexMethod {
                         isOfTrigrams(each)
                             || typeOf(each, create, schema).equals(Types.TSVECTOR))) {
               throw SqlError.unsupported("index method \"" + asked + "\"", create.at())
-                  .withHint("There are btree and gin.");
+                  .withHint("Supported access methods are btree and gin.");
             }
             yield GIN;
           }

@@ -155,7 +155,7 @@ record PoliciesOf(Schema schema) {
     }
     throw SqlError.unsupported(
             "to rename \"%s\", which would confuse %s,".formatted(name, held.described()))
-        .withHint("Have the policy say which table each of its columns is of.");
+        .withHint("Qualify the column names in the policy with their tables.");
   }
 
   /// Returns whether a condition would mean what another does, if some relations were others.

@@ -45,9 +45,10 @@ record Soundness(Schema schema) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
               "cannot change a function whose results are stored in " + outdated)
-          .withDetail("That goes for all that it may call, and for new ones of their names.")
+          .withDetail("This also applies to functions that it may call, and to new overloads of them.")
           .withHint(
-              "Drop that first, and make it again afterwards; or give the function another name.");
+              "Drop the dependent object first and recreate it afterwards, or use another "
+            + "function name.");
     }
     boolean all =
         Lists.any(
@@ -69,10 +70,10 @@ record Soundness(Schema schema) {
       if (broken != null && (old == null || problem(old, before) == null)) {
         throw new SqlError(
                 SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
-                "cannot make this change because \"%s\" depends on what it takes away"
+                "cannot make this change because \"%s\" depends on what it removes"
                     .formatted(now.name()))
             .withDetail("Its definition would fail with: " + broken.message())
-            .withHint("Drop what names it first, and make that again afterwards.");
+            .withHint("Drop the dependent object first and recreate it afterwards.");
       }
     }
   }
@@ -112,7 +113,7 @@ record Soundness(Schema schema) {
                 SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                 "cannot make this change because %s would get other columns"
                     .formatted(view.described()))
-            .withHint("Drop the view, and make it anew afterwards.");
+            .withHint("Drop the view and recreate it afterwards.");
       }
     }
   }
@@ -148,7 +149,7 @@ record Soundness(Schema schema) {
       // Other sessions do not know of it, and might replace the function.
       if (table.temporary()) {
         throw SqlError.unsupported(
-            "a user's function in an index or a generated column of a temporary table");
+            "a user-defined function in an index or a generated column of a temporary table");
       }
       // Neither what it would EXECUTE can be pinned, nor the columns of a table.
       if (function.reach() == Reach.WRITES || !function.relations().isEmpty()) {

@@ -70,7 +70,7 @@ final class ViewsOf {
                   SqlError.unsupported(
                           "to rename \"%s\", which would confuse %s,"
                               .formatted(name, view.described()))
-                      .withHint("Drop the view, and make it anew afterwards."));
+                      .withHint("Drop the view and recreate it afterwards."));
       if (!same.equals(view)) {
         changed.add(same);
       }
@@ -103,7 +103,7 @@ final class ViewsOf {
               SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
               "cannot tell which columns %s reads".formatted(view.described()))
           .withDetail("Its query fails with: " + e.message())
-          .withHint("Set search_path as it was when the view was made.");
+          .withHint("Set search_path as it was when the view was created.");
     }
     return ColumnsRead.same(() -> now, () -> binder.bind(then, catalog));
   }

@@ -96,7 +96,8 @@ final class BlockHost {
       throw new SqlError(
               SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination")
           .withHint(
-              "Only a DO or a procedure can, outside of BEGIN, of functions, and of procedures with SET or SECURITY DEFINER.");
+              "Transaction control is allowed only in DO blocks and procedures, outside "
+            + "explicit transactions, functions, and procedures with SET or SECURITY DEFINER.");
     }
     if (guarded > 0) {
       throw new SqlError(

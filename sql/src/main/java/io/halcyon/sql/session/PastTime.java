@@ -23,7 +23,7 @@ final class PastTime {
     long millis = Math.floorDiv(micros, 1_000L) + Calendar.EPOCH_SECONDS * 1_000;
     if (millis <= 0 || millis >= HlcTimestamp.millisOf(HlcTimestamp.MAX_PACKED)) {
       throw new SqlError(
-          SqlState.INVALID_PARAMETER_VALUE, "a time to read at must lie in the past", time.at());
+          SqlState.INVALID_PARAMETER_VALUE, "the read timestamp must be in the past", time.at());
     }
     long within = Math.floorMod(micros, 1_000L);
     return within == 0 ? HlcTimestamp.packMillis(millis) : HlcTimestamp.packMillis(millis + 1) - 1;
@@ -56,7 +56,7 @@ final class PastTime {
       session.change(session.defaultMode().asOf(timestamp(session, time)));
     } else if (time != null) {
       throw SqlError.unsupported("AS OF SYSTEM TIME within a transaction", time.at())
-          .withHint("BEGIN AS OF SYSTEM TIME is for all that the transaction reads.");
+          .withHint("Use BEGIN AS OF SYSTEM TIME to set the read timestamp of a whole transaction.");
     }
   }
 }

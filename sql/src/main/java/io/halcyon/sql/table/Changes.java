@@ -206,9 +206,10 @@ public final class Changes {
     for (StatementChanges outer : List.copyOf(interrupted)) {
       if (outer.held.contains(table.id())) {
         throw SqlError.unsupported(
-                "a function that changes \"%s\" in the midst of a MERGE, or a statement of several parts, that does"
+                ("a function that modifies \"%s\" while a MERGE or multi-part statement modifies "
+            + "it")
                     .formatted(table.name()))
-            .withHint("A trigger may do so AFTER the change.");
+            .withHint("Use an AFTER trigger instead.");
       }
       outer.beforeWrite.accept(table.id());
       outer.overtaken.addAll(keys);

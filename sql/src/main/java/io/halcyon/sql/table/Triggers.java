@@ -312,7 +312,7 @@ public final class Triggers {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
               "cannot fire another role's deferred trigger within a security-definer function")
-          .withHint("Say SET CONSTRAINTS ALL IMMEDIATE before the call.");
+          .withHint("Run SET CONSTRAINTS ALL IMMEDIATE before the call.");
     }
     TableDescriptor table = changes.catalog().table(was.table().id());
     for (TriggerDescriptor trigger :

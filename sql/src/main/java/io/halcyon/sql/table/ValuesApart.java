@@ -82,7 +82,7 @@ public final class ValuesApart {
   static void requireRow(TableDescriptor table, long bytes) {
     if (bytes > ROW_BYTES_MAX) {
       throw tooBig(table, bytes, ROW_BYTES_MAX)
-          .withHint("Give the routers more heap: a row may take a thirty-second of it.");
+          .withHint("Increase the routers' heap: a row may use 1/32 of it.");
     }
   }
 
@@ -90,7 +90,7 @@ public final class ValuesApart {
     return new SqlError(
             SqlState.PROGRAM_LIMIT_EXCEEDED,
             "row is too big: size %d, maximum size %d".formatted(bytes, most))
-        .withDetail("The row is one of table \"%s\".".formatted(table.name()));
+        .withDetail("The row belongs to table \"%s\".".formatted(table.name()));
   }
 
   /// Returns the keys of all pieces of a table.
@@ -268,7 +268,7 @@ public final class ValuesApart {
         if (piece == null || piece.length != Math.min(PIECE_BYTES, bytes.remaining())) {
           throw new SqlError(
               SqlState.DATA_CORRUPTED,
-              "a value of column \"%s\" of table \"%s\" lacks a piece"
+              "a value of column \"%s\" of table \"%s\" is missing an out-of-line chunk"
                   .formatted(table.columns().get(ordinal).name(), table.name()));
         }
         bytes.put(piece);

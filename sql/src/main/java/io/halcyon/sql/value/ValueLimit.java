@@ -22,7 +22,8 @@ public final class ValueLimit {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for a value")
           .withDetail("It would take more than %d bytes.".formatted(BYTES_MAX))
           .withHint(
-              "Work on smaller values, or give the servers more heap: a value gets an eighth.");
+              "Use smaller values, or increase the servers' heap: a value may use one eighth of"
+            + " it.");
     }
   }
 

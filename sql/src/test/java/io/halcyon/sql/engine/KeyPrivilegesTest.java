@@ -132,7 +132,7 @@ class KeyPrivilegesTest {
   @Test
   void onlySuperusersGiveThemAndOnlyWhatThereIs() {
     assertThatThrownBy(() -> owner.as("alice").run("grant read on keys '' to alice"))
-        .hasMessage("permission denied for keys: only superusers grant rights on them");
+        .hasMessage("permission denied for keys: only superusers grant privileges on them");
     assertThatThrownBy(() -> owner.run("grant select on keys 'a' to alice"))
         .hasMessage("invalid privilege type SELECT for keys");
     assertThatThrownBy(() -> owner.run("grant read on keys 'a\\' to alice"))

@@ -190,11 +190,11 @@ class OverlappingChangesTest {
       delimiter = '|',
       textBlock =
           """
-          create table n (id int)   | create view n as select 1 | Both give something the name "n".
+          create table n (id int)   | create view n as select 1 | Both transactions use the name "n".
           drop view v4              | drop view v4              | Both change "v4".
-          create table empty.n ()   | drop schema empty         | That one has changed "empty", which this one depends on.
-          drop type unused          | create table n (u unused) | This one changes "unused", which that one depends on.
-          create table n (id int)   | grant idle to test        | One of them changes role "test", which may bear on all objects.
+          create table empty.n ()   | drop schema empty         | It changed "empty", which this transaction depends on.
+          drop type unused          | create table n (u unused) | This transaction changes "unused", which the other depends on.
+          create table n (id int)   | grant idle to test        | One of the transactions changes role "test", which may affect all objects.
           """)
   void aLoserIsToldWhatWasInItsWay(String own, String first, String why) {
     assertThatThrownBy(() -> block.block(() -> other.run(first), own, "meanwhile"))
@@ -233,7 +233,7 @@ class OverlappingChangesTest {
   void idsEndBeforeTheNumbersOfDraftsBegin() {
     numberFrom(storage, (1 << 30) - 1);
     block.run("create schema last");
-    assertThatThrownBy(() -> block.run("create schema beyond")).hasMessageContaining("used up");
+    assertThatThrownBy(() -> block.run("create schema beyond")).hasMessageContaining("object IDs are exhausted");
   }
 
   @Test

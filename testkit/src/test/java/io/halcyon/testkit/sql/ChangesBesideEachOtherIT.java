@@ -117,7 +117,7 @@ class ChangesBesideEachOtherIT {
       run(other, "create table late (id int)");
       assertThatThrownBy(() -> run(block, "commit"))
           .hasFieldOrPropertyWithValue("SQLState", "40001")
-          .hasMessageContaining("with SERIALIZABLE or READ COMMITTED only");
+          .hasMessageContaining("under SERIALIZABLE or READ COMMITTED only");
     }
   }
 

@@ -261,7 +261,7 @@ class NotificationsIT {
       assertThatThrownBy(() -> heard(slow, "never"))
           .isInstanceOfSatisfying(
               SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("53400"))
-          .hasMessageContaining("does not take its notifications");
+          .hasMessageContaining("is not reading its notifications");
     }
   }
 

@@ -63,13 +63,14 @@ public record Conflict(
               + waitedMillis
               + " ms; retry, or end it with `txn abort`";
       case ABORTED_BY_OTHER ->
-          "ended by others: an operator, one who missed its heartbeats, or a rebalancing of its keys; retry";
+          "aborted by an operator, after missed heartbeats, or by a rebalancing of its "
+            + "keys; retry";
       case LOCK_LOST ->
           "the lock"
               + where
               + " expired, or was lost to a change of leader or a rebalancing; retry";
-      case PUSHED -> "readers kept ahead of its commit timestamp; retry";
-      case TOO_LATE -> "what it relied on was promised for a shorter time than it took; retry";
+      case PUSHED -> "concurrent reads repeatedly pushed its commit timestamp; retry";
+      case TOO_LATE -> "its commit deadline expired; retry";
     };
   }
 }

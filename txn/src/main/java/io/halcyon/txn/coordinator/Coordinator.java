@@ -296,7 +296,7 @@ public final class Coordinator {
   /// that ends.
   private void interrupt(Turn turn, Statement statement) {
     if (!(statement instanceof Statement.Rollback)) {
-      throw new IllegalStateException("a statement is under way: " + statement);
+      throw new IllegalStateException("a statement is in progress: " + statement);
     }
     if (!decisionOpen()) {
       desk.calls().cancelStatement();
@@ -313,7 +313,7 @@ public final class Coordinator {
   private void overAlready(Turn turn) {
     Answer.Reason reason = idled ? Answer.Reason.IDLE : Answer.Reason.INVALID;
     String detail =
-        idled ? "the transaction was idle for too long and was undone" : "the transaction is over";
+        idled ? "the transaction was idle for too long and was rolled back" : "the transaction is over";
     desk.tell(turn, new Answer.Failed(reason, detail, null));
   }
 
@@ -512,7 +512,7 @@ public final class Coordinator {
     boolean stuck = desk.busy() && turn.millis() - saidMillis > config.lifetimeMillis();
     if (idle || stuck || (engaged ? aged : age > config.readLifetimeMillis())) {
       idled = idle;
-      expire(turn, "the transaction outlived its limit and was undone");
+      expire(turn, "the transaction exceeded its maximum lifetime and was rolled back");
       return;
     }
     TxnRef txn = desk.attempt().ref();

@@ -43,7 +43,7 @@ public sealed interface Finding {
       case Isolation found -> found.verdict().headline();
       case Promise found ->
           found.verdict().valid()
-              ? "keeps its promise"
+              ? "no violation"
               : "%d problems, first: %s"
                   .formatted(
                       found.verdict().problemCount(),

@@ -167,7 +167,7 @@ class RunnerTest {
     Files.writeString(Path.of("target", "sample-verification.html"), page);
 
     assertThat(page)
-        .contains("What went on", "list-append", "kill n2 &lt;now&gt;", "127.0.0.1:1")
+        .contains("Activity over time", "list-append", "kill n2 &lt;now&gt;", "127.0.0.1:1")
         .contains("<td class=\"violated\">anomalies</td>")
         .doesNotContain("<script", "http:", "https:");
   }
