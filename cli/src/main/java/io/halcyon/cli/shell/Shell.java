@@ -44,9 +44,8 @@ public final class Shell {
 
   private static final String HISTORY = ".halcyon_history";
 
-  /// What would work beside a transaction that is under way, which nobody expects.
-  private static final Set<String> OF_DATA =
-      Set.of("cas", "increment", "incr", "multi-get", "batch", "import", "export", "watch", "txn");
+  /// The one command that touches no keys, and so may run while a transaction is open.
+  private static final String CLUSTER = "cluster";
 
   private final Terminal terminal;
   private final HalcyonClient client;
@@ -259,19 +258,19 @@ public final class Shell {
     if (words.getFirst().equals("help")) {
       return help(words);
     }
-    if (sql.inTransaction() && !words.getFirst().equals("cluster")) {
+    if (sql.inTransaction() && !words.getFirst().equals(CLUSTER)) {
       terminal.report(
           "error: "
               + words.getFirst()
               + " cannot run in a SQL transaction: end it with COMMIT; or ROLLBACK;");
       return 1;
     }
-    if (transaction.takes(words.getFirst())) {
+    if (transaction.takes(words.getFirst()) && !isLockCommand(words)) {
       int said = transaction.say(words) ? 0 : 1;
       terminal.flush();
       return said;
     }
-    if (transaction.isOpen() && OF_DATA.contains(words.getFirst())) {
+    if (transaction.isOpen() && commands.getSubcommands().containsKey(words.getFirst()) && !words.getFirst().equals(CLUSTER)) {
       terminal
           .err()
           .println(
@@ -283,6 +282,12 @@ public final class Shell {
     int code = commands.execute(words.toArray(String[]::new));
     terminal.flush();
     return code;
+  }
+
+  /// Outside a transaction, `lock acquire NAME` is the command and not a lock on two keys.
+  private boolean isLockCommand(List<String> words) {
+    CommandLine command = commands.getSubcommands().get(words.getFirst());
+    return !transaction.isOpen() && command != null && words.size() > 1 && command.getSubcommands().containsKey(words.get(1));
   }
 
   private int help(List<String> words) {

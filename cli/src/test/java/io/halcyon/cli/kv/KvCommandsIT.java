@@ -279,6 +279,17 @@ class KvCommandsIT {
   }
 
   @Test
+  void theShellRunsNoCommandBesideATransaction() {
+    halcyon("kv", "put", "beside/a", "1");
+    for (String command : List.of("del beside/a", "delete-range --prefix beside/")) {
+      assertThat(piped("begin\n" + command + "\nrollback\n", "kv", "shell").err())
+          .contains("cannot run in a transaction");
+    }
+    assertThat(halcyon("kv", "get", "beside/a").out()).isEqualTo("1");
+    assertThat(piped("lock observe beside --count 1\n", "kv", "shell").out()).isEqualTo("free");
+  }
+
+  @Test
   void theClusterIsShown() {
     Run shown = halcyon("admin", "cluster");
     assertThat(shown.code()).as(shown.err()).isZero();
