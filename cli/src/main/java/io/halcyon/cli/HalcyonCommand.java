@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
       "  halcyon sql                  SQL on a running cluster",
       "",
       "Every command has --help with examples. Exit codes: 0 success, 1 failure, 2 "
-            + "usage error."
+          + "usage error."
     })
 public final class HalcyonCommand implements Runnable {
   @Spec

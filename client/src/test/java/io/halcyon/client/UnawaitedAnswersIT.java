@@ -58,7 +58,9 @@ class UnawaitedAnswersIT {
         KindCase.GET,
         (conversation, said) ->
             conversation.fail(
-                said, Failures.detail(new Failure.Invalid("no transaction is in progress")), false));
+                said,
+                Failures.detail(new Failure.Invalid("no transaction is in progress")),
+                false));
     assertThat(failureOf(() -> connected.client().transact(txn -> txn.get("a"))))
         .isInstanceOf(Failure.RetryWindowPassed.class);
   }

@@ -21,12 +21,13 @@ public record NodeConfig(
     @Describe("Address of the gRPC server (host:port); port 0 takes a free one.") String rpcListen,
     @Describe("Address of the Raft and peer transport (host:port).") String peerListen,
     @Describe("Address of the HTTP server for metrics and health (host:port).") String httpListen,
-    @Describe("Host name or address advertised to other nodes and routers; empty for the listen"
-            + " address.")
+    @Describe(
+            "Host name or address advertised to other nodes and routers; empty for the listen"
+                + " address.")
         String advertiseHost,
     @Describe(
             "IP address of the advertised host. Set it if it changes on restart, as a pod's "
-            + "does, so that peers need not wait for DNS.")
+                + "does, so that peers need not wait for DNS.")
         String advertiseIp,
     @Describe("TLS of all connections with other nodes and with routers.") TlsConfig tls,
     @Describe("Labels of the node, for instance zone=a.") Map<String, String> labels,

@@ -95,7 +95,11 @@ final class NodeMetrics implements AutoCloseable {
     peers(transport, "frames.sent", "Frames sent to other nodes", Snapshot::framesSent);
     peers(transport, "messages.sent", "Messages in those frames", Snapshot::messagesSent);
     peers(transport, "bytes.sent", "Bytes sent to other nodes", Snapshot::bytesSent);
-    peers(transport, "clock.frames.sent", "Frames that carry only clock gossip", Snapshot::clockFramesSent);
+    peers(
+        transport,
+        "clock.frames.sent",
+        "Frames that carry only clock gossip",
+        Snapshot::clockFramesSent);
     peers(transport, "disconnects", "Connections to other nodes lost", Snapshot::disconnects);
     peers(
         transport, "queue.full", "Messages refused: a peer's queue was full", Snapshot::queueFull);
@@ -143,8 +147,9 @@ final class NodeMetrics implements AutoCloseable {
               ActiveNode active = n.get();
               return active == null ? 0 : active.floor().waiting();
             })
-        .description("Responses delayed until clock gossip from every member has passed their "
-            + "timestamp (C2)")
+        .description(
+            "Responses delayed until clock gossip from every member has passed their "
+                + "timestamp (C2)")
         .register(registry);
     Gauge.builder(
             "halcyon.liveness.lease.valid",
@@ -157,11 +162,7 @@ final class NodeMetrics implements AutoCloseable {
         .register(registry);
     scrub(node, "bytes", "Bytes read by the scrubber", Scrubber::bytes);
     scrub(node, "rounds", "Scrubs that completed without finding corruption", Scrubber::rounds);
-    scrub(
-        node,
-        "failures",
-        "Scrubs that found corruption or read errors",
-        Scrubber::failures);
+    scrub(node, "failures", "Scrubs that found corruption or read errors", Scrubber::failures);
   }
 
   private void scrub(

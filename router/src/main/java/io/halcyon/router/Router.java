@@ -354,7 +354,9 @@ public final class Router implements AutoCloseable {
 
   private void gauges(RouterMetrics metrics, ProcessMemory memory) {
     metrics.gauge(
-        "halcyon.router.sql.memory.bytes", "Bytes of rows held in memory by statements", memory::bytes);
+        "halcyon.router.sql.memory.bytes",
+        "Bytes of rows held in memory by statements",
+        memory::bytes);
     metrics.gauge(
         "halcyon.router.sql.spill.bytes",
         "Bytes of temporary files of statements",

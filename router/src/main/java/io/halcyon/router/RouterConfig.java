@@ -34,8 +34,9 @@ import java.util.List;
 public record RouterConfig(
     @Describe("Where the router listens.") ListenConfig listen,
     @Describe("TLS of all connections with clients and with nodes.") TlsConfig tls,
-    @Describe("gRPC addresses (`host:port`) of seed nodes; the other nodes are discovered from "
-            + "them.")
+    @Describe(
+            "gRPC addresses (`host:port`) of seed nodes; the other nodes are discovered from "
+                + "them.")
         List<String> contacts,
     @Describe("Batching streams to each node; more than one splits batches.")
         int connectionsPerNode,
@@ -50,11 +51,11 @@ public record RouterConfig(
     @Describe("The console.") ConsoleConfig console,
     @Describe(
             "Write an audit log of the tables and keys that each user reads and writes "
-            + "(docs/security.md). Needs TLS.")
+                + "(docs/security.md). Needs TLS.")
         boolean auditAccess,
     @Describe(
             "Approximate connection age after which a gRPC client reconnects, which spreads "
-            + "load to new routers. In-flight calls continue. 0 for no limit.")
+                + "load to new routers. In-flight calls continue. 0 for no limit.")
         Duration connectionAgeMax) {
 
   private static final Duration CONNECTION_AGE_DEFAULT = Duration.ofMinutes(5);

@@ -267,7 +267,8 @@ final class ServerPipeline extends ServerCall.Listener<byte[]> {
   }
 
   private void evict() {
-    Failure failure = overloaded("the stream was closed to free memory because its responses were not read");
+    Failure failure =
+        overloaded("the stream was closed to free memory because its responses were not read");
     log.atWarn().log("stream closed: " + failure.message());
     end(Failures.status(failure), Failures.trailers(failure));
   }

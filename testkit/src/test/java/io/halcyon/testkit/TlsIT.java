@@ -121,7 +121,8 @@ class TlsIT {
     Tls nobody = Tls.client(PemFiles.trusting(file("ca.crt")));
     try (HalcyonClient stranger =
         HalcyonClient.builder().addresses(cluster.routerAddress()).tls(nobody).build()) {
-      assertThatThrownBy(() -> stranger.get("greeting")).hasMessageContaining("authentication required");
+      assertThatThrownBy(() -> stranger.get("greeting"))
+          .hasMessageContaining("authentication required");
     }
   }
 

@@ -118,7 +118,7 @@ public final class BackupDirectory {
       throw new BackupException(
           store.place()
               + " is not empty and holds no finished backup, perhaps one that was interrupted; "
-            + "delete it or choose a new location");
+              + "delete it or choose a new location");
     }
   }
 

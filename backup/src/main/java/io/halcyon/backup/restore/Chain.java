@@ -41,7 +41,8 @@ public record Chain(List<Link> links) {
     found.add(link);
     for (Manifest.Base base = link.manifest().base(); base != null; ) {
       if (found.size() == LINKS_MAX) {
-        throw new BackupException("more than " + LINKS_MAX + " backups are in the incremental chain");
+        throw new BackupException(
+            "more than " + LINKS_MAX + " backups are in the incremental chain");
       }
       link = base(link, base);
       found.add(link);

@@ -27,7 +27,7 @@ final class TargetCheck {
       if (hasKey(now, shard, range)) {
         throw new BackupException(
             "the cluster already has key-value pairs in the restored range: restore into an "
-            + "empty cluster, or use --overwrite (also to resume an interrupted restore)");
+                + "empty cluster, or use --overwrite (also to resume an interrupted restore)");
       }
     }
   }
@@ -46,7 +46,8 @@ final class TargetCheck {
                   .setLimitBytes(4096)
                   .build());
       if (page.getRingMoved()) {
-        throw new BackupException("tokens are moving between shards; retry when rebalancing has finished");
+        throw new BackupException(
+            "tokens are moving between shards; retry when rebalancing has finished");
       }
       if (page.getCount() > 0) {
         return true;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
     header = "Checks the cluster's health and suggests a fix for each problem.",
     description = {
       "Exit code 0 if nothing is urgent, 1 if a problem is critical or one more failure"
-            + " could cause an outage or data loss."
+          + " could cause an outage or data loss."
     },
     footerHeading = "%nExamples:%n",
     footer = {

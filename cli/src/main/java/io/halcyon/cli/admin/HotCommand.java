@@ -22,9 +22,9 @@ import picocli.CommandLine.Mixin;
     header = "Lists the hot keys of the last 30 seconds.",
     description = {
       "A key is served by a single shard, so adding shards does not help a hot key: "
-            + "spread its writes over several keys, or cache its reads. `halcyon admin shard "
-            + "list` shows the load of each shard. Rates are sampled from single-key requests; "
-            + "range reads are not counted."
+          + "spread its writes over several keys, or cache its reads. `halcyon admin shard "
+          + "list` shows the load of each shard. Rates are sampled from single-key requests; "
+          + "range reads are not counted."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  halcyon admin hot", "  halcyon admin hot -o json"})

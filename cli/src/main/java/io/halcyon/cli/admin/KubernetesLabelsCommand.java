@@ -118,8 +118,7 @@ final class KubernetesLabelsCommand implements Callable<Integer> {
     }
     if (response.statusCode() != OK) {
       throw new IOException(
-          ("cannot read %s: HTTP status %d; the service account needs permission to get "
-            + "nodes")
+          ("cannot read %s: HTTP status %d; the service account needs permission to get " + "nodes")
               .formatted(node, response.statusCode()));
     }
     return JSON.readTree(response.body());

@@ -20,8 +20,7 @@ import picocli.CommandLine.Spec;
     header = "Takes nodes out of service, temporarily or permanently.",
     description = {
       "Drain a node before a temporary stop: its leaders move away and its data stays.",
-      "Decommission a node, live or dead, to remove it permanently: its replicas move "
-            + "away."
+      "Decommission a node, live or dead, to remove it permanently: its replicas move " + "away."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -156,9 +155,7 @@ final class NodeCommand implements Runnable {
     }
   }
 
-  @Command(
-      name = "recommission",
-      header = "Allows a decommissioned node to hold replicas again.")
+  @Command(name = "recommission", header = "Allows a decommissioned node to hold replicas again.")
   static final class Recommission implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;

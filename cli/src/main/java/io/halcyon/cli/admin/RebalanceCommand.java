@@ -24,9 +24,11 @@ import picocli.CommandLine.Spec;
 /// Watches, stops and undoes moves: of replicas between nodes, and of data between shards.
 @Command(
     name = "rebalance",
-    header = "Shows, pauses and undoes the rebalancing of replicas between nodes and of data "
+    header =
+        "Shows, pauses and undoes the rebalancing of replicas between nodes and of data "
             + "between shards.",
-    description = "Replicas of dead and decommissioned nodes move even while rebalancing is paused.",
+    description =
+        "Replicas of dead and decommissioned nodes move even while rebalancing is paused.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  halcyon admin rebalance status",

@@ -77,9 +77,7 @@ final class ShardCommand implements Runnable {
         spec.commandLine(), "name what to do: list, add, remove, move-vnode");
   }
 
-  @Command(
-      name = "list",
-      header = "Shows each shard's share of the hash ring and its load.")
+  @Command(name = "list", header = "Shows each shard's share of the hash ring and its load.")
   static final class Listing implements Callable<Integer> {
     @Mixin private final AdminOptions options = new AdminOptions();
     private final Terminal terminal;

@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
     header = "Shows the progress of a rolling upgrade and finalizes it.",
     description = {
       "Restart the nodes one at a time with the new release, then the routers. Until "
-            + "the upgrade is finalized, the cluster keeps the old release's formats and you "
-            + "can roll back the same way."
+          + "the upgrade is finalized, the cluster keeps the old release's formats and you "
+          + "can roll back the same way."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  halcyon admin upgrade status", "  halcyon admin upgrade finalize"})
@@ -91,11 +91,11 @@ final class UpgradeCommand implements Runnable {
 
   @Command(
       name = "finalize",
-      header = "Raises the cluster version, which enables the features of the release that all "
-            + "nodes run.",
+      header =
+          "Raises the cluster version, which enables the features of the release that all "
+              + "nodes run.",
       description = {
-        "This cannot be undone: nodes and routers of older releases are rejected "
-            + "afterwards.",
+        "This cannot be undone: nodes and routers of older releases are rejected " + "afterwards.",
         "Upgrade all routers first: one that is too old stops serving."
       })
   static final class Finalize implements Callable<Integer> {

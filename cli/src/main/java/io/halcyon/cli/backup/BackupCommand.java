@@ -81,8 +81,8 @@ public final class BackupCommand implements Runnable {
         paramLabel = "PLACE",
         description = {
           "A new or empty directory, or an unused s3://BUCKET/PATH. The endpoint and "
-            + "credentials come from the standard AWS sources (AWS_ENDPOINT_URL, AWS_REGION, "
-            + "AWS_ACCESS_KEY_ID, ~/.aws, a web identity)."
+              + "credentials come from the standard AWS sources (AWS_ENDPOINT_URL, AWS_REGION, "
+              + "AWS_ACCESS_KEY_ID, ~/.aws, a web identity)."
         })
     private String to = "";
 
@@ -91,7 +91,7 @@ public final class BackupCommand implements Runnable {
         paramLabel = "TIMESTAMP",
         description =
             "Backup timestamp, within the GC window: 1764000000000.3 or 2026-01-31T12:00:00Z."
-            + " Default: now.")
+                + " Default: now.")
     private @Nullable String at;
 
     @Option(
@@ -99,7 +99,7 @@ public final class BackupCommand implements Runnable {
         paramLabel = "PLACE",
         description = {
           "Take an incremental backup on top of this base, which must be within the GC "
-            + "window. A restore needs both backups, at the same relative locations."
+              + "window. A restore needs both backups, at the same relative locations."
         })
     private @Nullable String base;
 
@@ -229,9 +229,7 @@ public final class BackupCommand implements Runnable {
     }
   }
 
-  @Command(
-      name = "verify",
-      header = "Verifies every checksum of a backup and of its base backups.")
+  @Command(name = "verify", header = "Verifies every checksum of a backup and of its base backups.")
   static final class Verify implements Callable<Integer> {
     @Mixin private final Output output = new Output();
     @Mixin private final PlaceOptions places = new PlaceOptions();

@@ -20,7 +20,7 @@ final class PlaceOptions implements AutoCloseable {
       defaultValue = "60s",
       description =
           "How long to retry transient failures of the cluster or the object store "
-            + "(${DEFAULT-VALUE}).")
+              + "(${DEFAULT-VALUE}).")
   private Duration patience = Duration.ZERO;
 
   @Option(

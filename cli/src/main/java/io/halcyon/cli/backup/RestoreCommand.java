@@ -23,10 +23,10 @@ import picocli.CommandLine.Option;
     header = "Restores a full or incremental backup, or selected tables from it.",
     description = {
       "Every file is verified before anything is written. The cluster may have a "
-            + "different number of shards than the source. It must be empty unless you restore "
-            + "selected tables.",
+          + "different number of shards than the source. It must be empty unless you restore "
+          + "selected tables.",
       "Tables become visible atomically at the end. Repeat an interrupted restore of "
-            + "key-value pairs with --overwrite."
+          + "key-value pairs with --overwrite."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -50,7 +50,7 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "PLACE",
       description =
           "The backup's directory or s3://BUCKET/PATH; for an incremental chain, the newest"
-            + " backup.")
+              + " backup.")
   private String from = "";
 
   @Option(
@@ -72,8 +72,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--overwrite",
-      description =
-          "Overwrite existing key-value pairs; keys that are not in the backup are kept.")
+      description = "Overwrite existing key-value pairs; keys that are not in the backup are kept.")
   private boolean overwrite;
 
   public RestoreCommand(Terminal terminal) {

@@ -28,10 +28,10 @@ import picocli.CommandLine.Option;
     header = "Takes the next backup of a series and deletes expired ones.",
     description = {
       "Each backup goes to a subdirectory named after its time. It is incremental "
-            + "unless the last full backup is too old or the previous backup is older than the "
-            + "GC window.",
+          + "unless the last full backup is too old or the previous backup is older than the "
+          + "GC window.",
       "Backups that this command did not create are kept, as are the bases of remaining"
-            + " backups."
+          + " backups."
     },
     footerHeading = "%nExample:%n",
     footer = "  halcyon backup rotate --in s3://backups/shop --full-every 7d --keep 30d")

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             + "every database.",
     description = {
       "The cluster runs in this process and needs about three times the backup's size "
-            + "in the temporary directory. Other clusters are not affected."
+          + "in the temporary directory. Other clusters are not affected."
     },
     footerHeading = "%nExample:%n",
     footer = "  halcyon backup try --newest s3://backups/shop")

@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
     header = "Creates the TLS certificates of a cluster.",
     description = {
       "Your own certificate authority (CA) signs certificates for nodes, routers and "
-            + "users, offline. Keep ca.key away from the cluster: anyone who has it can "
-            + "impersonate any user or server."
+          + "users, offline. Keep ca.key away from the cluster: anyone who has it can "
+          + "impersonate any user or server."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -100,8 +100,9 @@ public final class CertificateCommand implements Runnable {
     @Parameters(
         paramLabel = "HOST",
         arity = "1..*",
-        description = "Every host name and address of the server; wildcards such as *.example.com are "
-            + "allowed.")
+        description =
+            "Every host name and address of the server; wildcards such as *.example.com are "
+                + "allowed.")
     private List<String> hosts = List.of();
 
     CreateServer(Terminal terminal, Subject subject) {

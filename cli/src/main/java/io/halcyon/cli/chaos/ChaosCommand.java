@@ -56,18 +56,18 @@ import picocli.CommandLine.Spec;
     header = "Runs partition and crash tests against a temporary cluster.",
     description = {
       "Starts nodes and routers as processes (in network namespaces, if available) or "
-            + "containers, runs the workloads of `halcyon verify`, and injects faults. Checkers"
-            + " validate the recorded history; a probe measures how soon reads and writes "
-            + "recover.",
+          + "containers, runs the workloads of `halcyon verify`, and injects faults. Checkers"
+          + " validate the recorded history; a probe measures how soon reads and writes "
+          + "recover.",
       "",
       "Backends: containers needs root, Docker and the project's image "
-            + "(deploy/docker/prepare-debian.sh sets them up); netns needs root and the Debian "
-            + "packages iproute2 and iptables; local needs nothing but cannot inject network "
-            + "faults. Default: netns if available.",
+          + "(deploy/docker/prepare-debian.sh sets them up); netns needs root and the Debian "
+          + "packages iproute2 and iptables; local needs nothing but cannot inject network "
+          + "faults. Default: netns if available.",
       "",
       "Exit codes: 0 valid; 1 a guarantee was violated, replicas differ or could not be"
-            + " compared, the cluster did not recover in time, or the run failed; 3 no "
-            + "violation was found but some checks were inconclusive."
+          + " compared, the cluster did not recover in time, or the run failed; 3 no "
+          + "violation was found but some checks were inconclusive."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -142,7 +142,10 @@ public final class ChaosCommand implements Callable<Integer> {
       })
   private List<String> workloads = List.of();
 
-  @Option(names = "--seed", paramLabel = "N", description = "Random seed for operations and faults.")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Random seed for operations and faults.")
   private @Nullable Long seed;
 
   @Option(
@@ -179,7 +182,7 @@ public final class ChaosCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description =
           "Gives each node its own disk (needs root): tmpfs, or ext4, xfs or btrfs, which "
-            + "lose unsynced writes on a power cut.")
+              + "lose unsynced writes on a power cut.")
   private @Nullable String disks;
 
   @Option(
@@ -187,7 +190,7 @@ public final class ChaosCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Approximate number of Raft log entries to retain; with 20, a node that was down "
-            + "needs a snapshot.")
+              + "needs a snapshot.")
   private @Nullable Integer logEntries;
 
   @Option(
@@ -237,7 +240,7 @@ public final class ChaosCommand implements Callable<Integer> {
       defaultValue = "40",
       description =
           "Maximum operations per second for each workload; 0 for no limit "
-            + "(${DEFAULT-VALUE}).")
+              + "(${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(

@@ -11,8 +11,7 @@ import picocli.CommandLine.Mixin;
     name = "add-node",
     header = "Starts one more node, which joins the cluster.",
     description =
-        "Replicas are rebalanced to it automatically: see `halcyon admin rebalance "
-            + "status`.")
+        "Replicas are rebalanced to it automatically: see `halcyon admin rebalance " + "status`.")
 final class AddNodeCommand implements Callable<Integer> {
   private final Terminal terminal;
 

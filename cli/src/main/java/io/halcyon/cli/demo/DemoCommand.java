@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         "Starts a cluster in this process, loads a small data set and opens a SQL and key-value shell.",
     description = {
       "The cluster uses Raft, RocksDB, three replicas per shard and gRPC on loopback. "
-            + "Without --data, the data is in a temporary directory that is deleted on exit."
+          + "Without --data, the data is in a temporary directory that is deleted on exit."
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -34,11 +34,12 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "feed",
-    header = "Streams every committed change to tables or keys, once and in order (change data"
+    header =
+        "Streams every committed change to tables or keys, once and in order (change data"
             + " capture).",
     description = {
       "Runs until interrupted, across router and leader failovers and resharding. With "
-            + "--to, running the same command again resumes the feed."
+          + "--to, running the same command again resumes the feed."
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -75,7 +75,7 @@ final class KafkaFailures {
             : root.getMessage();
     return new IOException(
         ("cannot write to Kafka's topic %s (the same command resumes where this one "
-            + "ended): %s")
+                + "ended): %s")
             .formatted(topic, problem),
         failure);
   }

@@ -125,7 +125,7 @@ final class KafkaPositions {
         throw new IOException(
             own.topic()
                 + " has lost the feed's position; it needs cleanup.policy=compact. Delete it to "
-            + "start over");
+                + "start over");
       }
     }
     return last;

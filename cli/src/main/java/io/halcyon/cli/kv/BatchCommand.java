@@ -17,9 +17,9 @@ import picocli.CommandLine.Parameters;
     header = "Writes several keys in one request.",
     description = {
       "Each write is `put KEY VALUE`, `delete KEY` or `increment KEY [DELTA]`. Without "
-            + "arguments, writes are read from standard input, one per line. The batch is "
-            + "atomic. It is fastest on a single shard: give the keys a common hash tag, "
-            + "{like-this}."
+          + "arguments, writes are read from standard input, one per line. The batch is "
+          + "atomic. It is fastest on a single shard: give the keys a common hash tag, "
+          + "{like-this}."
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cas",
     header = "Compare-and-set: writes a key if a condition holds; exit code 1 if it does not.",
-    description = "The comparison and the write are atomic. If the condition fails, shows the key's"
+    description =
+        "The comparison and the write are atomic. If the condition fails, shows the key's"
             + " current state.",
     footerHeading = "%nExamples:%n",
     footer = {

@@ -30,9 +30,9 @@ import picocli.CommandLine.Parameters;
     header = "Writes the records of a JSON or CSV file, or of a built-in data set.",
     description = {
       "A record is either a pair with the fields `key` and `value`, as written by "
-            + "`export`, or any object or row: then --key names the key field, and the whole "
-            + "record is stored as JSON. Imports are idempotent. A failed import prints the "
-            + "line to resume from (--from-line).",
+          + "`export`, or any object or row: then --key names the key field, and the whole "
+          + "record is stored as JSON. Imports are idempotent. A failed import prints the "
+          + "line to resume from (--from-line).",
       "",
       "JSON is one object a line, or an array of objects. The header of a CSV file is the first row",
       "that names the key's column, in any letter case; titles above it and empty rows are skipped.",
@@ -66,15 +66,15 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "${COMPLETION-CANDIDATES}; by default detected from the file's name or content.")
+      description =
+          "${COMPLETION-CANDIDATES}; by default detected from the file's name or content.")
   private @Nullable FileFormat format;
 
   @Option(
       names = "--delimiter",
       paramLabel = "CHAR",
       description =
-          "CSV field delimiter: one character, or `tab`; by default detected from the "
-            + "header.")
+          "CSV field delimiter: one character, or `tab`; by default detected from the " + "header.")
   private @Nullable String delimiter;
 
   @Option(
@@ -100,10 +100,7 @@ final class ImportCommand implements Callable<Integer> {
       description = "Skip what is before this line.")
   private long fromLine;
 
-  @Option(
-      names = "--ttl",
-      paramLabel = "TIME",
-      description = "Time to live of the imported keys.")
+  @Option(names = "--ttl", paramLabel = "TIME", description = "Time to live of the imported keys.")
   private @Nullable String ttl;
 
   ImportCommand(KvContext context) {

@@ -32,9 +32,8 @@ import picocli.CommandLine.Parameters;
       "otherwise text; within single quotes only \\' is an escape. # and a blank begin a comment.",
       "",
       "Stops at the first failure. A failure or the end of the input rolls back the "
-            + "open transaction.",
-      "Serialization failures are not retried. The same statements work in `halcyon kv "
-            + "shell`."
+          + "open transaction.",
+      "Serialization failures are not retried. The same statements work in `halcyon kv " + "shell`."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -46,7 +45,10 @@ final class TxnCommand implements Callable<Integer> {
   @Mixin private final EncodingOption encoding = new EncodingOption();
   private final KvContext context;
 
-  @Parameters(arity = "0..1", paramLabel = "FILE", description = "File of statements; - or omitted for standard input.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "File of statements; - or omitted for standard input.")
   private @Nullable Path file;
 
   TxnCommand(KvContext context) {

@@ -20,8 +20,7 @@ import picocli.CommandLine.Spec;
     name = "txn",
     header = "Looks up the outcome of a transaction.",
     description =
-        "Use `halcyon kv txn` to run transactions and `halcyon admin txn` to list open "
-            + "ones.",
+        "Use `halcyon kv txn` to run transactions and `halcyon admin txn` to list open " + "ones.",
     footerHeading = "%nExamples:%n",
     footer = "  halcyon txn status 00c0ffee00c0ffee-1-1795319748147 --anchor alice")
 public final class TxnGroupCommand implements Runnable {
@@ -55,7 +54,9 @@ public final class TxnGroupCommand implements Runnable {
   static final class Status implements Callable<Integer> {
     @Mixin private final KvOptions options;
 
-    @Parameters(paramLabel = "REQUEST", description = "Request ID, as printed by begin or by the error.")
+    @Parameters(
+        paramLabel = "REQUEST",
+        description = "Request ID, as printed by begin or by the error.")
     private String request = "";
 
     @Option(

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
 /// Cuts damaged logs of a stopped node after their last good entry.
 @Command(
     name = "cut",
-    header = "Truncates a damaged Raft log after its last valid entry. Acknowledged writes may"
+    header =
+        "Truncates a damaged Raft log after its last valid entry. Acknowledged writes may"
             + " be lost.",
     description = {
       "For a shard that has no intact replica left. A damaged replica that has healthy peers is repaired from them when its node runs, and a torn, unacknowledged tail is cut off at each start; neither needs this command.",
@@ -124,7 +125,7 @@ final class CutCommand implements Callable<Integer> {
             : "Cut: "
                 + String.join(",", accepted)
                 + ". Start the node, or continue with `halcyon recover inspect` if a majority is "
-            + "lost.";
+                + "lost.";
     return "%n%s%n%s".formatted(risk, next);
   }
 }

@@ -32,10 +32,10 @@ import picocli.CommandLine.Spec;
     header = "Recovers a cluster in which a shard has permanently lost its quorum.",
     description = {
       "Acknowledged writes may be lost and transactions may be partially applied. "
-            + "Prefer restarting a lost node if its disk can be recovered, or restoring a "
-            + "recent backup.",
+          + "Prefer restarting a lost node if its disk can be recovered, or restoring a "
+          + "recent backup.",
       "Stop all surviving nodes, copy their data directories, inspect each node, apply "
-            + "all reports on each node, then start them. See docs/recovery.md."
+          + "all reports on each node, then start them. See docs/recovery.md."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -142,8 +142,8 @@ public final class RecoverCommand implements Runnable {
       printer.single(
           Row.of("lost", plan.lost()).with("shards", shards),
           ("%nLost: %s. Their disks must never be used again: together they would be a "
-            + "second cluster.%nTo continue, run on each surviving node: halcyon recover apply "
-            + "--data DIR --lost=%<s REPORT...")
+                  + "second cluster.%nTo continue, run on each surviving node: halcyon recover apply "
+                  + "--data DIR --lost=%<s REPORT...")
               .formatted(names(plan.lost())));
       if (plan.state().hasRingChange()) {
         terminal
@@ -164,7 +164,9 @@ public final class RecoverCommand implements Runnable {
     }
   }
 
-  @Command(name = "apply", header = "Applies the recovery plan to a stopped node. Cannot be undone.")
+  @Command(
+      name = "apply",
+      header = "Applies the recovery plan to a stopped node. Cannot be undone.")
   static final class Apply implements Callable<Integer> {
     @Mixin private final Data data = new Data();
     @Mixin private final Reports reports = new Reports();
@@ -197,7 +199,7 @@ public final class RecoverCommand implements Runnable {
             .single(
                 Row.of("shards", own),
                 ("Shards recovered from this node alone: %s.%nAfter applying the plan on all "
-            + "surviving nodes, start them and add nodes to replace the lost ones.")
+                        + "surviving nodes, start them and add nodes to replace the lost ones.")
                     .formatted(own.isEmpty() ? "none" : names(own)));
         return 0;
       }

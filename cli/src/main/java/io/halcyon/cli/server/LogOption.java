@@ -16,7 +16,7 @@ final class LogOption {
       defaultValue = "text",
       description =
           "Log format on standard output: text or json, one line per event "
-            + "(${DEFAULT-VALUE}). HALCYON_LOG_LEVEL sets the log level.")
+              + "(${DEFAULT-VALUE}). HALCYON_LOG_LEVEL sets the log level.")
   private Form form = Form.TEXT;
 
   boolean json() {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Unmatched;
     description = {
       "Settings are layered: defaults, then the YAML file, then environment variables, then flags;",
       "`halcyon config router` shows them all. On SIGTERM the router finishes in-flight"
-            + " requests, then exits with code 0."
+          + " requests, then exits with code 0."
     },
     customSynopsis = "halcyon router [--config=FILE] [--log=text|json] [--router.KEY=VALUE...]",
     footerHeading = "%nExamples:%n",

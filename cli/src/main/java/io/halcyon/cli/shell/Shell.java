@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jline.reader.Completer;
@@ -270,7 +269,9 @@ public final class Shell {
       terminal.flush();
       return said;
     }
-    if (transaction.isOpen() && commands.getSubcommands().containsKey(words.getFirst()) && !words.getFirst().equals(CLUSTER)) {
+    if (transaction.isOpen()
+        && commands.getSubcommands().containsKey(words.getFirst())
+        && !words.getFirst().equals(CLUSTER)) {
       terminal
           .err()
           .println(
@@ -287,7 +288,10 @@ public final class Shell {
   /// Outside a transaction, `lock acquire NAME` is the command and not a lock on two keys.
   private boolean isLockCommand(List<String> words) {
     CommandLine command = commands.getSubcommands().get(words.getFirst());
-    return !transaction.isOpen() && command != null && words.size() > 1 && command.getSubcommands().containsKey(words.get(1));
+    return !transaction.isOpen()
+        && command != null
+        && words.size() > 1
+        && command.getSubcommands().containsKey(words.get(1));
   }
 
   private int help(List<String> words) {

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
     header = "Runs SQL: an interactive shell, or statements and files.",
     description = {
       "Without -e and -f, opens a shell or, if standard input is not a terminal, runs "
-            + "the statements read from it. Execution stops at the first error unless "
-            + "--keep-going is given; the exit code is 1 in both cases."
+          + "the statements read from it. Execution stops at the first error unless "
+          + "--keep-going is given; the exit code is 1 in both cases."
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -179,7 +179,8 @@ public final class TxnConversation implements AutoCloseable {
 
   private boolean begin(Statement.Begin begin) {
     if (open != null) {
-      return failed("begin", "Invalid", "a transaction is already in progress: commit it or roll it back");
+      return failed(
+          "begin", "Invalid", "a transaction is already in progress: commit it or roll it back");
     }
     TransactionOptions options =
         TransactionOptions.DEFAULT.isolation(begin.isolation()).label("halcyon cli");

@@ -42,8 +42,8 @@ import picocli.CommandLine.Spec;
     header = "Checks a running cluster's guarantees with workloads.",
     description = {
       "Clients run on a scratch key range, optionally while processes of a local "
-            + "cluster are killed, paused and restarted. Every operation is recorded, and "
-            + "checkers search the history for consistency violations.",
+          + "cluster are killed, paused and restarted. Every operation is recorded, and "
+          + "checkers search the history for consistency violations.",
       "",
       "Workloads: bank, list-append, register, long-fork, write-skew, monotonic, sets,"
           + " causal-reverse (or: comments), feed; each of them over SQL, as sql-bank; queue,"
@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
       "Faults: kill-node, pause-node, restart-node, kill-router, pause-router, restart-router.",
       "",
       "Exit codes: 0 valid; 1 a guarantee was violated or the run failed; 3 no "
-            + "violation was found but some checks were inconclusive."
+          + "violation was found but some checks were inconclusive."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -101,15 +101,14 @@ public final class VerifyCommand implements Callable<Integer> {
       defaultValue = "150",
       description =
           "Maximum operations per second for each workload; 0 for no limit "
-            + "(${DEFAULT-VALUE}).")
+              + "(${DEFAULT-VALUE}).")
   private int rate;
 
   @Option(
       names = "--operations-max",
       paramLabel = "N",
       defaultValue = "200000",
-      description =
-          "Maximum operations per workload; they are kept in memory (${DEFAULT-VALUE}).")
+      description = "Maximum operations per workload; they are kept in memory (${DEFAULT-VALUE}).")
   private int operationsMax;
 
   @Option(
@@ -119,7 +118,10 @@ public final class VerifyCommand implements Callable<Integer> {
       description = "Timeout of an operation, including retries (${DEFAULT-VALUE}).")
   private Duration timeout = Duration.ZERO;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Random seed for operations and faults.")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Random seed for operations and faults.")
   private @Nullable Long seed;
 
   @Option(

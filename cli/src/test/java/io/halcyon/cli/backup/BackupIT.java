@@ -519,7 +519,8 @@ class BackupIT {
         .contains("is not empty");
     whole[whole.length / 2] ^= 1;
     Files.write(manifest, whole);
-    assertThat(restore(cluster, backup, "--overwrite").err()).contains("does not match its checksum");
+    assertThat(restore(cluster, backup, "--overwrite").err())
+        .contains("does not match its checksum");
     assertThat(halcyon("backup", "create", router(cluster), "--to=" + backup).err())
         .contains("already holds a backup");
   }

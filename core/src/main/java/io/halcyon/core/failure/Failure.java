@@ -49,7 +49,7 @@ public sealed interface Failure {
     public static Overloaded noRoom(long answerBytes) {
       return new Overloaded(
           ("no memory for an answer of %d bytes while other large responses are in flight: "
-            + "read less at a time, or give the servers more heap")
+                  + "read less at a time, or give the servers more heap")
               .formatted(answerBytes),
           Duration.ofMillis(20),
           Math.toIntExact(answerBytes));

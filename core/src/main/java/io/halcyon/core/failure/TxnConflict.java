@@ -56,7 +56,8 @@ public record TxnConflict(Cause cause, String other, byte[] key, long waitedMill
           case DEADLOCK -> "deadlock with " + who + where;
           case LOCK_NOT_AVAILABLE -> who + " holds the lock" + where;
           case LOCK_TIMEOUT -> who + " held the lock" + where + " for too long";
-          case ABORTED_BY_OTHER -> "it was aborted by another transaction or an operator, or lost a lock";
+          case ABORTED_BY_OTHER ->
+              "it was aborted by another transaction or an operator, or lost a lock";
           case PUSHED -> "concurrent reads repeatedly pushed its commit timestamp";
           case TOO_LATE -> "its commit deadline expired";
         };

@@ -9,10 +9,10 @@ import java.time.Duration;
 /// @param boundLead how far the bound in a shard's log runs ahead of physical time (rule C1)
 @Describe("The hybrid logical clock.")
 public record ClockConfig(
-    @Describe("Maximum clock offset tolerated between two nodes.")
-        Duration maxOffset,
-    @Describe("How far the timestamp bound persisted in a shard's Raft log runs ahead of "
-            + "physical time.")
+    @Describe("Maximum clock offset tolerated between two nodes.") Duration maxOffset,
+    @Describe(
+            "How far the timestamp bound persisted in a shard's Raft log runs ahead of "
+                + "physical time.")
         Duration boundLead) {
   public static final ClockConfig DEFAULT =
       new ClockConfig(Duration.ofMillis(500), Duration.ofSeconds(1));

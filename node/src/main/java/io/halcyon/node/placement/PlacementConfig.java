@@ -8,23 +8,24 @@ import java.time.Duration;
 public record PlacementConfig(
     @Describe(
             "How long a node may be down before it is declared dead and its replicas are "
-            + "rebuilt on other nodes; 0 disables this.")
+                + "rebuilt on other nodes; 0 disables this.")
         Duration lostAfter,
     @Describe("Maximum concurrent replica moves in the cluster.") int movesMax,
-    @Describe("Whether replicas are rebalanced across nodes and zones; if false, they are only "
-            + "repaired.")
+    @Describe(
+            "Whether replicas are rebalanced across nodes and zones; if false, they are only "
+                + "repaired.")
         boolean balance,
     @Describe(
             "How long a shard must be much busier than the others before some of its virtual "
-            + "nodes move to the least loaded shard; 0 disables load-based rebalancing.")
+                + "nodes move to the least loaded shard; 0 disables load-based rebalancing.")
         Duration loadAfter,
     @Describe(
             "Rate limit per node for receiving replicas that move from a live node; 0 for no "
-            + "limit.")
+                + "limit.")
         long moveBytesPerSecond,
     @Describe(
             "Rate limit per node for rebuilding lost, damaged or lagging replicas; 0 for no "
-            + "limit.")
+                + "limit.")
         long repairBytesPerSecond) {
   public static final PlacementConfig DEFAULT =
       new PlacementConfig(

@@ -7,10 +7,11 @@ import java.time.Duration;
 public record ScrubConfig(
     @Describe(
             "Interval between scrubs. A scrub verifies all SST and log files, then compares "
-            + "the replicas of the shards that the node leads; 0 disables both.")
+                + "the replicas of the shards that the node leads; 0 disables both.")
         Duration every,
-    @Describe("Maximum average read rate of a scrub and of each replica comparison, in bytes "
-            + "per second.")
+    @Describe(
+            "Maximum average read rate of a scrub and of each replica comparison, in bytes "
+                + "per second.")
         long bytesPerSecond) {
   public static final ScrubConfig DEFAULT = new ScrubConfig(Duration.ofHours(1), 16L << 20);
 

@@ -126,7 +126,8 @@ final class Evaluator {
   private Result load(Command.Load load, long timestamp) {
     if (timestamp > load.notAfter()) {
       return new Result(
-          new byte[0], new Failure.DeadlineExceeded("the bulk load arrived after its sender's lease expired"));
+          new byte[0],
+          new Failure.DeadlineExceeded("the bulk load arrived after its sender's lease expired"));
     }
     sink.load(load.pairs(), timestamp);
     return written(timestamp);

@@ -126,8 +126,7 @@ final class Fragments {
     }
     if (!replica.bound().covers(term, readAt)) {
       var _ = replica.own().renewBound();
-      throw failed(
-          new Failure.Unavailable("the replica has not confirmed its leadership yet"));
+      throw failed(new Failure.Unavailable("the replica has not confirmed its leadership yet"));
     }
   }
 

@@ -50,7 +50,7 @@ public final class HeldKeys {
     }
     return new Failure.TxnTooLarge(
         ("open transactions have locked or written more keys than fit in the node's memory"
-            + " limit of %d MiB: change fewer rows at once, or give the nodes more memory")
+                + " limit of %d MiB: change fewer rows at once, or give the nodes more memory")
             .formatted(bytesMax >> 20));
   }
 

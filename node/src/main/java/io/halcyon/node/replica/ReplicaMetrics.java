@@ -89,9 +89,12 @@ public final class ReplicaMetrics {
     this.followerReads =
         counter("halcyon.replica.reads.follower", "Reads served at a closed timestamp");
     this.boundRenewals =
-        counter("halcyon.replica.bound.renewals", "Reads that waited for a new timestamp bound (C1)");
+        counter(
+            "halcyon.replica.bound.renewals", "Reads that waited for a new timestamp bound (C1)");
     this.floorWaits =
-        counter("halcyon.replica.reads.floor.waits", "Reads delayed until the timestamp floor passed them (C2)");
+        counter(
+            "halcyon.replica.reads.floor.waits",
+            "Reads delayed until the timestamp floor passed them (C2)");
   }
 
   /// Returns metrics that nobody reads, for a replica on its own.

@@ -34,7 +34,8 @@ public final class HistoryHolds {
       ClusterState before, HoldHistoryRequest request, long nowMillis) {
     if (request.getTimestamp() < 0 || request.getHolder().length() > HOLDER_CHARS_MAX) {
       throw new HalcyonException(
-          new Failure.Invalid("a protected timestamp must not be negative, and needs a short name"));
+          new Failure.Invalid(
+              "a protected timestamp must not be negative, and needs a short name"));
     }
     ClusterState others = without(before, hold -> hold.getId() == request.getId());
     if (request.getTimestamp() == 0) {

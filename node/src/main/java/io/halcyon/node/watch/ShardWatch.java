@@ -203,7 +203,9 @@ public final class ShardWatch {
   }
 
   private void evict() {
-    fail(new Failure.Unavailable("the watch was canceled to free memory because its client stopped reading"));
+    fail(
+        new Failure.Unavailable(
+            "the watch was canceled to free memory because its client stopped reading"));
   }
 
   /// Returns the next changes; null if the live ones have been forgotten meanwhile.

@@ -66,10 +66,11 @@ public final class RequestRoom {
   public void awaitMessage(long bytes) {
     if (bytes > MESSAGE_BYTES_MAX) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for a client message")
-          .withDetail("The message has %d bytes; the limit is %d.".formatted(bytes, MESSAGE_BYTES_MAX))
+          .withDetail(
+              "The message has %d bytes; the limit is %d.".formatted(bytes, MESSAGE_BYTES_MAX))
           .withHint(
               "Send smaller messages, or increase the router's heap: a message may use one "
-            + "sixteenth of it.");
+                  + "sixteenth of it.");
     }
     await(MESSAGE_WEIGHT * bytes);
   }

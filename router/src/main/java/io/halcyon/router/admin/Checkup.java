@@ -112,7 +112,11 @@ public final class Checkup {
         }
       }
       case JOINING ->
-          add(Severity.NOTICE, name, "joining", "if this persists, check its log for what it is waiting for");
+          add(
+              Severity.NOTICE,
+              name,
+              "joining",
+              "if this persists, check its log for what it is waiting for");
       case ACTIVE -> {
         if (!node.getSlow().isEmpty()) {
           add(
@@ -159,7 +163,7 @@ public final class Checkup {
           name,
           shard.getId() == 0
               ? "the system shard has no leader: cluster metadata cannot change, and nodes will "
-            + "soon stop serving"
+                  + "soon stop serving"
               : "no leader: its keys can neither be read nor written",
           healthy.size() >= majority
               ? "an election takes up to two seconds; see the logs of " + names(shard)
@@ -168,7 +172,8 @@ public final class Checkup {
       add(
           Severity.WARNING,
           name,
-          "%d of %d replicas are healthy: one more failure loses the quorum".formatted(healthy.size(), members),
+          "%d of %d replicas are healthy: one more failure loses the quorum"
+              .formatted(healthy.size(), members),
           "restart the nodes that are down, or check why the replicas failed");
     }
     if (leader != null) {
@@ -201,7 +206,7 @@ public final class Checkup {
           "%,d unresolved intents, the oldest for %,d s: watches, feeds and backups wait for them"
               .formatted(leader.getIntents(), age.toSeconds()),
           "look for a large commit with halcyon admin txn list; intents of a dead router "
-            + "are resolved once the anchor's shard has a leader");
+              + "are resolved once the anchor's shard has a leader");
     }
   }
 
@@ -217,7 +222,7 @@ public final class Checkup {
             "%.0f %% of %,.0f requests a second are for one key"
                 .formatted(100 * part, load.getRate()),
             "find the key with halcyon admin hot; spread its writes over several keys, or "
-            + "cache its reads");
+                + "cache its reads");
       }
     }
   }
@@ -274,7 +279,7 @@ public final class Checkup {
           Severity.WARNING,
           "router " + hold.getHolder(),
           ("holds a snapshot that is %d h %d min old: MVCC versions written since then "
-            + "cannot be garbage collected")
+                  + "cannot be garbage collected")
               .formatted(age.toHours(), age.toMinutesPart()),
           "unless it is a backup or a feed: halcyon admin txn list shows the transaction, and"
               + " halcyon admin txn abort ends it");
@@ -294,14 +299,14 @@ public final class Checkup {
           "cluster",
           "nodes run different releases: " + String.join(", ", releases),
           "continue the rolling upgrade; halcyon admin upgrade status shows each node's "
-            + "release");
+              + "release");
     } else if (Levels.possible(state) > Levels.of(state)) {
       add(
           Severity.NOTICE,
           "cluster",
           "every node is upgraded, but the upgrade is not finalized",
           "once all routers are upgraded too and you will not roll back: halcyon admin "
-            + "upgrade finalize");
+              + "upgrade finalize");
     }
   }
 

@@ -11,7 +11,7 @@ public record ConsoleConfig(
         int httpsPort,
     @Describe(
             "Slow-statement threshold: slower statements are logged and listed with their "
-            + "constants redacted; 0s disables this.")
+                + "constants redacted; 0s disables this.")
         Duration slowStatement) {
   public static final ConsoleConfig DEFAULT = new ConsoleConfig(0, Duration.ofSeconds(1));
 

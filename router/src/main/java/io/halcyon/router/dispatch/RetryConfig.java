@@ -18,7 +18,7 @@ public record RetryConfig(
     @Describe("Maximum retry backoff.") Duration backoffMax,
     @Describe(
             "Timeout of the first attempt, after which another replica is tried; doubles with"
-            + " each timeout.")
+                + " each timeout.")
         Duration attemptTimeout,
     @Describe("Maximum attempts per operation.") int attemptsMax) {
   public static final RetryConfig DEFAULT =

@@ -126,9 +126,9 @@ final class Feed {
     return new HalcyonException(
         new Failure.OutOfRange(
             ("the feed is at %s, and the changes since then have been garbage collected: "
-            + "restart it with an initial scan and no position or timestamp (a directory or "
-            + "topic keeps its position: use a new one), and set node.replica.gc-window above "
-            + "the longest expected feed outage")
+                    + "restart it with an initial scan and no position or timestamp (a directory or "
+                    + "topic keeps its position: use a new one), and set node.replica.gc-window above "
+                    + "the longest expected feed outage")
                 .formatted(new HlcTimestamp(timestamp))),
         e);
   }

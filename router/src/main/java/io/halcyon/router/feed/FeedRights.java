@@ -45,7 +45,7 @@ record FeedRights(Access access, StoredEngine engine, Caller caller) {
                 throw new SqlError(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     ("a feed would expose rows hidden by the row-level security policies of table "
-            + "\"%s\": it needs BYPASSRLS")
+                            + "\"%s\": it needs BYPASSRLS")
                         .formatted(table.name()));
               }
             });

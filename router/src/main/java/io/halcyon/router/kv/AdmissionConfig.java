@@ -12,8 +12,9 @@ import java.time.Duration;
 public record AdmissionConfig(
     @Describe("Maximum operations in flight through the router.") int operationsMax,
     @Describe("Maximum bytes of requests in flight through the router.") long bytesMax,
-    @Describe("Retry delay suggested to a client rejected by admission control; per 64 KiB for "
-            + "large requests.")
+    @Describe(
+            "Retry delay suggested to a client rejected by admission control; per 64 KiB for "
+                + "large requests.")
         Duration retryAfter) {
   public static final AdmissionConfig DEFAULT =
       new AdmissionConfig(20_000, 64L << 20, Duration.ofMillis(50));

@@ -12,8 +12,7 @@ import io.halcyon.core.config.Describe;
 public record ScanConfig(
     @Describe("Pairs per page when the request sets no limit.") int pageItemsDefault,
     @Describe("Maximum pairs per page.") int pageItemsMax,
-    @Describe("Maximum bytes per page; a single larger pair is still returned.")
-        int pageBytesMax,
+    @Describe("Maximum bytes per page; a single larger pair is still returned.") int pageBytesMax,
     @Describe("Maximum keys in one multi-get, batch or conditional request.") int keysMax) {
   // Below 4 MiB, the usual limit of a received gRPC message, by room for the message's other parts.
   private static final int PAGE_BYTES_DEFAULT = (4 << 20) - (64 << 10);

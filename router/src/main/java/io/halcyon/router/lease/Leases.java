@@ -40,7 +40,7 @@ public final class Leases {
     if (transactions.level() < Levels.LEASES) {
       throw new HalcyonException(
           new Failure.Unsupported(
-              "leases need level "
+              "leases need cluster version "
                   + Levels.LEASES
                   + ": finish the upgrade with halcyon admin upgrade finalize"));
     }

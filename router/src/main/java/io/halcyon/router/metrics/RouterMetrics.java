@@ -48,8 +48,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
           .register(registry);
 
   private final Timer statements =
-      timer("halcyon.router.sql.statement", "SQL statements, successful or not")
-          .register(registry);
+      timer("halcyon.router.sql.statement", "SQL statements, successful or not").register(registry);
 
   private final TransactionMetrics transactions = new TransactionMetrics(registry);
 
@@ -76,8 +75,7 @@ public final class RouterMetrics implements KvEvents, DispatchEvents, AutoClosea
   }
 
   private Timer timer(KvOperation operation) {
-    return timer(
-            "halcyon.router.operation", "Latency of successful operations")
+    return timer("halcyon.router.operation", "Latency of successful operations")
         .tag("operation", name(operation))
         .register(registry);
   }

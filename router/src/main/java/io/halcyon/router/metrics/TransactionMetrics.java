@@ -48,8 +48,7 @@ final class TransactionMetrics implements TransactionEvents {
                     .tag("phase", name(phase))
                     .register(registry));
     this.lockWaits =
-        timer("halcyon.router.transactions.lock.wait", "Lock waits")
-            .register(registry);
+        timer("halcyon.router.transactions.lock.wait", "Lock waits").register(registry);
   }
 
   private static <E extends Enum<E>, M> Map<E, M> each(Class<E> type, Function<E, M> maker) {

@@ -19,12 +19,12 @@ public record PostgresConfig(
         int messageBytesMax,
     @Describe(
             "Maximum bytes of notifications queued for one client; beyond that it is "
-            + "disconnected (53400).")
+                + "disconnected (53400).")
         int notificationBytesMax,
     @Describe("Timeout for connection startup and authentication.") Duration startupTimeout,
     @Describe(
             "Idle time before TCP keepalive probes start. If they go unanswered for the same "
-            + "time again, the session is closed.")
+                + "time again, the session is closed.")
         Duration keepAlive) {
   public static final PostgresConfig DEFAULT =
       new PostgresConfig(

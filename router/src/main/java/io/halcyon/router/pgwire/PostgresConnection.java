@@ -332,10 +332,8 @@ final class PostgresConnection implements OpenSession.Control {
 
     private SqlError whyEnded() {
       if (terminated == OpenSession.Ending.EVICTED) {
-        return new SqlError(
-                SqlState.OUT_OF_MEMORY, "terminating stalled connection to free memory")
-            .withHint(
-                "Avoid long pauses in cursors and COPY, or increase the router's heap.");
+        return new SqlError(SqlState.OUT_OF_MEMORY, "terminating stalled connection to free memory")
+            .withHint("Avoid long pauses in cursors and COPY, or increase the router's heap.");
       }
       return new SqlError(
           SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");

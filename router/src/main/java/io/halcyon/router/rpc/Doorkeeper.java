@@ -111,7 +111,7 @@ final class Doorkeeper implements ServerInterceptor {
       throw new SqlError(
           SqlState.INVALID_AUTHORIZATION,
           "authentication required: present a client certificate, or a user name and "
-            + "password");
+              + "password");
     }
     return access.admit(Counterpart.isMember(name) ? RoleDescriptor.FIRST.name() : name, from);
   }

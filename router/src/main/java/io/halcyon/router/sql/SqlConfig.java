@@ -21,27 +21,25 @@ public record SqlConfig(
         int sessionsMax,
     @Describe(
             "Memory limit for the rows of one statement. Beyond it, sorts, hash joins and "
-            + "aggregations spill to disk; other operators fail (53200).")
+                + "aggregations spill to disk; other operators fail (53200).")
         long statementBytesMax,
     @Describe(
             "Memory limit for the rows of all statements; capped at a quarter of the heap. "
-            + "Beyond it, statements spill to disk if they can; otherwise the largest is "
-            + "canceled (53200).")
+                + "Beyond it, statements spill to disk if they can; otherwise the largest is "
+                + "canceled (53200).")
         long memoryBytesMax,
     @Describe(
             "Directory for spill files; by default the system's temporary directory. The "
-            + "files are unlinked, so they disappear when the router exits.")
+                + "files are unlinked, so they disappear when the router exits.")
         @Nullable Path spillDirectory,
-    @Describe(
-            "Maximum total size of spill files (53100); 0 disables spilling.")
-        long spillBytesMax,
+    @Describe("Maximum total size of spill files (53100); 0 disables spilling.") long spillBytesMax,
     @Describe(
             "How long transactions may use this router's cached catalog without revalidating "
-            + "it, and so the longest that DDL waits for the cache. 0s revalidates every time.")
+                + "it, and so the longest that DDL waits for the cache. 0s revalidates every time.")
         Duration catalogLease,
     @Describe(
             "How long a router keeps a schema change job without a heartbeat before another "
-            + "router resumes the job.")
+                + "router resumes the job.")
         Duration jobLease) {
   private static final Duration LEASE_MAX = Duration.ofMinutes(1);
 

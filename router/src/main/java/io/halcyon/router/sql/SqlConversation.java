@@ -277,7 +277,8 @@ public final class SqlConversation implements OpenSession.Control {
         case OPEN -> throw new MessageClient.OutOfOrder("the session is open already");
         case KIND_NOT_SET ->
             throw new MessageClient.OutOfOrder(
-                "request %d is of a kind that this router does not support".formatted(request.getId()));
+                "request %d is of a kind that this router does not support"
+                    .formatted(request.getId()));
       }
     }
   }

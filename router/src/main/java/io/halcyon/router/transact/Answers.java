@@ -161,7 +161,8 @@ final class Answers {
       case INVALID ->
           over
               ? new Failure.TxnEnded(
-                  Failure.EndCause.TIMEOUT, "the transaction exceeded its maximum lifetime and was rolled back")
+                  Failure.EndCause.TIMEOUT,
+                  "the transaction exceeded its maximum lifetime and was rolled back")
               : new Failure.Invalid(failed.detail());
     };
   }

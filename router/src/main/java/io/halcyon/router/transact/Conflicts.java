@@ -48,8 +48,7 @@ public final class Conflicts {
       case LOCK_NOT_AVAILABLE -> "retry, or wait";
       case LOCK_TIMEOUT -> "retry, or end the other with `txn abort`";
       case LOCK_LOST ->
-          "retry: locks do not survive a change of leader, a rebalancing or missed "
-            + "heartbeats";
+          "retry: locks do not survive a change of leader, a rebalancing or missed " + "heartbeats";
       case ABORTED_BY_OTHER, PUSHED, TOO_LATE -> "retry";
     };
   }

@@ -93,8 +93,7 @@ public final class TransactionDesk {
                         .build());
             case Response.TooOld _ ->
                 reply.failed(
-                    new Failure.RetryWindowPassed(
-                        "the request is older than the retry window"));
+                    new Failure.RetryWindowPassed("the request is older than the retry window"));
             default -> reply.failed(unexpected(response));
           }
         });

@@ -165,8 +165,7 @@ public final class Transactions {
     RequestId request = start.request();
     if (request.createdMillis() < clock.millis() - config.retryWindow().toMillis()) {
       throw new HalcyonException(
-          new Failure.RetryWindowPassed(
-              "the request is older than the retry window"));
+          new Failure.RetryWindowPassed("the request is older than the retry window"));
     }
     if (request.createdMillis()
         > Math.max(clock.millis(), clock.wallMillis()) + config.retryWindow().toMillis()) {

@@ -27,40 +27,38 @@ import java.time.Duration;
 @Describe("Transactions.")
 public record TransactionsConfig(
     @Describe("Maximum concurrent transaction sessions.") int sessionsMax,
-    @Describe(
-            "Maximum open transactions, including those whose intents are being resolved.")
+    @Describe("Maximum open transactions, including those whose intents are being resolved.")
         int openMax,
-    @Describe("Maximum pipelined requests per session.")
-        int pipelinedMax,
+    @Describe("Maximum pipelined requests per session.") int pipelinedMax,
     @Describe("Keys that one transaction may write.") int writesMax,
     @Describe("Bytes of keys and values that one transaction may write.") long writeBytesMax,
     @Describe(
             "Maximum bytes of keys and values buffered by all transactions; capped at a "
-            + "quarter of the heap.")
+                + "quarter of the heap.")
         long bufferedBytesMax,
     @Describe(
             "Reads of one transaction that are validated one by one; more are validated as one range.")
         int readSpansMax,
     @Describe("Maximum restarts of a transaction.") int restartsMax,
-    @Describe("Idle timeout of a key-value transaction that holds locks.")
-        Duration idleTimeout,
+    @Describe("Idle timeout of a key-value transaction that holds locks.") Duration idleTimeout,
     @Describe(
             "Maximum duration of a transaction that writes or locks. In SQL it counts from "
-            + "the first lock, from the commit, or from when the transaction has written 1/64 "
-            + "of its write limit.")
+                + "the first lock, from the commit, or from when the transaction has written 1/64 "
+                + "of its write limit.")
         Duration lifetime,
-    @Describe("Maximum duration of a transaction before it writes or locks; the MVCC versions "
-            + "that it reads are retained. At most one day.")
+    @Describe(
+            "Maximum duration of a transaction before it writes or locks; the MVCC versions "
+                + "that it reads are retained. At most one day.")
         Duration readLifetime,
     @Describe(
             "Snapshot age at which the router sets a protected timestamp for it, also for "
-            + "backups, feeds and scans. Must be well below `node.replica.gc-window`.")
+                + "backups, feeds and scans. Must be well below `node.replica.gc-window`.")
         Duration holdAfter,
-    @Describe("How long nodes keep request outcomes for deduplication; older requests are "
-            + "rejected.")
+    @Describe(
+            "How long nodes keep request outcomes for deduplication; older requests are "
+                + "rejected.")
         Duration retryWindow,
-    @Describe("Upper limit on the staleness of a bounded-staleness read.")
-        Duration stalenessMax,
+    @Describe("Upper limit on the staleness of a bounded-staleness read.") Duration stalenessMax,
     @Describe("Interval between transaction heartbeats to the anchor's shard.") Duration heartbeat,
     @Describe("How long to look for a shard's leader before a request is resent.")
         Duration callTimeout) {

@@ -18,13 +18,14 @@ public record WatchConfig(
     @Describe("Maximum concurrent change feeds.") int feedsMax,
     @Describe(
             "Bytes of events that one watch may buffer for a slow shard or client, plus one "
-            + "message per shard. A larger transaction ends a watch, but not a feed.")
+                + "message per shard. A larger transaction ends a watch, but not a feed.")
         int bufferBytesMax,
     @Describe(
             "Target size of a message to the client; the events of one timestamp are never "
-            + "split.")
+                + "split.")
         int messageBytesMax,
-    @Describe("How long a client may stop reading while events are pending.") Duration slowClientTimeout) {
+    @Describe("How long a client may stop reading while events are pending.")
+        Duration slowClientTimeout) {
   public static final WatchConfig DEFAULT =
       new WatchConfig(1_000, 200, 16 << 20, 1 << 20, Duration.ofSeconds(30));
 

@@ -109,13 +109,13 @@ public record Levels(int oldest, int newest) {
     if (level > newest) {
       return Optional.of(
           ("%s is too old for cluster version %d: it supports up to %d. Install a newer "
-            + "release")
+                  + "release")
               .formatted(who, level, newest));
     }
     if (level < oldest) {
       return Optional.of(
           ("%s is too new for cluster version %d: it needs %d. Start the previous release, "
-            + "finalize that upgrade (halcyon admin upgrade finalize), then install this one")
+                  + "finalize that upgrade (halcyon admin upgrade finalize), then install this one")
               .formatted(who, level, oldest));
     }
     return Optional.empty();

@@ -23,7 +23,7 @@ public record TlsConfig(
     @Describe("PEM file with the certificate's private key, not encrypted.") @Nullable Path key,
     @Describe(
             "Allow listening on non-loopback addresses without TLS; anyone on the network can"
-            + " then read the data.")
+                + " then read the data.")
         boolean insecure) {
   public static final TlsConfig OFF = new TlsConfig(null, null, null, false);
 

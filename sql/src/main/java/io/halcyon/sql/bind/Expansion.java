@@ -86,8 +86,9 @@ final class Expansion {
   private static void require(boolean fits) {
     if (!fits) {
       throw new SqlError(SqlState.STATEMENT_TOO_COMPLEX, "statement is too complex")
-          .withDetail("The statement is too large after expanding its views, WITH queries, BETWEEN and "
-            + "IN.")
+          .withDetail(
+              "The statement is too large after expanding its views, WITH queries, BETWEEN and "
+                  + "IN.")
           .withHint("Store repeatedly used results in a temporary table.");
     }
   }

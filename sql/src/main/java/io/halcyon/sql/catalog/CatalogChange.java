@@ -90,7 +90,9 @@ final class CatalogChange {
   void requireIndependentOf(CatalogChange first, Set<Integer> written) {
     RoleDescriptor role = first.sweeping == null ? sweeping : first.sweeping;
     if (role != null) {
-      throw lost("One of the transactions changes role \"%s\", which may affect all objects.", role.name());
+      throw lost(
+          "One of the transactions changes role \"%s\", which may affect all objects.",
+          role.name());
     }
     Set<Integer> mine = new TreeSet<>(touched);
     written.stream().filter(id -> !(before.find(id) instanceof RoleDescriptor)).forEach(mine::add);
@@ -106,7 +108,8 @@ final class CatalogChange {
     }
     for (int id : first.restingOn(first.touched)) {
       if (mine.contains(id)) {
-        throw lost("This transaction changes \"%s\", which the other depends on.", nameOf(id, first));
+        throw lost(
+            "This transaction changes \"%s\", which the other depends on.", nameOf(id, first));
       }
     }
     Set<Name> taken = first.names().collect(Collectors.toSet());

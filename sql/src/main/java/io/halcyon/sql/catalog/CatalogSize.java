@@ -46,8 +46,9 @@ final class CatalogSize {
           .withDetail(
               "The definitions of all objects would take %d bytes; the limit is %d."
                   .formatted(now, BYTES_MAX))
-          .withHint("Drop unused objects, or increase the heap of all routers: the catalog may use "
-            + "one sixteenth of it.");
+          .withHint(
+              "Drop unused objects, or increase the heap of all routers: the catalog may use "
+                  + "one sixteenth of it.");
     }
     return temporary;
   }

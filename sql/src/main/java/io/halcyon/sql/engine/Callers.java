@@ -156,7 +156,7 @@ final class Callers {
           && statement.scans(scan -> each.heldBack.contains((int) scan.relation().id()))) {
         throw SqlError.unsupported(
                 ("a volatile function (%s) that reads a table while a MERGE or multi-part "
-            + "statement modifies it")
+                        + "statement modifies it")
                     .formatted(each.called.descriptor().name()))
             .withHint("If it need not see these changes, declare it STABLE.");
       }

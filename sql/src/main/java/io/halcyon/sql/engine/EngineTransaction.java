@@ -340,7 +340,7 @@ public final class EngineTransaction {
       throw CatalogStore.changedMeanwhile()
           .withHint(
               "Retry the transaction. Under REPEATABLE READ it conflicts with any concurrent "
-            + "DDL; under SERIALIZABLE or READ COMMITTED only with DDL on the same objects.");
+                  + "DDL; under SERIALIZABLE or READ COMMITTED only with DDL on the same objects.");
     }
   }
 

@@ -33,7 +33,7 @@ final class Failed {
                 new SqlError(SqlState.TRANSACTION_TIMEOUT, "terminating transaction due to timeout")
                     .withHint(
                         "A transaction must finish within router.transactions.lifetime of its first row "
-            + "lock or large write, and always within router.transactions.read-lifetime.");
+                            + "lock or large write, and always within router.transactions.read-lifetime.");
             case OPERATOR ->
                 new SqlError(
                     SqlState.QUERY_CANCELED, "canceling transaction due to operator request");

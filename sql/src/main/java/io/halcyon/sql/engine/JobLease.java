@@ -104,7 +104,8 @@ final class JobLease implements AutoCloseable {
       SqlError stuck =
           new SqlError(
                   SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                  "schema change job %d was interrupted repeatedly without making progress".formatted(id))
+                  "schema change job %d was interrupted repeatedly without making progress"
+                      .formatted(id))
               .withDetail(run.trouble())
               .withHint("No changes were applied. Run halcyon doctor, then retry the statement.");
       JobStore.end(transaction, job, run.rows(), stuck);

@@ -31,8 +31,7 @@ record Patience(PhysicalClock clock, BooleanSupplier cancelled, long lockTimeout
       long waited = Duration.ofNanos(clock.monotonicNanos() - since).toMillis();
       if (lockTimeoutMillis > 0 && waited >= lockTimeoutMillis) {
         throw new SqlError(SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout")
-            .withDetail(
-                "DDL on a table and transactions that use the table block each other.");
+            .withDetail("DDL on a table and transactions that use the table block each other.");
       }
     };
   }

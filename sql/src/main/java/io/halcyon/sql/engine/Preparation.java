@@ -192,8 +192,7 @@ final class Preparation {
 
   private int lockable(TableRef.Relation named) {
     if (!(within.view(context).find(named.name().parts()) instanceof TableDescriptor table)) {
-      throw SqlError.unsupported(
-          "LOCK of anything but a table in an exclusive mode", named.at());
+      throw SqlError.unsupported("LOCK of anything but a table in an exclusive mode", named.at());
     }
     Authority user = Authority.of(within.snapshot(), context);
     if (!user.may(Privilege.DELETE, table.id()) && !user.may(Privilege.TRUNCATE, table.id())) {

@@ -243,7 +243,7 @@ public final class RowLoad implements AutoCloseable {
     } catch (SqlError e) {
       throw e.withHint(
           ("Too many rows of \"%s\" reference rows that are not loaded yet: add the foreign "
-            + "key after the load.")
+                  + "key after the load.")
               .formatted(now.name()));
     }
   }

@@ -148,7 +148,8 @@ final class Sources {
         bytes += Footprint.of(rows);
         if (bytes > UNRESERVED_BYTES_MAX) {
           throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for this statement")
-              .withDetail("One operator would hold more than %d bytes.".formatted(UNRESERVED_BYTES_MAX))
+              .withDetail(
+                  "One operator would hold more than %d bytes.".formatted(UNRESERVED_BYTES_MAX))
               .withHint("Read fewer rows or columns; ANALYZE may lead to another plan.");
         }
         all.add(rows);

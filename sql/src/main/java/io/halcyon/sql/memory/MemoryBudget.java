@@ -134,7 +134,8 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
     if (held.get() + bytes > process.statementBytesMax()) {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for this statement")
           .withDetail(
-              "The statement would hold more than %d bytes of rows.".formatted(process.statementBytesMax()))
+              "The statement would hold more than %d bytes of rows."
+                  .formatted(process.statementBytesMax()))
           .withHint("Read fewer rows or columns, or raise router.sql.statement-bytes-max.");
     }
     process.require(this, bytes);

@@ -121,7 +121,7 @@ public final class ProcessMemory {
                 .formatted(bytesMax))
         .withHint(
             "Retry with fewer concurrent statements, read fewer rows, or raise "
-            + "router.sql.memory-bytes-max.");
+                + "router.sql.memory-bytes-max.");
   }
 
   /// Takes memory for temporary tables, or gives it back if the count is negative. They stay when
@@ -137,10 +137,11 @@ public final class ProcessMemory {
       throw new SqlError(SqlState.OUT_OF_MEMORY, "temporary tables take too much memory")
           .withDetail(
               ("Temporary tables of all sessions of this router may use %d bytes; this session's"
-            + " use %d.")
+                      + " use %d.")
                   .formatted(bytesMax / 2, has))
-          .withHint("Use a regular table, or increase the router's heap: temporary tables may use one"
-            + " eighth of it.");
+          .withHint(
+              "Use a regular table, or increase the router's heap: temporary tables may use one"
+                  + " eighth of it.");
     }
     bytes.addAndGet(count);
   }
@@ -152,10 +153,11 @@ public final class ProcessMemory {
     if (passing.addAndGet(count) > PASSING_BYTES_MAX) {
       passed(count);
       throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the values of expressions")
-          .withDetail("Values being computed may use %d bytes in total.".formatted(PASSING_BYTES_MAX))
+          .withDetail(
+              "Values being computed may use %d bytes in total.".formatted(PASSING_BYTES_MAX))
           .withHint(
               "Compute smaller values, retry with fewer concurrent statements, or increase the "
-            + "servers' heap.");
+                  + "servers' heap.");
     }
   }
 

@@ -101,7 +101,7 @@ final class Choice {
       throw new SqlError(
           SqlState.INVALID_FUNCTION_DEFINITION,
           ("%s stores results of functions that are defined differently in the cluster: "
-            + "recreate them as in the backup")
+                  + "recreate them as in the backup")
               .formatted(named(table.schema(), table.name())));
     }
     for (Descriptor object : saved.all()) {
@@ -260,7 +260,7 @@ final class Choice {
       throw new SqlError(
           SqlState.DATATYPE_MISMATCH,
           ("the domain %s is defined differently in the cluster than in the backup: rename "
-            + "it first")
+                  + "it first")
               .formatted(named(domain.schema(), domain.name())));
     }
     known.put(id, there.id());

@@ -39,7 +39,7 @@ record PolicyNeeds(CatalogSnapshot saved, CatalogSnapshot target) {
           throw new SqlError(
               SqlState.UNDEFINED_OBJECT,
               ("%s needs \"%s\", which is missing or different in the cluster: create it first, "
-            + "or restore it too")
+                      + "or restore it too")
                   .formatted(policy.described(table), object.name()));
         }
         ids.put(id, there.id());

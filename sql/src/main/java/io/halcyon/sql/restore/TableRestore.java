@@ -101,7 +101,7 @@ public final class TableRestore {
       throw new SqlError(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
           "the cluster's types or sequences have changed since the restore began: run it "
-            + "again");
+              + "again");
     }
     for (int number : numbers.values()) {
       if (!StorageNumbers.keep(transaction, number)) {

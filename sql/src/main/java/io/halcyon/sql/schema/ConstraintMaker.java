@@ -204,8 +204,9 @@ final class ConstraintMaker {
   static void requireImmediateIfPrimary(Constraint constraint, Constraint.Key key) {
     if (key.primary() && constraint.attributes().mayWait()) {
       throw SqlError.unsupported("a deferrable primary key", constraint.at())
-          .withHint("The primary key determines how rows are stored. Declare the columns NOT NULL and"
-            + " UNIQUE DEFERRABLE instead.");
+          .withHint(
+              "The primary key determines how rows are stored. Declare the columns NOT NULL and"
+                  + " UNIQUE DEFERRABLE instead.");
     }
   }
 

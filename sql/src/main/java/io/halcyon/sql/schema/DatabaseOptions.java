@@ -59,12 +59,14 @@ record DatabaseOptions(Schema schema, List<Option> options) {
               text(option).matches("template[01]"),
               option,
               "Create an empty database and fill it with pg_dump … | psql.");
-      case "encoding" -> require(value.matches("utf8|unicode|6"), option, "All text is encoded as UTF8.");
+      case "encoding" ->
+          require(value.matches("utf8|unicode|6"), option, "All text is encoded as UTF8.");
       case "tablespace" ->
           require(value.equals("pgdefault"), option, "The cluster places data automatically.");
       case "connection_limit" ->
           require(text(option).equals("-1"), option, "Set a CONNECTION LIMIT on roles instead.");
-      case "is_template" -> require(!truth(option), option, "Databases cannot be used as templates.");
+      case "is_template" ->
+          require(!truth(option), option, "Databases cannot be used as templates.");
       case "oid" -> require(false, option, "Leave it out.");
       // Every dump of a database names the locale of the machine that it comes from.
       case "locale",

@@ -150,7 +150,8 @@ final class DomainMaker {
       Texts.requireNoSubquery(bound, "check constraint");
       if (!UserCalls.in(List.of(bound)).isEmpty()) {
         throw SqlError.unsupported("a user-defined function in the check of a domain")
-            .withHint("Inline the function's expression, or use CHECK constraints on the table columns.");
+            .withHint(
+                "Inline the function's expression, or use CHECK constraints on the table columns.");
       }
     } catch (SqlError e) {
       throw e.nowhere();

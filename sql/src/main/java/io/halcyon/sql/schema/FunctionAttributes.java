@@ -45,7 +45,7 @@ final class FunctionAttributes {
     if (definer && !settings.containsKey("search_path")) {
       schema.remark(
           "callers control name resolution in this SECURITY DEFINER routine: add SET "
-            + "search_path");
+              + "search_path");
     }
   }
 

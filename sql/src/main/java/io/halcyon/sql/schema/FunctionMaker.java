@@ -214,7 +214,8 @@ record FunctionMaker(Schema schema, RoutineStatement.CreateFunction create) {
         expressions.assigned(value, Objects.requireNonNullElse(written.name(), ""), type, -1);
     // It is bound with each call that leaves it out, and so could be without end.
     if (!UserCalls.in(List.of(bound)).isEmpty()) {
-      throw SqlError.unsupported("a user-defined function in the default of a parameter", value.at());
+      throw SqlError.unsupported(
+          "a user-defined function in the default of a parameter", value.at());
     }
     String text = Texts.of(value, bound, schema.view());
     SqlType own = expressions.bind(value).type();

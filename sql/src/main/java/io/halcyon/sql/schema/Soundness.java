@@ -45,10 +45,11 @@ record Soundness(Schema schema) {
       throw new SqlError(
               SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
               "cannot change a function whose results are stored in " + outdated)
-          .withDetail("This also applies to functions that it may call, and to new overloads of them.")
+          .withDetail(
+              "This also applies to functions that it may call, and to new overloads of them.")
           .withHint(
               "Drop the dependent object first and recreate it afterwards, or use another "
-            + "function name.");
+                  + "function name.");
     }
     boolean all =
         Lists.any(

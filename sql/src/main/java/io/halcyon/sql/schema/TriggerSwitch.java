@@ -48,8 +48,9 @@ record TriggerSwitch(Schema schema) {
       throw new SqlError(
               SqlState.INSUFFICIENT_PRIVILEGE,
               "permission denied: the triggers of foreign keys are system triggers")
-          .withHint("Only a superuser may enable or disable them. DEFERRABLE constraints can be "
-            + "deferred instead.");
+          .withHint(
+              "Only a superuser may enable or disable them. DEFERRABLE constraints can be "
+                  + "deferred instead.");
     }
     schema.put(child.withForeignKeys(child.foreignKeys().stream().map(change).toList()));
   }

@@ -97,7 +97,7 @@ final class BlockHost {
               SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination")
           .withHint(
               "Transaction control is allowed only in DO blocks and procedures, outside "
-            + "explicit transactions, functions, and procedures with SET or SECURITY DEFINER.");
+                  + "explicit transactions, functions, and procedures with SET or SECURITY DEFINER.");
     }
     if (guarded > 0) {
       throw new SqlError(

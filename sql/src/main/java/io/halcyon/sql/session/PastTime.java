@@ -56,7 +56,8 @@ final class PastTime {
       session.change(session.defaultMode().asOf(timestamp(session, time)));
     } else if (time != null) {
       throw SqlError.unsupported("AS OF SYSTEM TIME within a transaction", time.at())
-          .withHint("Use BEGIN AS OF SYSTEM TIME to set the read timestamp of a whole transaction.");
+          .withHint(
+              "Use BEGIN AS OF SYSTEM TIME to set the read timestamp of a whole transaction.");
     }
   }
 }

@@ -207,7 +207,7 @@ public final class Changes {
       if (outer.held.contains(table.id())) {
         throw SqlError.unsupported(
                 ("a function that modifies \"%s\" while a MERGE or multi-part statement modifies "
-            + "it")
+                        + "it")
                     .formatted(table.name()))
             .withHint("Use an AFTER trigger instead.");
       }

@@ -270,8 +270,9 @@ public final class FragmentRun {
       // The router leaves no such groups to shards that it can foresee.
       if (computedBytes > COMPUTED_BYTES_MAX) {
         throw new SqlError(SqlState.OUT_OF_MEMORY, "out of memory for the groups of a shard")
-            .withHint("Group by smaller values, or read the rows from a subquery with OFFSET 0 to "
-            + "prevent aggregate pushdown.");
+            .withHint(
+                "Group by smaller values, or read the rows from a subquery with OFFSET 0 to "
+                    + "prevent aggregate pushdown.");
       }
       return groups.size() < GROUPS_MAX && (groups.size() <= 1 || groupedBytes < GROUPED_BYTES_MAX);
     }

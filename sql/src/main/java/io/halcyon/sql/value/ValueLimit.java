@@ -23,7 +23,7 @@ public final class ValueLimit {
           .withDetail("It would take more than %d bytes.".formatted(BYTES_MAX))
           .withHint(
               "Use smaller values, or increase the servers' heap: a value may use one eighth of"
-            + " it.");
+                  + " it.");
     }
   }
 

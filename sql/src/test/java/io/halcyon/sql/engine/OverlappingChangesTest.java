@@ -233,7 +233,8 @@ class OverlappingChangesTest {
   void idsEndBeforeTheNumbersOfDraftsBegin() {
     numberFrom(storage, (1 << 30) - 1);
     block.run("create schema last");
-    assertThatThrownBy(() -> block.run("create schema beyond")).hasMessageContaining("object IDs are exhausted");
+    assertThatThrownBy(() -> block.run("create schema beyond"))
+        .hasMessageContaining("object IDs are exhausted");
   }
 
   @Test

@@ -101,7 +101,8 @@ class RowLoadTest {
     String tree = "create table tree (i int primary key, up int references tree)";
     assertThatThrownBy(() -> small.block(tree, "insert into tree select i, 1 from big"))
         .isInstanceOfSatisfying(
-            SqlError.class, e -> assertThat(e.hint()).endsWith("add the foreign key after the load."));
+            SqlError.class,
+            e -> assertThat(e.hint()).endsWith("add the foreign key after the load."));
     assertThat(little.bytes()).isZero();
   }
 

@@ -64,7 +64,7 @@ public record Conflict(
               + " ms; retry, or end it with `txn abort`";
       case ABORTED_BY_OTHER ->
           "aborted by an operator, after missed heartbeats, or by a rebalancing of its "
-            + "keys; retry";
+              + "keys; retry";
       case LOCK_LOST ->
           "the lock"
               + where

@@ -313,7 +313,9 @@ public final class Coordinator {
   private void overAlready(Turn turn) {
     Answer.Reason reason = idled ? Answer.Reason.IDLE : Answer.Reason.INVALID;
     String detail =
-        idled ? "the transaction was idle for too long and was rolled back" : "the transaction is over";
+        idled
+            ? "the transaction was idle for too long and was rolled back"
+            : "the transaction is over";
     desk.tell(turn, new Answer.Failed(reason, detail, null));
   }
 
