@@ -73,7 +73,8 @@ record TriggeredChanges(Dice dice) {
   }
 
   private String before(String table) {
-    // PostgreSQL would let a trigger keep a row that a foreign key removes; see docs/sql.md.
+    // PostgreSQL would let a trigger keep a row that a foreign key removes; see
+    // docs/reference/postgresql-differences.md.
     String skipped =
         table.equals("p")
             ? "coalesce(new.id, old.id) % 5 = 0"

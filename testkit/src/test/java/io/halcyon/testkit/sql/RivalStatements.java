@@ -87,7 +87,8 @@ final class RivalStatements {
           "MERGE INTO plain p USING (VALUES (1 + # % 2)) v (id) ON p.id = v.id WHEN MATCHED AND p.n > 2 THEN DELETE"
               + " WHEN MATCHED THEN UPDATE SET n = p.n + 2 WHEN NOT MATCHED THEN INSERT VALUES (v.id, 0)");
 
-  /// With these others wait, or fail, than in PostgreSQL: see docs/sql.md.
+  /// With these others wait, or fail, than in PostgreSQL: see
+  /// docs/reference/postgresql-differences.md.
   private static final List<String> OF_KEYS =
       List.of(
           "INSERT INTO plain VALUES (#, #)",
