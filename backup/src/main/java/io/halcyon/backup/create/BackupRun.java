@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// this has ended well.
 ///
 /// Should tokens move between shards meanwhile, it goes on from the key that all shards have
-/// reached, at the same timestamp (docs/adr/0065).
+/// reached, at the same timestamp (docs/internals/mvcc-storage.md#garbage-collection).
 ///
 /// Used by one thread.
 public final class BackupRun {

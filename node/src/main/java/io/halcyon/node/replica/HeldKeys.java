@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds what the locks and intents of transactions take of a node's heap, over all shards that it
-/// leads (docs/adr/0078). Only requests for many keys are refused, so that small transactions go on
-/// beside one that has taken all. Thread-safe.
+/// leads (docs/internals/admission-control.md#large-transactions). Only requests for many keys are
+/// refused, so that small transactions go on beside one that has taken all. Thread-safe.
 public final class HeldKeys {
   /// As much as a hundred short keys.
   private static final long SMALL_BYTES = 100 * LockTable.LOCK_BYTES;

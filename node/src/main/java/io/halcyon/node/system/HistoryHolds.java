@@ -10,9 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The holds on old versions in the cluster's state (docs/adr/0065). Every replica goes by them, so
-/// a long read outlasts its leaders and the movement of its keys. They decide how long a read can
-/// go on, never what it sees: below its horizon a replica refuses.
+/// The holds on old versions in the cluster's state
+/// (docs/internals/mvcc-storage.md#garbage-collection). Every replica goes by them, so a long read
+/// outlasts its leaders and the movement of its keys. They decide how long a read can go on, never
+/// what it sees: below its horizon a replica refuses.
 ///
 /// Pure.
 public final class HistoryHolds {

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// The room that a session's request holds for its large messages and pages: as much as the largest
-/// of them, from when it comes until the request is answered (docs/adr/0062).
+/// of them, from when it comes until the request is answered
+/// (docs/internals/admission-control.md#large-messages).
 ///
 /// Owned by the session's thread; {@link #share} for any.
 public final class RequestRoom {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// when that is needed.
 ///
 /// When tokens move, what was left of a shard is read from the same key on at those that own its
-/// tokens then, and only for these (docs/adr/0065).
+/// tokens then, and only for these (docs/internals/mvcc-storage.md#garbage-collection).
 ///
 /// Owned by one thread, except {@link #cancel}.
 public final class RunningScan implements ShardScan {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// | a try ends with | then |
 /// |---|---|
 /// | an answer | done; the node is remembered as the leader |
-/// | a large answer without room, here or at the node | it is dropped, and asked for again when there is room here (ADR 62) |
+/// | a large answer without room, here or at the node | it is dropped, and asked for again when there is room here (docs/internals/admission-control.md#large-messages) |
 /// | NotLeader | ask the hinted node at once, else the next replica after a pause |
 /// | NotOwner | locate anew with a newer ring; a fixed shard fails, its caller splits anew |
 /// | Unavailable, Corrupted, broken stream | the next replica after a pause |

@@ -181,7 +181,7 @@ public final class Transactions {
   }
 
   /// Gives a transaction that is about to be engaged a new name, and with it a whole lifetime, if
-  /// it has used up some of that (docs/adr/0066). On its strand.
+  /// it has used up some of that (docs/internals/catalog-and-ddl.md#bulk-loads). On its strand.
   void renameIfOld(TransactionDriver driver) {
     if (driver.ageMillis() > config.lifetime().toMillis() / RENAMED_PART) {
       Coordinator coordinator = driver.coordinator();

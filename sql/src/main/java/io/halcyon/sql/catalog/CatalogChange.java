@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What has become of a version of the catalog, judged by the result. Two such changes of the same
 /// version are *independent* if neither touches what the other touches or rests on, and they take
-/// no name twice: then one can be put on top of the other (docs/adr/0063).
+/// no name twice: then one can be put on top of the other
+/// (docs/internals/catalog-and-ddl.md#concurrent-ddl).
 ///
 /// Who owns an object and who may use it is stored with roles, but counts as part of the object:
 /// all tables of one user would be in each other's way otherwise. Immutable.

@@ -273,9 +273,9 @@ public final class EngineTransaction {
     gates.precede(expected);
   }
 
-  /// `LOCK TABLE`: a change of the schema that leaves tables as they are (docs/adr/0087). Gates can
-  /// be lost or given up: then it loses to whoever has written meanwhile, or those lose who come
-  /// later.
+  /// `LOCK TABLE`: a change of the schema that leaves tables as they are
+  /// (docs/internals/catalog-and-ddl.md#metadata-locks). Gates can be lost or given up: then it
+  /// loses to whoever has written meanwhile, or those lose who come later.
   void lock(List<Integer> ids) {
     keepOthersAway(ids, () -> {});
     var _ = adopt();

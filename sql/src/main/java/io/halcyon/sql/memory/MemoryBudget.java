@@ -99,7 +99,7 @@ public final class MemoryBudget implements ValueRoom, AutoCloseable {
   }
 
   /// Makes it answer for the pages of its scans, too. Those of one statement of each session have
-  /// room elsewhere (docs/adr/0062).
+  /// room elsewhere (docs/internals/admission-control.md#large-messages).
   public void countPages() {
     countsPages = true;
   }

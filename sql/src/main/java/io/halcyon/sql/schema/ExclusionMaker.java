@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// `EXCLUDE`: the index that an exclusion constraint is (docs/adr/0089).
+/// `EXCLUDE`: the index that an exclusion constraint is
+/// (docs/internals/sql-execution.md#constraints).
 record ExclusionMaker(Schema schema, TableDescriptor table) {
 
   /// Returns the table's next index.

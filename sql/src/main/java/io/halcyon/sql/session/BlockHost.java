@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the body of a `DO`, a procedure or a function runs within, and the procedures that it
-/// calls: who hears its notices, and whether it may end the transaction (docs/adr/0075). Owned by
-/// the session's thread.
+/// calls: who hears its notices, and whether it may end the transaction
+/// (docs/internals/sql-execution.md#functions). Owned by the session's thread.
 final class BlockHost {
   private final SqlSession session;
   private final @Nullable Client client;

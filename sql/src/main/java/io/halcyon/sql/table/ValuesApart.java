@@ -25,8 +25,9 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The values that are too large to lie within their row (docs/adr/0079). The row has their lengths
-/// and names; their bytes are cut into pieces, under `table | 0 | name | number of the piece`.
+/// The values that are too large to lie within their row
+/// (docs/internals/mvcc-storage.md#large-values). The row has their lengths and names; their bytes
+/// are cut into pieces, under `table | 0 | name | number of the piece`.
 ///
 /// A name is a hash of the row's key, the column and the bytes. So a piece never changes, no two
 /// rows share one, and a value that stays as it is need not be written again. Thread-safe.

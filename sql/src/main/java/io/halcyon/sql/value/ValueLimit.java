@@ -6,7 +6,7 @@ import io.halcyon.sql.error.SqlState;
 /// How much memory one value may take. Whatever can make much of little (`repeat`, a parser) asks
 /// before it allocates, or as it goes: a JVM that runs out of heap ends, with all its sessions.
 ///
-/// See docs/adr/0047. Stateless.
+/// See docs/internals/admission-control.md#statement-memory. Stateless.
 public final class ValueLimit {
   /// An eighth of the heap, and PostgreSQL's limit at most.
   public static final long BYTES_MAX = Math.min(0x3fff_ffff, Runtime.getRuntime().maxMemory() / 8);

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/// A block changes the schema, and another change commits before it does (ADR 63).
+/// A block changes the schema, and another change commits before it does
+/// (docs/internals/catalog-and-ddl.md#concurrent-ddl).
 class OverlappingChangesTest {
   private static final String SCHEMA =
       """

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Blocks that change the schema at the same time (ADR 63). One node, because a block loses if the
+/// Blocks that change the schema at the same time
+/// (docs/internals/catalog-and-ddl.md#concurrent-ddl). One node, because a block loses if the
 /// catalog's shard gets another leader at the wrong moment.
 class ChangesBesideEachOtherIT {
   private static final int CLIENTS = 6;
