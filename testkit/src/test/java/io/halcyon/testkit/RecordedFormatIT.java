@@ -102,6 +102,20 @@ class RecordedFormatIT {
           REVOKE DELETE ON ledger FROM scribe
           """);
 
+  private static final List<String> OF_LEVEL_ELEVEN =
+      List.of(
+          "CREATE DOMAIN grade AS int CHECK (VALUE < 7); CREATE TABLE reports (grades grade[])",
+          "CREATE TYPE place AS (x int); CREATE TYPE visit AS (at place, rooms int[])",
+          "CREATE VIEW numbers AS SELECT 0 AS n" + " UNION ALL SELECT 1".repeat(250));
+
+  /// Accepted at every level, and stored otherwise from this one on.
+  private static final String OVERLOAD =
+      """
+      CREATE EXTENSION pg_trgm;
+      CREATE FUNCTION age(born date) RETURNS int LANGUAGE sql AS 'SELECT 41';
+      CREATE FUNCTION aged() RETURNS text LANGUAGE sql AS 'SELECT age(current_date)::text'
+      """;
+
   @TempDir Path directory;
 
   private EmbeddedCluster cluster() throws IOException {
@@ -118,7 +132,8 @@ class RecordedFormatIT {
         Levels.DEFERRALS,
         Levels.VIEW_TRIGGERS,
         Levels.RANGES,
-        Levels.OWNERS_PRIVILEGES
+        Levels.OWNERS_PRIVILEGES,
+        Levels.ROW_LOCK_MODES
       })
   void dataOfALevelIsReadAndWritten(int level) throws IOException {
     unpack(level);
@@ -177,8 +192,15 @@ class RecordedFormatIT {
       }
       if (level < Levels.OWNERS_PRIVILEGES) {
         refusedUntilFinalized(sql, OF_LEVEL_TEN.toArray(String[]::new));
+      }
+      if (level < Levels.ROW_LOCK_MODES) {
+        refusedUntilFinalized(sql, OF_LEVEL_ELEVEN.toArray(String[]::new));
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
+        writeLevelEleven(sql);
+      }
+      readLevelEleven(sql);
+      if (level < Levels.OWNERS_PRIVILEGES) {
         OF_LEVEL_TEN.forEach(sql::update);
       }
       readLevelTen(sql);
@@ -222,6 +244,25 @@ class RecordedFormatIT {
           .extracting(row -> row.getString(0))
           .containsExactly("3sx!");
     }
+  }
+
+  private static void writeLevelEleven(SqlClient sql) {
+    OF_LEVEL_ELEVEN.forEach(sql::update);
+    sql.update(OVERLOAD);
+    sql.update("INSERT INTO reports VALUES ('{1,6}')");
+  }
+
+  private static void readLevelEleven(SqlClient sql) {
+    assertThat(
+            sql.query(
+                """
+                SELECT concat_ws(' ', grades, ('("(3)",{4})'::visit).at, (SELECT sum(n) FROM numbers), aged(), extname)
+                FROM reports, pg_extension WHERE extname = 'pg_trgm'
+                """))
+        .extracting(row -> row.getString(0))
+        .containsExactly("{1,6} (3) 250 41 pg_trgm");
+    assertThatThrownBy(() -> sql.update("INSERT INTO reports VALUES ('{7}')"))
+        .hasMessageContaining("grade_check");
   }
 
   private static void readLevelTen(SqlClient sql) {
@@ -386,6 +427,7 @@ class RecordedFormatIT {
     OF_LEVEL_EIGHT.forEach(sql::update);
     OF_LEVEL_NINE.forEach(sql::update);
     OF_LEVEL_TEN.forEach(sql::update);
+    writeLevelEleven(sql);
   }
 
   private void pack(Path archive) throws IOException {
