@@ -7,6 +7,7 @@ import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.model.JApiClass;
+import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,8 +67,10 @@ class ReleasedApiTest {
                     new JApiCmpArchive(RELEASED.toFile(), "released"),
                     new JApiCmpArchive(build.toFile(), "build")));
     assertThat(broken).isNotEmpty();
-    broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
     Options options = Options.newDefault();
+    // Drops package-private members, which no program can use, and japicmp would count.
+    new OutputFilter(options).filter(broken);
+    broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
     options.setOutputOnlyModifications(true);
     return broken.isEmpty() ? "" : new StdoutOutputGenerator(options, broken).generate();
   }
