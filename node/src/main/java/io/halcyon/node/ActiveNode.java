@@ -106,7 +106,8 @@ final class ActiveNode implements AutoCloseable {
             node -> view.dialAddresses(node, resources.book()),
             clock::tick,
             new News(),
-            clock.physical());
+            clock.physical(),
+            resources.loops().sockets());
     this.pace = new Pace(peers, resources.metrics()::logSyncs, clock.physical());
     this.relay = new ClockRelay(peers, clock, floor);
     this.raft =

@@ -28,6 +28,8 @@ import io.halcyon.rpc.clock.ClockWatch;
 import io.halcyon.rpc.http.HttpEndpoints;
 import io.halcyon.rpc.room.Room;
 import io.halcyon.rpc.tls.Tls;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -116,7 +118,8 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private Node(NodeConfig config, PhysicalClock machine) throws IOException {
+  private Node(NodeConfig config, PhysicalClock machine, ChannelFactory<NioSocketChannel> sockets)
+      throws IOException {
     this.config = config;
     // Ratis wants it in the middle of its first replica's start, and refuses appends until it has
     // it.
@@ -138,7 +141,7 @@ public final class Node implements AutoCloseable {
     InetAddress ip = AddressBook.parse(config.advertiseIp());
     this.book = new AddressBook(ip == null ? Map.of() : Map.of(config.advertiseHost(), ip));
     var _ = view.listen(book::learn);
-    this.loops = EventLoops.ofServer(tls, book);
+    this.loops = EventLoops.ofServer(tls, book, sockets);
     this.peers = new GrpcPeers(loops);
     this.checkpoints =
         new GrpcCheckpoints(peers, view, new Bandwidth(config.placement(), physical), physical);
@@ -192,7 +195,16 @@ public final class Node implements AutoCloseable {
 
   /// Starts a node on a given physical clock, for tests.
   public static Node start(NodeConfig config, PhysicalClock physical) throws IOException {
-    Node node = new Node(config, physical);
+    return start(config, physical, NioSocketChannel::new);
+  }
+
+  /// Starts a node on a given clock and network, for tests.
+  ///
+  /// @param sockets creates the sockets of all outgoing connections
+  public static Node start(
+      NodeConfig config, PhysicalClock physical, ChannelFactory<NioSocketChannel> sockets)
+      throws IOException {
+    Node node = new Node(config, physical, sockets);
     var _ =
         node.pools.timer().scheduleAtFixedRate(node::extendBound, 500, 500, TimeUnit.MILLISECONDS);
     node.watches.driveBy(node.pools.timer());

@@ -70,6 +70,8 @@ import io.halcyon.sql.memory.ProcessMemory;
 import io.halcyon.sql.memory.SpillSpace;
 import io.halcyon.sql.notify.NotificationFeed;
 import io.halcyon.sql.notify.NotificationStore;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -126,10 +128,20 @@ public final class Router implements AutoCloseable {
 
   /// @throws IOException if a port cannot be bound; then nothing is left running
   public static Router start(RouterConfig config, PhysicalClock clock) throws IOException {
+    return start(config, clock, NioSocketChannel::new);
+  }
+
+  /// Starts a router on a given clock and network, for tests.
+  ///
+  /// @param sockets creates the sockets of all connections to nodes
+  /// @throws IOException if a port cannot be bound; then nothing is left running
+  public static Router start(
+      RouterConfig config, PhysicalClock clock, ChannelFactory<NioSocketChannel> sockets)
+      throws IOException {
     Router router = new Router(config, clock);
     boolean started = false;
     try {
-      router.open();
+      router.open(sockets);
       started = true;
     } finally {
       if (!started) {
@@ -143,12 +155,12 @@ public final class Router implements AutoCloseable {
     return router;
   }
 
-  private void open() throws IOException {
+  private void open(ChannelFactory<NioSocketChannel> sockets) throws IOException {
     Tls tls =
         config.tls().open("router.tls", Tls::router, List.of(config.listen().host())).orElse(null);
     AddressBook addresses = new AddressBook(Map.of());
     view.onChange(map -> addresses.learn(map.state()));
-    EventLoops loops = EventLoops.ofServer(tls, addresses);
+    EventLoops loops = EventLoops.ofServer(tls, addresses, sockets);
     closers.push(loops::close);
     RouterMetrics metrics = new RouterMetrics();
     closers.push(metrics::close);

@@ -9,7 +9,7 @@ import io.halcyon.rpc.tls.Tls;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +85,7 @@ public final class Channels {
       }
     }
     return builder
-        .channelType(NioSocketChannel.class)
+        .channelFactory(loops.sockets(), InetSocketAddress.class)
         .eventLoopGroup(group)
         .withOption(ChannelOption.TCP_NODELAY, true)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)

@@ -1,10 +1,12 @@
 package io.halcyon.rpc;
 
 import io.halcyon.rpc.tls.Tls;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
@@ -29,8 +31,14 @@ public final class EventLoops implements AutoCloseable {
   private final @Nullable Tls tls;
   private final @Nullable SslContext clientContext;
   private final @Nullable AddressBook addresses;
+  private final ChannelFactory<NioSocketChannel> sockets;
 
-  private EventLoops(int count, @Nullable Tls tls, @Nullable AddressBook addresses) {
+  private EventLoops(
+      int count,
+      @Nullable Tls tls,
+      @Nullable AddressBook addresses,
+      ChannelFactory<NioSocketChannel> sockets) {
+    this.sockets = sockets;
     this.addresses = addresses;
     this.tls = tls;
     this.clientContext = tls == null ? null : GrpcSecurity.clientContext(tls);
@@ -42,9 +50,11 @@ public final class EventLoops implements AutoCloseable {
   /// Starts those of a node or router: one loop for each four cores, at least one.
   ///
   /// @param tls null: connections are not protected
-  public static EventLoops ofServer(@Nullable Tls tls, AddressBook addresses) {
+  /// @param sockets creates the sockets of outgoing connections
+  public static EventLoops ofServer(
+      @Nullable Tls tls, AddressBook addresses, ChannelFactory<NioSocketChannel> sockets) {
     int count = Math.max(1, Runtime.getRuntime().availableProcessors() / CORES_PER_LOOP);
-    return new EventLoops(count, tls, addresses);
+    return new EventLoops(count, tls, addresses, sockets);
   }
 
   public static EventLoops start(int count) {
@@ -55,7 +65,12 @@ public final class EventLoops implements AutoCloseable {
     if (count < 1) {
       throw new IllegalArgumentException("event loops must be at least 1: " + count);
     }
-    return new EventLoops(count, tls, null);
+    return new EventLoops(count, tls, null, NioSocketChannel::new);
+  }
+
+  /// Returns the factory for the sockets of all outgoing connections of the process.
+  public ChannelFactory<NioSocketChannel> sockets() {
+    return sockets;
   }
 
   @Nullable AddressBook addresses() {

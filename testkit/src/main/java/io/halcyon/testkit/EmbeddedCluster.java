@@ -37,6 +37,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   private final @Nullable ClusterTls tls;
   private volatile ClusterPorts ports;
   private final List<EmbeddedNode> nodes = new CopyOnWriteArrayList<>();
+  private final ClusterNetwork network = new ClusterNetwork();
+  private final TestClock routerClock = new TestClock();
   private @Nullable Router router; // guarded by this
   private @Nullable HalcyonClient client; // guarded by this
   private boolean closed; // guarded by this
@@ -51,7 +53,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     this.tls = spec.tls() ? ClusterTls.in(directory) : null;
     this.ports = ClusterPorts.of(directory, spec.nodes(), spec.ports());
     for (int i = 0; i < spec.nodes(); i++) {
-      nodes.add(new EmbeddedNode(i + 1, config(i, spec.nodes())));
+      nodes.add(new EmbeddedNode(i + 1, config(i, spec.nodes()), network));
     }
   }
 
@@ -76,7 +78,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     synchronized (this) {
       requireOpen();
       ports = ports.withNode(directory);
-      added = new EmbeddedNode(nodes.size() + 1, config(nodes.size(), 0));
+      added = new EmbeddedNode(nodes.size() + 1, config(nodes.size(), 0), network);
       nodes.add(added);
     }
     return added.start();
@@ -137,6 +139,16 @@ public final class EmbeddedCluster implements AutoCloseable {
     return List.copyOf(nodes);
   }
 
+  /// Returns the network between the nodes and the router, to partition it.
+  public ClusterNetwork network() {
+    return network;
+  }
+
+  /// Returns the router's wall clock; each node has {@link EmbeddedNode#clock its own}.
+  public TestClock routerClock() {
+    return routerClock;
+  }
+
   /// Returns where clients connect, `host:port`.
   public String routerAddress() {
     return address(ports.router());
@@ -191,7 +203,7 @@ public final class EmbeddedCluster implements AutoCloseable {
               .withListen(
                   new ListenConfig(
                       HOST, ports.router(), ports.routerHttp(), ports.routerPostgres()));
-      router = Router.start(config);
+      router = Router.start(config, routerClock.physical(), network.sockets(ClusterNetwork.ROUTER));
     }
   }
 
@@ -208,15 +220,16 @@ public final class EmbeddedCluster implements AutoCloseable {
     return router == null || router.ready();
   }
 
-  /// Waits until every node that runs takes part, every shard has a leader, and the router can
-  /// route.
+  /// Waits until every node that is neither stopped nor paused takes part, every shard has a
+  /// leader, and the router can route.
   ///
   /// @throws IllegalStateException if that takes longer than `patience`
   public void awaitReady(Duration patience) {
     await(
         () ->
             routerReady()
-                && nodes.stream().allMatch(node -> node.running().isEmpty() || node.ready()),
+                && nodes.stream()
+                    .allMatch(node -> node.running().isEmpty() || node.paused() || node.ready()),
         patience);
   }
 
@@ -240,9 +253,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   private String state() {
     StringBuilder text = new StringBuilder("router " + (routerReady() ? "ready" : "not ready"));
     for (EmbeddedNode node : nodes) {
-      text.append(", node ")
-          .append(node.number())
-          .append(node.running().isEmpty() ? " stopped" : node.ready() ? " ready" : " not ready");
+      text.append(", node ").append(node.number()).append(' ').append(node.state());
     }
     return text.toString();
   }
@@ -267,6 +278,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     if (open != null) {
       open.close();
     }
+    network.heal();
     stopRouter();
     closeNodes();
     if (spec.directory() == null) {

@@ -4,6 +4,8 @@ import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,6 +22,7 @@ final class PeerContext {
   final LongSupplier hlc;
   final PeerListener listener;
   final PhysicalClock clock;
+  final ChannelFactory<NioSocketChannel> sockets;
   final PeerCounters counters = new PeerCounters();
   final AtomicReference<LinkFilter> filter = new AtomicReference<>(LinkFilter.ALL);
   final CopyOnWriteArrayList<ConnectionWatcher> watchers = new CopyOnWriteArrayList<>();
@@ -31,12 +34,14 @@ final class PeerContext {
       PeerIdentity identity,
       LongSupplier hlc,
       PeerListener listener,
-      PhysicalClock clock) {
+      PhysicalClock clock,
+      ChannelFactory<NioSocketChannel> sockets) {
     this.config = config;
     this.identity = identity;
     this.hlc = hlc;
     this.listener = listener;
     this.clock = clock;
+    this.sockets = sockets;
     watchers.add(listener);
   }
 

@@ -5,12 +5,14 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -83,8 +85,22 @@ public final class PeerTransport implements AutoCloseable {
       PeerListener listener,
       PhysicalClock clock)
       throws IOException {
+    return start(config, identity, bind, addresses, hlc, listener, clock, NioSocketChannel::new);
+  }
+
+  /// Starts a transport whose outgoing connections use the sockets of a given factory.
+  public static PeerTransport start(
+      PeerTransportConfig config,
+      PeerIdentity identity,
+      InetSocketAddress bind,
+      PeerAddresses addresses,
+      LongSupplier hlc,
+      PeerListener listener,
+      PhysicalClock clock,
+      ChannelFactory<NioSocketChannel> sockets)
+      throws IOException {
     return new PeerTransport(
-        new PeerContext(config, identity, hlc, listener, clock), addresses, bind);
+        new PeerContext(config, identity, hlc, listener, clock, sockets), addresses, bind);
   }
 
   public Incarnation self() {

@@ -1,0 +1,140 @@
+package io.halcyon.testkit;
+
+import io.halcyon.node.membership.ClusterView;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The network between the nodes and the router of an {@link EmbeddedCluster}.
+///
+/// A fault applies to every connection, open or future, and so to Raft, leases, clock checks,
+/// snapshots and the router's calls alike. Bytes on a blocked link are held back without an error,
+/// as TCP does when packets are dropped; they arrive after {@link #heal} unless one side has given
+/// the connection up. Faults add up, and survive restarts. Clients always reach the router.
+///
+/// Thread-safe.
+public final class ClusterNetwork {
+  /// The router's number among those of the nodes.
+  static final int ROUTER = 0;
+
+  private record Link(int from, int to) {}
+
+  private final Map<Integer, EmbeddedNode> nodeByPort = new ConcurrentHashMap<>();
+  private final Set<Link> blocked = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> isolated = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> paused = ConcurrentHashMap.newKeySet();
+  private final Set<LinkGate> gates = ConcurrentHashMap.newKeySet();
+
+  ClusterNetwork() {}
+
+  /// Cuts a node off from all other nodes and from the router, in both directions.
+  public void isolate(EmbeddedNode node) {
+    isolated.add(numberOf(node));
+  }
+
+  /// Cuts a node off from the router only, in both directions.
+  public void isolateFromRouter(EmbeddedNode node) {
+    blockBothWays(numberOf(node), ROUTER);
+  }
+
+  /// Cuts all links between two groups of nodes, in both directions. The router, and nodes that are
+  /// in neither group, still reach both.
+  ///
+  /// @throws IllegalArgumentException if a group is empty, or a node is in both
+  public void partition(Collection<EmbeddedNode> group, Collection<EmbeddedNode> otherGroup) {
+    var these = group.stream().map(this::numberOf).toList();
+    var those = otherGroup.stream().map(this::numberOf).toList();
+    if (these.isEmpty() || those.isEmpty() || !Collections.disjoint(these, those)) {
+      throw new IllegalArgumentException(
+          "a partition needs two non-empty groups without a common node: "
+              + these
+              + " and "
+              + those);
+    }
+    these.forEach(one -> those.forEach(other -> blockBothWays(one, other)));
+  }
+
+  /// Blocks what one node sends to another, requests and replies alike. The opposite direction
+  /// stays open.
+  ///
+  /// @throws IllegalArgumentException if both are the same node
+  public void blockOneWay(EmbeddedNode from, EmbeddedNode to) {
+    var link = new Link(numberOf(from), numberOf(to));
+    if (link.from() == link.to()) {
+      throw new IllegalArgumentException("node " + link.from() + " cannot be cut off from itself");
+    }
+    blocked.add(link);
+  }
+
+  /// Ends all partitions. Paused nodes stay paused.
+  public void heal() {
+    blocked.clear();
+    isolated.clear();
+    gates.forEach(LinkGate::release);
+  }
+
+  private void blockBothWays(int one, int other) {
+    blocked.add(new Link(one, other));
+    blocked.add(new Link(other, one));
+  }
+
+  private int numberOf(EmbeddedNode node) {
+    if (!nodeByPort.containsValue(node)) {
+      throw new IllegalArgumentException("node " + node.number() + " belongs to another cluster");
+    }
+    return node.number();
+  }
+
+  void pause(EmbeddedNode node) {
+    paused.add(node.number());
+  }
+
+  void resume(EmbeddedNode node) {
+    paused.remove(node.number());
+    gates.forEach(LinkGate::release);
+  }
+
+  /// Notes where a node listens, as `host:port`.
+  void register(EmbeddedNode node, String... addresses) {
+    for (String address : addresses) {
+      nodeByPort.put(ClusterView.parse(address).getPort(), node);
+    }
+  }
+
+  /// Returns the factory for the outgoing connections of a node or the router. Every connection
+  /// within the cluster is opened by one of them, so one gate at that end controls both directions.
+  ChannelFactory<NioSocketChannel> sockets(int owner) {
+    return () -> {
+      var socket = new NioSocketChannel();
+      LinkGate gate = gate(owner);
+      socket.pipeline().addFirst(gate);
+      gates.add(gate);
+      var _ = socket.closeFuture().addListener(_ -> gates.remove(gate));
+      return socket;
+    };
+  }
+
+  LinkGate gate(int owner) {
+    return new LinkGate(port -> passes(owner, ownerOf(port)), port -> passes(ownerOf(port), owner));
+  }
+
+  /// Returns the number of the node that listens on a port; -1 if there is none.
+  private int ownerOf(int port) {
+    EmbeddedNode node = nodeByPort.get(port);
+    return node == null ? -1 : node.number();
+  }
+
+  private boolean passes(int from, int to) {
+    if (paused.contains(from) || paused.contains(to)) {
+      return false;
+    }
+    return from == to
+        || !(isolated.contains(from)
+            || isolated.contains(to)
+            || blocked.contains(new Link(from, to)));
+  }
+}

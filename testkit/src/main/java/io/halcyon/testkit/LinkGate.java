@@ -1,0 +1,122 @@
+package io.halcyon.testkit;
+
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// Holds back the bytes of one outgoing connection while its link is blocked. It sits next to the
+/// socket, below TLS and every protocol, and never drops or reorders bytes of an open connection.
+///
+/// Owned by the connection's event loop, except for {@link #release}.
+@SuppressWarnings("FutureReturnValueIgnored") // outcomes are reported through the promises
+final class LinkGate extends ChannelDuplexHandler {
+  private record Connect(
+      SocketAddress remote, @Nullable SocketAddress local, ChannelPromise promise) {}
+
+  private final IntPredicate canSendTo;
+  private final IntPredicate canReceiveFrom;
+  private final Queue<Object> received = new ArrayDeque<>();
+  private volatile @Nullable ChannelHandlerContext context;
+  private @Nullable Connect heldConnect;
+  private int port;
+
+  /// Both predicates take the remote port.
+  LinkGate(IntPredicate canSendTo, IntPredicate canReceiveFrom) {
+    this.canSendTo = canSendTo;
+    this.canReceiveFrom = canReceiveFrom;
+  }
+
+  @Override
+  public void connect(
+      ChannelHandlerContext ctx,
+      SocketAddress remote,
+      @Nullable SocketAddress local,
+      ChannelPromise promise) {
+    context = ctx;
+    port = ((InetSocketAddress) remote).getPort();
+    if (canSendTo.test(port)) {
+      ctx.connect(remote, local, promise);
+      return;
+    }
+    heldConnect = new Connect(remote, local, promise);
+    ctx.channel().closeFuture().addListener(_ -> promise.tryFailure(new ClosedChannelException()));
+    int timeoutMillis = ctx.channel().config().getConnectTimeoutMillis();
+    ctx.executor().schedule(() -> timeOut(ctx), timeoutMillis, TimeUnit.MILLISECONDS);
+  }
+
+  private void timeOut(ChannelHandlerContext ctx) {
+    Connect held = heldConnect;
+    heldConnect = null;
+    if (held != null) {
+      held.promise()
+          .tryFailure(new ConnectTimeoutException("connection timed out: " + held.remote()));
+      ctx.close();
+    }
+  }
+
+  /// Unflushed writes stay in the channel's outbound buffer, so the writer feels backpressure.
+  @Override
+  public void flush(ChannelHandlerContext ctx) {
+    if (canSendTo.test(port)) {
+      ctx.flush();
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+    if (received.isEmpty() && canReceiveFrom.test(port)) {
+      ctx.fireChannelRead(bytes);
+    } else {
+      received.add(bytes);
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    received.forEach(ReferenceCountUtil::release);
+    received.clear();
+    ctx.fireChannelInactive();
+  }
+
+  /// Passes on what was held back, as far as the link is open. Any thread.
+  void release() {
+    ChannelHandlerContext ctx = context;
+    if (ctx == null) {
+      return;
+    }
+    try {
+      ctx.executor().execute(() -> passOn(ctx));
+    } catch (RejectedExecutionException ignored) {
+      // The loop has stopped, and has closed the connection.
+    }
+  }
+
+  private void passOn(ChannelHandlerContext ctx) {
+    if (canSendTo.test(port)) {
+      Connect held = heldConnect;
+      heldConnect = null;
+      if (held != null && !held.promise().isDone()) {
+        ctx.connect(held.remote(), held.local(), held.promise());
+      } else if (ctx.channel().isActive()) {
+        ctx.flush();
+      }
+    }
+    if (!received.isEmpty() && canReceiveFrom.test(port)) {
+      for (Object bytes = received.poll(); bytes != null; bytes = received.poll()) {
+        ctx.fireChannelRead(bytes);
+      }
+      ctx.fireChannelReadComplete();
+    }
+  }
+}
