@@ -89,6 +89,8 @@
     <archunit.version>1.5.0</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
     <junit.version>6.1.3</junit.version>
+    <!-- The platform of JUnit 5.10, the oldest that the testkit is tested on. -->
+    <junit5-platform.version>1.10.3</junit5-platform.version>
     <assertj.version>3.27.7</assertj.version>
     <jmh.version>1.37</jmh.version>
     <pcollections.version>5.0.0</pcollections.version>
@@ -404,7 +406,7 @@
       <activation><property><name>all</name></property></activation>
       <properties><halcyon.excludedGroups>long,manual</halcyon.excludedGroups></properties>
     </profile>
-    <!-- ./halcyon install and dist: sources of every module; client and testkit add Javadoc. -->
+    <!-- ./halcyon install and dist: sources of every module; client, testkit and testcontainers add Javadoc. -->
     <profile>
       <id>publish</id>
       <build>

@@ -2,16 +2,21 @@ package io.halcyon.testkit;
 
 import io.halcyon.client.HalcyonClient;
 import java.io.IOException;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /// Starts the cluster of a {@link HalcyonTest} class when a test first asks for it, and hands it
-/// out; JUnit closes it with the class.
-public final class HalcyonExtension implements ParameterResolver {
+/// out until the class ends.
+///
+/// Uses only what JUnit 5 and 6 have in common: `Store.computeIfAbsent` is new in 6, and versions
+/// before 5.13 do not close a stored `AutoCloseable`.
+public final class HalcyonExtension implements ParameterResolver, AfterAllCallback {
   private static final Namespace NAMESPACE = Namespace.create(HalcyonExtension.class);
 
   @Override
@@ -26,6 +31,18 @@ public final class HalcyonExtension implements ParameterResolver {
     return parameter.getParameter().getType() == HalcyonClient.class ? cluster.client() : cluster;
   }
 
+  @Override
+  public void afterAll(ExtensionContext context) {
+    // The store of a nested class removes nothing from that of the enclosing class.
+    EmbeddedCluster cluster =
+        context
+            .getStore(NAMESPACE)
+            .remove(outermost(context.getRequiredTestClass()), EmbeddedCluster.class);
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
   private static EmbeddedCluster cluster(ExtensionContext context) {
     Class<?> owner = outermost(context.getRequiredTestClass());
     // Where the outermost class is kept, so that nested classes share its cluster.
@@ -33,9 +50,20 @@ public final class HalcyonExtension implements ParameterResolver {
     while (scope.getParent().flatMap(ExtensionContext::getTestClass).isPresent()) {
       scope = scope.getParent().orElseThrow();
     }
-    return scope
-        .getStore(NAMESPACE)
-        .computeIfAbsent(owner, HalcyonExtension::start, EmbeddedCluster.class);
+    return startOnce(scope, owner);
+  }
+
+  private static EmbeddedCluster startOnce(ExtensionContext scope, Class<?> owner) {
+    // Tests of one class may run in parallel.
+    synchronized (scope) {
+      Store store = scope.getStore(NAMESPACE);
+      EmbeddedCluster cluster = store.get(owner, EmbeddedCluster.class);
+      if (cluster == null) {
+        cluster = start(owner);
+        store.put(owner, cluster);
+      }
+      return cluster;
+    }
   }
 
   private static Class<?> outermost(Class<?> type) {
