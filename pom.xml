@@ -31,6 +31,7 @@
     <module>verify</module>
     <module>chaos</module>
     <module>testkit</module>
+    <module>testcontainers</module>
     <module>client-suites</module>
     <module>bench</module>
     <!-- Its architecture tests read the classes of all before it. -->
@@ -268,6 +269,7 @@
       <dependency><groupId>io.halcyon</groupId><artifactId>verify</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>chaos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.halcyon</groupId><artifactId>testcontainers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.halcyon</groupId><artifactId>bench</artifactId><version>${project.version}</version></dependency>
     </dependencies>

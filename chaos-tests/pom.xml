@@ -11,6 +11,7 @@
 
   <dependencies>
     <dependency><groupId>io.halcyon</groupId><artifactId>chaos</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.halcyon</groupId><artifactId>testcontainers</artifactId><scope>test</scope></dependency>
     <dependency>
       <!-- Only so that it is built before: the servers are run from its class path, none of it is on ours. -->
       <groupId>io.halcyon</groupId><artifactId>cli</artifactId><version>${project.version}</version><type>pom</type>

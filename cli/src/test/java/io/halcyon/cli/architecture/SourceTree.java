@@ -54,6 +54,7 @@ final class SourceTree {
                       "router",
                       "client",
                       "checker")),
+              Map.entry("testcontainers", Set.of("core", "proto", "rpc", "client")),
               Map.entry("chaos", Set.of("core", "proto", "rpc", "client", "checker", "verify")),
               Map.entry("chaos-tests", Set.of("core", "chaos")),
               Map.entry(
