@@ -1,7 +1,6 @@
 package io.halcyon.clients.scripts;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.halcyon.testkit.EmbeddedCluster;
 import io.halcyon.testkit.Halcyon;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `pg_dump` and `pg_restore`, between clusters of their own: a dump is of a whole database.
+@Tag("environment")
 class DumpIT {
   private static final Path SCHEMA = Path.of("src", "test", "resources", "dumped.sql");
 
@@ -34,7 +34,7 @@ class DumpIT {
   @Test
   void whatIsRestoredIsWhatWasDumped(@TempDir Path directory) throws IOException {
     Command.Result version = Command.run(directory, Map.of(), List.of("pg_dump", "--version"));
-    assumeTrue(version.succeeded(), "no pg_dump here: install postgresql-client");
+    assertThat(version.succeeded()).as("pg_dump, of postgresql-client").isTrue();
     String archive = directory.resolve("archive").toString();
     try (EmbeddedCluster source = start();
         EmbeddedCluster target = start()) {
@@ -82,7 +82,6 @@ class DumpIT {
   }
 
   @Test
-  @Tag("environment")
   void aDumpRestoresIntoPostgresqlAndMeansTheSameThere(@TempDir Path directory, @TempDir Path data)
       throws IOException {
     try (EmbeddedCluster cluster = start();

@@ -2,7 +2,6 @@ package io.halcyon.raftstorage.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
@@ -35,6 +34,7 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -390,9 +390,10 @@ class RatisFailureIT {
   }
 
   @Test
+  @Tag("environment")
   void aFullDiskCostsNeitherTermNorVote() throws IOException {
     Path full = Path.of("/dev/full");
-    assumeTrue(Files.exists(full));
+    assertThat(full).exists();
     ReplicatedLog log = open(bad, badListener);
     Path file = openSegment(bad).resolveSibling("raft-meta");
     String before = Files.readString(file);
