@@ -25,12 +25,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Random transactions whose statements take turns in a seeded order.
 ///
-/// The build goes by digests of what PostgreSQL has answered. `bench/differential.sh
-/// --interleavings` asks a running one about any seeds, and with `--record` writes the digests.
+/// The build goes by what PostgreSQL has answered. `bench/differential.sh --interleavings` asks a
+/// running one about any seeds, and with `--record` writes its answers.
 @Timeout(120)
 class InterleavingsIT {
   private static final Path RECORDED =
       Path.of("src/test/resources/io/halcyon/testkit/sql/interleavings.txt");
+  private static final String SEED_HEADING = "# seed ";
   private static final int RECORDED_SEEDS = 40;
   private static final String READ_COMMITTED = "read committed";
   private static final String SERIALIZABLE = "serializable";
@@ -49,12 +50,12 @@ class InterleavingsIT {
       postgres = new Rivals("jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres");
     }
     if (Boolean.getBoolean("halcyon.differential.record")) {
-      List<String> digests = new ArrayList<>();
+      StringBuilder outcomes = new StringBuilder();
       for (int seed = 0; seed < RECORDED_SEEDS; seed++) {
-        digests.add(
-            digest(Objects.requireNonNull(postgres).play(READ_COMMITTED, pair(seed)).bySession()));
+        Outcome outcome = Objects.requireNonNull(postgres).play(READ_COMMITTED, pair(seed));
+        outcomes.append(SEED_HEADING).append(seed).append(outcome.bySession()).append('\n');
       }
-      Files.write(RECORDED, digests);
+      Files.writeString(RECORDED, outcomes);
     }
   }
 
@@ -100,18 +101,13 @@ class InterleavingsIT {
     Outcome outcome = halcyon.play(READ_COMMITTED, pair(seed)).bySession();
 
     if (postgres == null) {
-      assertThat(digest(outcome))
-          .as("%s", outcome)
-          .isEqualTo(Files.readAllLines(RECORDED).get(seed));
+      String recorded = Files.readString(RECORDED).split(SEED_HEADING)[seed + 1];
+      assertThat(seed + outcome.toString() + "\n").isEqualTo(recorded);
     } else {
       assertThat(outcome)
           .as("seed %d", seed)
           .isEqualTo(postgres.play(READ_COMMITTED, pair(seed)).bySession());
     }
-  }
-
-  private static String digest(Outcome outcome) {
-    return Integer.toHexString(outcome.toString().hashCode());
   }
 
   private static Outcome soundOutcome(String isolation, int seed) throws Exception {
