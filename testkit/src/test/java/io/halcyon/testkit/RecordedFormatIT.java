@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.halcyon.client.Entry;
 import io.halcyon.client.HalcyonClient;
+import io.halcyon.client.HeldLock;
+import io.halcyon.client.Lease;
 import io.halcyon.client.Scan;
 import io.halcyon.client.SqlClient;
 import io.halcyon.client.SqlOptions;
+import io.halcyon.client.WriteOptions;
 import io.halcyon.proto.v1.FinalizeUpgradeRequest;
 import io.halcyon.rpc.release.Levels;
 import java.io.IOException;
@@ -198,7 +201,9 @@ class RecordedFormatIT {
         finalizeUpgrade(cluster);
         sql = cluster.client().sql();
         writeLevelEleven(sql);
+        writeLease(cluster.client());
       }
+      readLease(cluster.client());
       readLevelEleven(sql);
       if (level < Levels.OWNERS_PRIVILEGES) {
         OF_LEVEL_TEN.forEach(sql::update);
@@ -250,6 +255,28 @@ class RecordedFormatIT {
     OF_LEVEL_ELEVEN.forEach(sql::update);
     sql.update(OVERLOAD);
     sql.update("INSERT INTO reports VALUES ('{1,6}')");
+  }
+
+  private static void writeLease(HalcyonClient client) {
+    long lease = client.leases().create(Duration.ofDays(365));
+    client.put("lease", Long.toString(lease));
+    client.put("attached", "", WriteOptions.DEFAULT.withLease(lease));
+    client.put("detached", "", WriteOptions.DEFAULT.withLease(lease));
+    client.put("detached", "stays");
+    client.put(
+        "token", Long.toString(client.locks().campaign("chair", lease, "ada").fence().token()));
+  }
+
+  /// Holds whether or not the recorded lease has expired by now.
+  private static void readLease(HalcyonClient client) {
+    var _ = client.leases().revoke(Long.parseLong(client.get("lease").orElseThrow().text()));
+    try (Lease lease = client.leases().grant(PATIENCE);
+        HeldLock next = client.locks().tryLock("chair", lease.id(), PATIENCE).orElseThrow()) {
+      assertThat(next.fence().token())
+          .isGreaterThan(Long.parseLong(client.get("token").orElseThrow().text()));
+    }
+    assertThat(client.get("attached")).isEmpty();
+    assertThat(client.get("detached").map(Entry::text)).contains("stays");
   }
 
   private static void readLevelEleven(SqlClient sql) {
@@ -428,6 +455,8 @@ class RecordedFormatIT {
     OF_LEVEL_NINE.forEach(sql::update);
     OF_LEVEL_TEN.forEach(sql::update);
     writeLevelEleven(sql);
+    writeLease(client);
+    sql.update("INSERT INTO lines VALUES (1, 1); UPDATE lines SET n = 2");
   }
 
   private void pack(Path archive) throws IOException {
