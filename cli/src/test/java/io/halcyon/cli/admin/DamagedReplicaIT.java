@@ -28,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +119,7 @@ class DamagedReplicaIT {
   }
 
   @Test
+  @Tag("environment") // Linux
   void aLeaderThatCannotReadIsReplacedAndReportedWhileQueriesGoOn() throws IOException {
     try (var cluster = filledAndRestarted(3)) {
       EmbeddedNode leader = leader(cluster);
@@ -138,6 +140,7 @@ class DamagedReplicaIT {
   }
 
   @Test
+  @Tag("environment") // Linux
   void aMajorityThatCannotReadServesAgainWhenItsDisksDo() throws IOException {
     try (var cluster = filledAndRestarted(3)) {
       for (EmbeddedNode node : cluster.nodes()) {
@@ -150,6 +153,7 @@ class DamagedReplicaIT {
   }
 
   @Test
+  @Tag("environment") // Linux
   void theOnlyReplicaKeepsItsFilesAndIsOpenedAgain() throws IOException {
     try (var cluster = filledAndRestarted(1)) {
       EmbeddedNode node = cluster.node(1);

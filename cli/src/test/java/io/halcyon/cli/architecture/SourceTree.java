@@ -169,9 +169,17 @@ final class SourceTree {
 
   /// Returns all source files of all modules, tests apart.
   static List<Path> sources() {
+    return javaFiles("src/main/java");
+  }
+
+  static List<Path> tests() {
+    return javaFiles("src/test/java");
+  }
+
+  private static List<Path> javaFiles(String folder) {
     List<Path> sources = new ArrayList<>();
     for (String module : ALLOWED.keySet()) {
-      Path directory = ROOT.resolve(module).resolve("src/main/java");
+      Path directory = ROOT.resolve(module).resolve(folder);
       if (Files.isDirectory(directory)) {
         try (Stream<Path> files = Files.walk(directory)) {
           files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);

@@ -41,6 +41,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -218,6 +219,7 @@ class CheckpointSenderTest {
   }
 
   @Test
+  @Tag("environment") // Linux
   void aFileThatCannotBeReadIsReportedToItsStore() throws IOException {
     unreadable = true;
     Path into = Files.createDirectory(directory.resolve("incoming"));

@@ -526,6 +526,7 @@ class RatisFailureIT {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
+  @Tag("environment") // Linux
   void aLogFileThatCannotBeReadAtTheStartIsDamage(int file) throws IOException {
     makeUnreadable(closedAfterThreeFiles(bad).get(file));
 
@@ -533,6 +534,7 @@ class RatisFailureIT {
   }
 
   @Test
+  @Tag("environment") // Linux
   void aScrubThatCannotReadTheLogFailsAndStopsTheReplica() throws Exception {
     Path closed = closedAfterThreeFiles(bad).getFirst();
     ShardStateMachine machine = ((RatisLog) open(bad, badListener)).machine();
@@ -547,6 +549,7 @@ class RatisFailureIT {
   }
 
   @Test
+  @Tag("environment") // Linux
   void aLeaderThatCannotReadItsLogForAFollowerStops() throws IOException {
     ReplicatedLog log = open(bad, badListener);
     NodeId learner = new NodeId(2);
