@@ -8,7 +8,7 @@
 #
 # Environment: STEPS, CLIENTS (32), WARM_UP (30; PostgreSQL gets 3) and DURATION (10) in seconds, SCALE of tpcb (10),
 # COMPILE (180: seconds of mixed load for the JVMs' compilers before the first step), HALCYON (./halcyon), BENCH_WORK,
-# SYSTEMS ("halcyon postgres"). Needs psql and pgbench.
+# SHARDS (3), SYSTEMS ("halcyon postgres"). Needs psql and pgbench.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 halcyon=${HALCYON:-$here/../halcyon}
@@ -53,7 +53,7 @@ measure() { # url seconds-of-warm-up seconds-for-compilers
 
 measure_halcyon() {
   rm -rf "$data"
-  "$halcyon" cluster start --data "$data" >&2
+  "$halcyon" cluster start --shards "${SHARDS:-3}" --data "$data" >&2
   measure postgresql://halcyon@127.0.0.1:7432/halcyon "${WARM_UP:-30}" "${COMPILE:-180}"
 }
 
