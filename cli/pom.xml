@@ -27,7 +27,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>core</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <!-- Whoever feeds Kafka brings its client: docs/feeds.md. -->
+    <!-- Whoever feeds Kafka brings its client: docs/develop/change-feeds.md. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
     <!-- The codecs that the client's jar lacks; zstd comes with backup. -->
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>runtime</scope></dependency>

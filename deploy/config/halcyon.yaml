@@ -8,7 +8,7 @@ node:
   http-listen: 0.0.0.0:7481
   # Under which name the others reach this machine; better set per machine, by HALCYON_NODE_ADVERTISE_HOST.
   advertise-host: a
-  # Made by `halcyon cert`, see docs/security.md.
+  # Made by `halcyon cert`, see docs/operate/security.md.
   tls:
     ca: /etc/halcyon/ca.crt
     cert: /etc/halcyon/node.crt

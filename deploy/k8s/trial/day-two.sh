@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# day-two.sh [STEP...] - does what docs/kubernetes.md says, on the Kubernetes of kubernetes.sh, while a client reads and writes.
+# day-two.sh [STEP...] - does what docs/operate/kubernetes.md says, on the Kubernetes of kubernetes.sh, while a client reads and writes.
 # Prints a line for each step; ends with an error if a step does, a call of the client fails, or a row is lost. About a quarter of an hour:
 #
 #   deploy/docker/prepare-debian.sh && deploy/k8s/trial/kubernetes.sh up && deploy/k8s/trial/day-two.sh; deploy/k8s/trial/kubernetes.sh down

@@ -7,21 +7,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.job }}, so it raises no other alerts.
-          runbook: docs/operations.md#halcyontargetdown
+          runbook: docs/operate/runbooks.md#halcyontargetdown
       - alert: HalcyonNodeWithoutLease
         expr: halcyon_liveness_lease_valid == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: Node {{ $labels.pod }} holds no liveness lease and serves nothing.
-          runbook: docs/operations.md#halcyonnodewithoutlease
+          runbook: docs/operate/runbooks.md#halcyonnodewithoutlease
       - alert: HalcyonShardWithoutLeader
         expr: count by (namespace, shard) (halcyon_replica_leader) > 0 and sum by (namespace, shard) (halcyon_replica_leader) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: Shard {{ $labels.shard }} has no leader; its keys cannot be read or written.
-          runbook: docs/operations.md#halcyonshardwithoutleader
+          runbook: docs/operate/runbooks.md#halcyonshardwithoutleader
       # Told by routers: a node that is gone tells nothing.
       - alert: HalcyonReplicasMissing
         expr: max by (namespace) (halcyon_router_shards_underreplicated) > 0
@@ -29,71 +29,71 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} shards have fewer replicas on working nodes than they should: a node is down."
-          runbook: docs/operations.md#halcyonreplicasmissing
+          runbook: docs/operate/runbooks.md#halcyonreplicasmissing
       - alert: HalcyonReplicaFailed
         expr: halcyon_replica_failed == 1
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: The replica of shard {{ $labels.shard }} on {{ $labels.pod }} has stopped itself.
-          runbook: docs/operations.md#halcyonreplicafailed
+          runbook: docs/operate/runbooks.md#halcyonreplicafailed
       - alert: HalcyonCorruption
         expr: increase(halcyon_replica_corruptions_total[1h]) > 0
         labels: {severity: critical}
         annotations:
           summary: Stored data of shard {{ $labels.shard }} on {{ $labels.pod }} was damaged; it is replaced from the others.
-          runbook: docs/operations.md#halcyoncorruption
+          runbook: docs/operate/runbooks.md#halcyoncorruption
       - alert: HalcyonReplicasDiverged
         expr: max by (namespace, shard) (halcyon_replica_diverged) == 1
         labels: {severity: critical}
         annotations:
           summary: The replicas of shard {{ $labels.shard }} hold different data at the same log index.
-          runbook: docs/operations.md#halcyonreplicasdiverged
+          runbook: docs/operate/runbooks.md#halcyonreplicasdiverged
       - alert: HalcyonSlowDisk
         expr: histogram_quantile(0.99, sum by (le, namespace, pod) (rate(halcyon_replica_log_sync_duration_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: Syncing the Raft log takes over 100 ms on {{ $labels.pod }}.
-          runbook: docs/operations.md#halcyonslowdisk
+          runbook: docs/operate/runbooks.md#halcyonslowdisk
       - alert: HalcyonClockRefused
         expr: increase(halcyon_clock_refused_total[5m]) > 0 or abs(halcyon_clock_step_seconds) > 1.5 or abs(halcyon_router_clock_step_seconds) > 1.5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.pod }} refuses timestamps or its own wall clock: a clock is wrong."
-          runbook: docs/operations.md#halcyonclockrefused
+          runbook: docs/operate/runbooks.md#halcyonclockrefused
       - alert: HalcyonSheddingWrites
         expr: rate(halcyon_replica_writes_shed_total[5m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Shard {{ $labels.shard }} on {{ $labels.pod }} refuses writes, as its queue is full.
-          runbook: docs/operations.md#halcyonsheddingwrites
+          runbook: docs/operate/runbooks.md#halcyonsheddingwrites
       - alert: HalcyonApplyLag
         expr: halcyon_replica_apply_lag_entries > 1000
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The replica of shard {{ $labels.shard }} on {{ $labels.pod }} is behind its log.
-          runbook: docs/operations.md#halcyonapplylag
+          runbook: docs/operate/runbooks.md#halcyonapplylag
       - alert: HalcyonDiskFilling
         expr: kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-.*-node-[0-9]+"} / kubelet_volume_stats_capacity_bytes < 0.15
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Volume {{ $labels.persistentvolumeclaim }} is more than 85 % full.
-          runbook: docs/operations.md#halcyondiskfilling
+          runbook: docs/operate/runbooks.md#halcyondiskfilling
       - alert: HalcyonOpenFiles
         expr: process_files_open_files / process_files_max_files > 0.8 and on (namespace, pod) (halcyon_storage_cache_used_bytes or halcyon_router_ring_epoch)
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.pod }} has over 80 % of the files open that it may."
-          runbook: docs/operations.md#halcyonopenfiles
+          runbook: docs/operate/runbooks.md#halcyonopenfiles
       - alert: HalcyonRouterWithoutRing
         expr: halcyon_router_ring_epoch == 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "Router {{ $labels.pod }} has not received the cluster state yet: no node responds."
-          runbook: docs/operations.md#halcyonrouterwithoutring
+          runbook: docs/operate/runbooks.md#halcyonrouterwithoutring

@@ -47,7 +47,7 @@ spec:
           labels: {severity: warning, namespace: {{ $.Release.Namespace | quote }}, service: {{ $full }}-{{ $component }}s}
           annotations:
             summary: "Prometheus scrapes {{ "{{ $value }}" }} {{ $component }}s of {{ $full }} and expects at least {{ $expected }}; the others raise no alerts."
-            runbook: docs/operations.md#halcyontargetmissing
+            runbook: docs/operate/runbooks.md#halcyontargetmissing
         {{- end }}
   {{- end }}
 {{- end }}

@@ -51,7 +51,7 @@ public record RouterConfig(
     @Describe("The console.") ConsoleConfig console,
     @Describe(
             "Write an audit log of the tables and keys that each user reads and writes "
-                + "(docs/security.md). Needs TLS.")
+                + "(docs/operate/security.md). Needs TLS.")
         boolean auditAccess,
     @Describe(
             "Approximate connection age after which a gRPC client reconnects, which spreads "

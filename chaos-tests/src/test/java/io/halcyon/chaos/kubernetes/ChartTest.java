@@ -381,12 +381,13 @@ class ChartTest {
   @Test
   void everyAlertHasItsRunbook() throws IOException {
     String rules = FULL;
-    String book = Files.readString(Path.of("..", "docs", "operations.md"));
+    String book = Files.readString(Path.of("..", "docs", "operate", "runbooks.md"));
     List<String> alerts =
         Pattern.compile("alert: (\\w+)").matcher(rules).results().map(m -> m.group(1)).toList();
     assertThat(alerts).isNotEmpty();
     for (String alert : alerts) {
-      assertThat(rules).contains("docs/operations.md#" + alert.toLowerCase(java.util.Locale.ROOT));
+      assertThat(rules)
+          .contains("docs/operate/runbooks.md#" + alert.toLowerCase(java.util.Locale.ROOT));
       assertThat(book).contains("### " + alert + "\n");
     }
   }

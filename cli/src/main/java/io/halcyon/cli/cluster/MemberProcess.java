@@ -29,8 +29,8 @@ final class MemberProcess {
 
   /// All members share this machine's cores with whoever tries them out, and each compiles the same
   /// code: with the JVM's usual inlining that takes a quarter of two cores for minutes. With less
-  /// of it a cluster writes 1.6 times as much in its first minute (docs/performance.md); servers
-  /// that live for weeks are better off without.
+  /// of it a cluster writes 1.6 times as much in its first minute (docs/reference/benchmarks.md);
+  /// servers that live for weeks are better off without.
   private static final List<String> LESS_INLINING =
       List.of("-XX:MaxInlineLevel=9", "-XX:InlineSmallCode=1200", "-XX:FreqInlineSize=150");
 

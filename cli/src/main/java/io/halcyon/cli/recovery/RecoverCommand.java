@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
           + "Prefer restarting a lost node if its disk can be recovered, or restoring a "
           + "recent backup.",
       "Stop all surviving nodes, copy their data directories, inspect each node, apply "
-          + "all reports on each node, then start them. See docs/recovery.md."
+          + "all reports on each node, then start them. See docs/operate/disaster-recovery.md."
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -266,7 +266,7 @@ class BackupIT {
       assertThat(sql(own, "INSERT INTO t (s) VALUES ('a') RETURNING k")).isEqualTo("1");
       assertThat(sql(own, "SELECT pg_typeof(p) FROM t")).isEqualTo("positive[]");
 
-      // As docs/backup.md has it.
+      // As docs/operate/backup-restore.md has it.
       sql(own, "CREATE SCHEMA broken; ALTER TABLE t SET SCHEMA broken");
       assertThat(restore(own, backup, "--table=t").err()).isEmpty();
       assertThat(sql(own, "INSERT INTO t (s) VALUES ('a') RETURNING k, n")).isEqualTo("2,1");

@@ -31,7 +31,7 @@ class ConfigurationDocumentTest {
     assertThat(expected.lines())
         .as("keys without a description")
         .noneMatch(l -> l.endsWith("|  |"));
-    Path file = root().resolve("docs/configuration.md");
+    Path file = root().resolve("docs/reference/configuration.md");
     if (Boolean.getBoolean("halcyon.rewrite")) {
       Files.createDirectories(file.getParent());
       Files.writeString(file, expected);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Writes the reference of configuration keys, `docs/configuration.md`, from the records.
+/// Writes the reference of configuration keys, `docs/reference/configuration.md`, from the records.
 public final class ConfigDocument {
   /// Finds what a record's comments say of a component that no {@link Describe} describes.
   @FunctionalInterface

@@ -182,7 +182,7 @@ public final class Checkup {
             Severity.CRITICAL,
             name,
             "its replicas hold different data: " + leader.getDivergence(),
-            "stop the node that differs and keep its data; see HalcyonReplicasDiverged in docs/operations.md");
+            "stop the node that differs and keep its data; see HalcyonReplicasDiverged in docs/operate/runbooks.md");
       }
       hotKey(name, leader.getLoad());
       intents(name, leader);
@@ -257,7 +257,7 @@ public final class Checkup {
           Severity.WARNING,
           problem.substring(0, colon) + " " + String.join(", ", shards),
           problem.substring(colon + 2),
-          "a failed replica is replaced from the others; if it stays, see the node's log and docs/recovery.md");
+          "a failed replica is replaced from the others; if it stays, see the node's log and docs/operate/disaster-recovery.md");
     });
   }
 

@@ -55,7 +55,7 @@ public record TlsConfig(
         throw new ConfigException(
             List.of(
                 ("listening on %s without TLS: others could read and change the data. Name %s.ca,"
-                        + " %s.cert and %s.key (docs/security.md), or say %s.insecure=true")
+                        + " %s.cert and %s.key (docs/operate/security.md), or say %s.insecure=true")
                     .formatted(host, prefix, prefix, prefix, prefix)));
       }
     }
