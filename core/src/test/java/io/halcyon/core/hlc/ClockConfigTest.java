@@ -28,7 +28,7 @@ class ClockConfigTest {
   @Test
   void everyKeyIsDescribed() {
     assertThat(ConfigDocument.markdown("clock", ClockConfig.DEFAULT))
-        .contains("| `clock.max-offset` | duration | `500ms` | Largest difference")
+        .contains("| `clock.max-offset` | duration | `500ms` | Maximum clock offset")
         .contains("| `clock.bound-lead` | duration | `1s` | How far");
   }
 
