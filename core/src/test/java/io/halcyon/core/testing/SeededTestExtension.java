@@ -14,7 +14,6 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.platform.commons.support.AnnotationSupport;
-import org.opentest4j.TestAbortedException;
 
 /// Runs the methods that {@link SeededTest} marks.
 final class SeededTestExtension implements TestTemplateInvocationContextProvider {
@@ -80,9 +79,6 @@ final class SeededTestExtension implements TestTemplateInvocationContextProvider
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure)
         throws Throwable {
-      if (failure instanceof TestAbortedException) {
-        throw failure;
-      }
       throw new AssertionError(
           "seed " + seed + " (replay with -D" + SEED_PROPERTY + "=" + seed + "): " + failure,
           failure);
