@@ -198,7 +198,7 @@ final class FakeTransactions extends TransactionsGrpc.TransactionsImplBase {
         }
         case COMMIT -> answer.setCommitted(commit(said));
         case ROLLBACK -> answer.setRolledBack(TxnRolledBack.getDefaultInstance());
-        case FENCE, ATTACH, KIND_NOT_SET -> throw new AssertionError("a request without kind");
+        case FENCE, ATTACH, KIND_NOT_SET -> throw new AssertionError("unexpected: " + said);
       }
       answer(said, answer);
     }

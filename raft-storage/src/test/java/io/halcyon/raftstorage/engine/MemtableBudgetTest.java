@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.id.ShardId;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,12 @@ class MemtableBudgetTest {
       write(first, 6 * MIB);
       write(second, 4 * MIB);
 
-      write(busy, 4 * MIB);
+      // No further: until a flush ends its memory counts, and RocksDB's own limit may act too.
+      for (int i = 1;
+          Stream.of(first, second, busy).noneMatch(MemtableBudgetTest::isFlushed);
+          i++) {
+        put(busy, i);
+      }
 
       assertThat(isFlushed(busy)).as("the store being written").isFalse();
       assertThat(isFlushed(second)).as("a smaller store").isFalse();
@@ -37,9 +43,13 @@ class MemtableBudgetTest {
 
   private static void write(ShardStore store, int bytes) {
     for (int i = 1; i <= bytes / VALUE.length(); i++) {
-      String key = "k" + i;
-      store.apply(1, i, StoreFixture.entry(1, entry -> StoreFixture.put(entry, key, 1, VALUE)));
+      put(store, i);
     }
+  }
+
+  private static void put(ShardStore store, int index) {
+    store.apply(
+        1, index, StoreFixture.entry(1, entry -> StoreFixture.put(entry, "k" + index, 1, VALUE)));
   }
 
   /// A flush that has begun counts.
