@@ -171,7 +171,8 @@ class WorkloadsTest {
         "SEQUENCE",
         "CONSTRAINTS",
         "TRIGGERS",
-        "BOOKINGS"
+        "BOOKINGS",
+        "FENCING"
       })
   void damagedValuesAreFoundOut(WorkloadKind kind) {
     assertThat(run(kind, Defect.DAMAGE, 1, true).damaged()).isPositive();
