@@ -16,13 +16,13 @@ class MemtableBudgetTest {
 
   @Test
   void theLargestStoreIsFlushedAndNotTheOneBeingWritten() {
-    var config = new StorageConfig(32 * MIB, 16 * MIB, 16 * MIB, 0, 0, 0, 2, 64, false);
+    var config = new StorageConfig(128 * MIB, 64 * MIB, 64 * MIB, 0, 0, 0, 2, 64, false);
     try (var environment = StorageEnvironment.open(config);
         var first = open(1, environment);
         var second = open(2, environment);
         var busy = open(3, environment)) {
-      write(first, 6 * MIB);
-      write(second, 4 * MIB);
+      write(first, 20 * MIB);
+      write(second, 14 * MIB);
 
       // No further: until a flush ends its memory counts, and RocksDB's own limit may act too.
       for (int i = 1;
