@@ -36,10 +36,13 @@ final class Leadership {
   /// Balance is no reason to disturb a shard that has just got a leader.
   private static final long SETTLED_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /// Locks do not survive a change of leader, so balancing waits this long for a moment without.
+  private static final long LOCKS_PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+
   /// A follower that misses more entries than this would take too long to take over.
   private static final long LAG_ENTRIES_MAX = 1_000;
 
-  /// Since when a shard has been seen to be led here, in one term.
+  /// Since when something has held for a shard that is led here, in one term.
   private record Lead(long term, long sinceNanos) {}
 
   private final ActiveNode node;
@@ -48,6 +51,7 @@ final class Leadership {
   private final Stalls stalls = new Stalls();
   private final Map<ShardId, Long> lastTransfer = new ConcurrentHashMap<>();
   private final Map<ShardId, Lead> leads = new ConcurrentHashMap<>();
+  private final Map<ShardId, Lead> deferrals = new ConcurrentHashMap<>();
 
   Leadership(ActiveNode node, NodeResources resources) {
     this.node = node;
@@ -119,38 +123,51 @@ final class Leadership {
         if (!replica.shard().equals(ShardId.SYSTEM)) {
           installOwnership(replica.shard());
         }
-        if (settled(replica)) {
+        boolean must = mustLeave(replica);
+        if (must || settled(replica)) {
           preferred(replica.shard())
               .filter(target -> !target.equals(node.identity().node()))
               .filter(target -> reachable(target) && caughtUp(replica, target))
               .filter(target -> !steps.behind(replica.shard(), target))
+              .filter(_ -> must || !waitsForLocks(replica))
               .ifPresent(target -> transfer(replica, target));
         }
       }
     }
   }
 
-  /// Returns whether the shard has been led here for a while and can be spared, or must be led
-  /// elsewhere.
-  private boolean settled(Replica replica) {
+  /// Returns whether the shard must be led elsewhere, whatever that costs.
+  private boolean mustLeave(Replica replica) {
     NodeId self = node.identity().node();
-    boolean leaves = resources.view().node(self).filter(n -> !shouldLead(n)).isPresent();
-    if (leaves || resources.view().shard(replica.shard()).filter(s -> loses(s, self)).isPresent()) {
-      return true;
-    }
+    return resources.view().node(self).filter(n -> !shouldLead(n)).isPresent()
+        || resources.view().shard(replica.shard()).filter(s -> loses(s, self)).isPresent();
+  }
+
+  private boolean waitsForLocks(Replica replica) {
+    return replica.hasLocks() && nanosSinceFirst(deferrals, replica) < LOCKS_PATIENCE_NANOS;
+  }
+
+  /// Returns whether the shard is new or has been led here for a while, and can be spared.
+  private boolean settled(Replica replica) {
     // The system shard is no load, and all leases hang on it: not for a node that has just started.
     if (replica.shard().equals(ShardId.SYSTEM)
         || TokenMover.needsLeader(resources.view().current(), replica.shard())) {
       return false;
     }
+    // A new shard goes to its preferred leader before it has clients.
+    return replica.leaderTerm() == 1 || nanosSinceFirst(leads, replica) >= SETTLED_NANOS;
+  }
+
+  /// Returns the time since the first call for a shard in its current term.
+  private long nanosSinceFirst(Map<ShardId, Lead> firsts, Replica replica) {
     long now = resources.clock().physical().monotonicNanos();
     long term = replica.leaderTerm();
     Lead lead =
-        leads.merge(
+        firsts.merge(
             replica.shard(),
             new Lead(term, now),
             (before, fresh) -> before.term() == term ? before : fresh);
-    return now - lead.sinceNanos() >= SETTLED_NANOS;
+    return now - lead.sinceNanos();
   }
 
   /// Returns whether the process that is connected is the one that the cluster takes to be active:

@@ -66,6 +66,7 @@ final class ParticipantHost {
   private long patientNanos;
   // Read by any thread.
   private volatile long complete;
+  private volatile boolean locked;
 
   /// Begins; no entry may be in flight.
   ///
@@ -229,6 +230,12 @@ final class ParticipantHost {
       next.remove();
     }
     holds(participant.lockBytes() + intents.bytes());
+    locked = participant.lockBytes() > 0;
+  }
+
+  /// Returns whether any transaction holds or awaits a lock here. Any thread.
+  boolean hasLocks() {
+    return locked;
   }
 
   private void holds(long bytes) {

@@ -403,6 +403,12 @@ public final class Replica {
     return proposer.host() != null;
   }
 
+  /// Returns whether a change of leader would now cost a transaction its locks.
+  public boolean hasLocks() {
+    ParticipantHost host = proposer.host();
+    return host != null && host.hasLocks();
+  }
+
   /// Returns the transactions that have intents here; none unless this replica leads.
   List<IntentHolder> intentHolders() {
     ParticipantHost host = proposer.host();

@@ -72,7 +72,7 @@ class LostLocksIT {
     }
   }
 
-  /// Last, since leaders move back some seconds later.
+  /// After the first, since leaders move back some seconds later.
   @Test
   @Order(2)
   void noTransactionCommitsWhoseLocksWentWithTheirLeader() throws Exception {
@@ -106,6 +106,18 @@ class LostLocksIT {
                 .sql()
                 .query("SELECT FROM stock WHERE n < 0 UNION ALL SELECT FROM sale"))
         .isEmpty();
+  }
+
+  @Test
+  @Order(3)
+  void balancingWaitsForLocks() throws Exception {
+    SteadyCluster.awaitPreferredLeaders(cluster);
+    changeAllLeaders();
+    try (JdbcSession session = new JdbcSession(url)) {
+      // Longer than balancing leaves a new leader alone.
+      session.ok("BEGIN; SELECT FROM stock FOR UPDATE; SELECT pg_sleep(8); COMMIT");
+    }
+    SteadyCluster.awaitPreferredLeaders(cluster);
   }
 
   private static void changeAllLeaders() {

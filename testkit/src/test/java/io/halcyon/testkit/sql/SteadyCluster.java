@@ -25,11 +25,15 @@ final class SteadyCluster {
 
   static EmbeddedCluster start(ClusterBuilder builder) throws IOException, InterruptedException {
     EmbeddedCluster cluster = builder.shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    awaitPreferredLeaders(cluster);
+    return cluster;
+  }
+
+  static void awaitPreferredLeaders(EmbeddedCluster cluster) throws InterruptedException {
     for (int polls = 0; !balanced(cluster.admin().cluster()); polls++) {
       assertThat(polls).as("waits for the preferred leaders").isLessThan(POLLS_MAX);
       assertThat(new CountDownLatch(1).await(50, TimeUnit.MILLISECONDS)).isFalse();
     }
-    return cluster;
   }
 
   private static boolean balanced(GetClusterResponse cluster) {
