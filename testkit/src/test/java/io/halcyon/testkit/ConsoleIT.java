@@ -157,10 +157,10 @@ class ConsoleIT {
 
       browser.findElement(By.id("undo")).click();
       browser.switchTo().alert().accept();
-      awaitText(browser, "change-text", "0 of 0");
+      awaitText(browser, "events", "s3 has ended");
+      awaitText(browser, "change-title", "Rebalancing is paused");
       browser.findElement(By.id("pause")).click();
       awaitText(browser, "events", "rebalancing has resumed");
-      awaitText(browser, "events", "s3 has ended");
     } finally {
       browser.quit();
     }

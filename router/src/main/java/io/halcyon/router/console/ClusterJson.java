@@ -179,6 +179,9 @@ final class ClusterJson {
   }
 
   private void change() throws IOException {
+    boolean paused =
+        ClusterSettings.PAUSED.equals(state.getSettingsOrDefault(ClusterSettings.REBALANCE, ""));
+    json.writeBooleanField("rebalancingPaused", paused);
     if (!state.hasRingChange()) {
       return;
     }
@@ -192,9 +195,7 @@ final class ClusterJson {
     json.writeNumberField("vnodesLeft", left);
     json.writeNumberField("bytes", change.getBytes() + state.getTokenMove().getBytes());
     json.writeNumberField("startedMillis", change.getStartedMillis());
-    json.writeBooleanField(
-        "paused",
-        ClusterSettings.PAUSED.equals(state.getSettingsOrDefault(ClusterSettings.REBALANCE, "")));
+    json.writeBooleanField("paused", paused && !change.getDespitePause());
     json.writeEndObject();
   }
 }

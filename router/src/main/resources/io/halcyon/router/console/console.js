@@ -110,13 +110,20 @@ function nodes(cluster) {
 
 function change(cluster) {
   const under = cluster.change;
-  $("change").hidden = !under;
-  if (!under) return;
+  // An undo runs during a pause, which outlasts it.
+  const paused = under ? under.paused : cluster.rebalancingPaused;
+  $("change").hidden = !under && !paused;
+  $("change-done").hidden = $("undo").hidden = !under;
+  $("pause").textContent = paused ? "Resume" : "Pause";
+  $("pause").onclick = () => order(paused ? "resume" : "pause");
+  $("change-title").textContent = under ? "Data is moving between shards" : "Rebalancing is paused";
+  if (!under) {
+    $("change-text").textContent = "";
+    return;
+  }
   const done = under.vnodes ? (under.vnodes - under.vnodesLeft) / under.vnodes : 0;
   const elapsed = (Date.now() - under.startedMillis) / 1000;
   $("change-done").value = done;
-  $("pause").textContent = under.paused ? "Resume" : "Pause";
-  $("pause").onclick = () => order(under.paused ? "resume" : "pause");
   $("change-text").textContent = `${under.vnodes - under.vnodesLeft} of ${under.vnodes} virtual nodes moved, ${size(under.bytes)} copied`
     + (under.paused ? "; paused" : done > 0 ? `; about ${Math.ceil(elapsed * (1 - done) / done)} s left` : "");
 }
