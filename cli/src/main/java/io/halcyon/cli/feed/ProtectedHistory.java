@@ -38,8 +38,8 @@ final class ProtectedHistory implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile Committed committed = new Committed(null, now());
 
-  /// What is protected while the position is unknown. Owned by the renewing thread.
-  private long oldestMillis;
+  /// The timestamp that is protected while the position is unknown. Owned by the renewing thread.
+  private long oldest;
 
   private ProtectedHistory(HalcyonClient client, FeedSpec spec) {
     this.client = client;
@@ -100,13 +100,13 @@ final class ProtectedHistory implements AutoCloseable {
   }
 
   /// The position is in a sink that has not answered yet, and may be anywhere in the history. Finds
-  /// the oldest time at which a feed can start, by bisection.
+  /// the oldest timestamp at which a feed can start, by bisection.
   private void protectAllThatIsLeft() {
-    if (oldestMillis > 0 && startsAt(oldestMillis)) {
+    if (oldest > 0 && startsAt(oldest)) {
       return;
     }
-    long possible = open(FeedSpec.of(spec.tables(), spec.keyPrefixes())).millis();
-    long impossible = possible - AGE_MAX.toMillis();
+    long possible = open(FeedSpec.of(spec.tables(), spec.keyPrefixes())).packed();
+    long impossible = possible - HlcTimestamp.packMillis(AGE_MAX.toMillis());
     while (possible - impossible > 1) {
       long middle = impossible + (possible - impossible) / 2;
       if (startsAt(middle)) {
@@ -115,11 +115,11 @@ final class ProtectedHistory implements AutoCloseable {
         impossible = middle;
       }
     }
-    oldestMillis = possible;
+    oldest = possible;
   }
 
-  private boolean startsAt(long millis) {
-    HlcTimestamp start = new HlcTimestamp(HlcTimestamp.packMillis(millis));
+  private boolean startsAt(long packed) {
+    HlcTimestamp start = new HlcTimestamp(packed);
     try {
       var _ = open(FeedSpec.of(spec.tables(), spec.keyPrefixes()).after(start));
       return true;
