@@ -47,6 +47,9 @@ class DamagedReplicaIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int KEYS = 20;
 
+  /// Fills a block, so that the background reads of a started cluster do not cache all keys.
+  private static final String VALUE = "value".repeat(8_000);
+
   @TempDir Path directory;
 
   private EmbeddedCluster start(int nodes, Duration scrubEvery) throws IOException {
@@ -60,7 +63,7 @@ class DamagedReplicaIT {
   /// The restart leaves the data in tables, and the caches empty.
   private EmbeddedCluster filledAndRestarted(int nodes) throws IOException {
     try (var cluster = start(nodes, Duration.ZERO)) {
-      IntStream.range(0, KEYS).forEach(i -> cluster.client().put("key" + i, "value"));
+      IntStream.range(0, KEYS).forEach(i -> cluster.client().put("key" + i, VALUE));
       assertThat(sql(cluster, "CREATE TABLE t AS SELECT generate_series(1, 100) AS n").code())
           .isZero();
     }
@@ -160,7 +163,7 @@ class DamagedReplicaIT {
       assertThat(BadSectors.inTablesOf(store(node))).isPositive();
 
       assertThat(cluster.client().withTimeout(PATIENCE).get("key1").map(Entry::text))
-          .contains("value");
+          .contains(VALUE);
 
       assertThat(node.config().data().resolve("damaged")).doesNotExist();
       assertThat(halcyon(cluster, "doctor").out()).contains("read error");
