@@ -29,12 +29,18 @@ final class KafkaSink implements FeedSink {
   /// Just below what a broker takes as one request by default; the topic sets the real limit.
   private static final int RECORD_BYTES_MAX = 99 << 20;
 
-  /// A transaction stays open while the cluster fails over.
+  /// A transaction stays open while the cluster fails over. A batch in flight behind a rejected one
+  /// would be retried until it times out, and the transaction could not be aborted meanwhile.
   private static final Map<String, String> DEFAULTS =
       Map.of(
-          "transaction.timeout.ms", "600000",
-          "max.request.size", Integer.toString(RECORD_BYTES_MAX),
-          "buffer.memory", Integer.toString(RECORD_BYTES_MAX));
+          "transaction.timeout.ms",
+          "600000",
+          "max.in.flight.requests.per.connection",
+          "1",
+          "max.request.size",
+          Integer.toString(RECORD_BYTES_MAX),
+          "buffer.memory",
+          Integer.toString(RECORD_BYTES_MAX));
 
   private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
 
