@@ -14,6 +14,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A topic of Kafka with a feed's lines.
 ///
@@ -26,6 +28,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 ///
 /// Owned by one thread.
 final class KafkaSink implements FeedSink {
+  private static final Logger log = LoggerFactory.getLogger(KafkaSink.class);
+
   /// Just below what a broker takes as one request by default; the topic sets the real limit.
   private static final int RECORD_BYTES_MAX = 99 << 20;
 
@@ -52,7 +56,7 @@ final class KafkaSink implements FeedSink {
   private final Thread atExit = Thread.ofPlatform().name("halcyon-feed-end").unstarted(this::abort);
   private String position;
   private long bytes;
-  private boolean inTransaction;
+  private volatile boolean inTransaction;
 
   private KafkaSink(
       String topic, String follows, Properties settings, KafkaProducer<byte[], byte[]> producer)
@@ -166,15 +170,30 @@ final class KafkaSink implements FeedSink {
   }
 
   /// Aborts an open transaction, which would hold up all `read_committed` consumers until it times
-  /// out. A producer does that when it is closed gracefully. Any thread.
+  /// out. Any thread.
   private void abort() {
     boolean interrupted = Thread.interrupted();
     try {
-      producer.close(ABORT_TIMEOUT);
+      if (inTransaction) {
+        // Closing alone would first wait for the records behind a rejected one.
+        var _ = Thread.ofPlatform().daemon().start(this::abortTransaction).join(ABORT_TIMEOUT);
+      }
+    } catch (InterruptedException _) {
+      interrupted = true;
     } finally {
+      producer.close(ABORT_TIMEOUT);
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  private void abortTransaction() {
+    try {
+      producer.abortTransaction();
+    } catch (KafkaException | IllegalStateException e) {
+      // Fenced, unreachable or committing: closing, the next process or the timeout ends it.
+      log.atDebug().setCause(e).log("the Kafka transaction was not aborted");
     }
   }
 
