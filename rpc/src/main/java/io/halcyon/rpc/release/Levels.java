@@ -71,8 +71,12 @@ public record Levels(int oldest, int newest) {
   /// leases nor check fencing tokens.
   public static final int LEASES = 11;
 
+  /// From this level on only nodes that may lead are in the floor, large transactions are paged,
+  /// and planned leader changes transfer row locks.
+  public static final int FAULT_ISOLATION = 12;
+
   /// What this build can.
-  public static final Levels BUILD = new Levels(1, ROW_LOCK_MODES);
+  public static final Levels BUILD = new Levels(1, FAULT_ISOLATION);
 
   public Levels {
     if (oldest < 1 || newest < oldest) {
