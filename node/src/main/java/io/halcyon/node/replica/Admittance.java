@@ -72,9 +72,10 @@ final class Admittance {
   }
 
   @Nullable Failure unleased() {
-    return serving.lease().valid() || replica.isSystem()
-        ? null
-        : new Failure.Unavailable("the node holds no liveness lease at the moment");
+    if (serving.lease().valid() || replica.isSystem()) {
+      return null;
+    }
+    return replica.leader() == null ? replica.notLeader() : serving.lease().refusal();
   }
 
   private @Nullable Failure tooOldOrNew(RequestId id, long forgottenBeforeMillis) {

@@ -61,8 +61,9 @@ final class Exports {
     byte[] end = request.getEnd().toByteArray();
     long readAt = request.getReadTimestamp();
     check(request, start, end);
-    if (!serving.lease().valid()) {
-      throw failed(new Failure.Unavailable("the node holds no liveness lease at the moment"));
+    Failure unleased = replica.admittance().unleased();
+    if (unleased != null) {
+      throw failed(unleased);
     }
     long session = serving.lease().session();
     Ownership ownership = replica.ownership();

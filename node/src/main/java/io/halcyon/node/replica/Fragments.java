@@ -70,8 +70,9 @@ final class Fragments {
         || readAt < 1) {
       throw failed(new Failure.Invalid("a fragment needs a range of stored keys and a timestamp"));
     }
-    if (!serving.lease().valid()) {
-      throw failed(new Failure.Unavailable("the node holds no liveness lease at the moment"));
+    Failure unleased = replica.admittance().unleased();
+    if (unleased != null) {
+      throw failed(unleased);
     }
     long session = serving.lease().session();
     Ownership ownership = replica.ownership();

@@ -156,8 +156,12 @@ final class Reads {
     public void run() {
       try {
         LeaderState leader = replica.leader();
-        if (!serving.lease().valid() && !replica.isSystem()) {
-          reply.fail(new Failure.Unavailable("the node holds no liveness lease at the moment"));
+        Failure unleased =
+            leader == null && serving.lease().validForFollower()
+                ? null
+                : replica.admittance().unleased();
+        if (unleased != null) {
+          reply.fail(unleased);
           return;
         }
         session = serving.lease().session();

@@ -1,5 +1,6 @@
 package io.halcyon.node.replica;
 
+import io.halcyon.core.failure.Failure;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.node.floor.FloorKeeper;
 
@@ -10,16 +11,30 @@ import io.halcyon.node.floor.FloorKeeper;
 public record Serving(HlcClock clock, FloorKeeper floor, Lease lease, HeldKeys held) {
   /// The node's right to serve (rule C3). Thread-safe.
   public interface Lease {
-    /// Returns whether the lease is valid at this moment.
+    /// Returns whether a leader may begin an operation now. It takes its timestamp afterwards.
     boolean valid();
 
-    /// Returns the current session: it changes whenever validity was interrupted. An answer needs
-    /// the session of its start still valid at its end.
+    /// Returns whether a follower may begin a read at a closed timestamp now.
+    default boolean validForFollower() {
+      return valid();
+    }
+
+    /// Returns the failure for an operation that a leader cannot begin.
+    default Failure refusal() {
+      return new Failure.Unavailable("the node holds no liveness lease at the moment");
+    }
+
+    /// Returns the session, which an operation notes at its start for {@link #holds}.
     long session();
+
+    /// Returns whether an operation that began in `session` may be answered.
+    default boolean holds(long session) {
+      return valid() && session() == session;
+    }
   }
 
   boolean mayAnswer(long session) {
-    return lease.valid() && lease.session() == session;
+    return lease.holds(session);
   }
 
   long nowNanos() {

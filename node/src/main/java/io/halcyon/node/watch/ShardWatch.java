@@ -182,7 +182,7 @@ public final class ShardWatch {
         fail(moved);
         return;
       }
-      if (!lease.valid() || lease.session() != session) {
+      if (!lease.holds(session)) {
         fail(new Failure.Unavailable("the node lost its liveness lease"));
         return;
       }

@@ -127,7 +127,7 @@ class AnswerC2C3Test {
       shard.node(1).lease().lose();
       shard.node(2).lease().lose();
       assertThat(shard.read(1, get("a")).failure()).isInstanceOf(Failure.Unavailable.class);
-      assertThat(shard.read(2, getAt("a", now)).failure()).isInstanceOf(Failure.Unavailable.class);
+      assertThat(shard.read(2, getAt("a", now)).failure()).isInstanceOf(Failure.NotLeader.class);
       assertThat(shard.write(1, put("a", "2")).failure()).isInstanceOf(Failure.Unavailable.class);
     }
   }
