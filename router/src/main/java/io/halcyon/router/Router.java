@@ -48,6 +48,7 @@ import io.halcyon.router.sql.SqlSessions;
 import io.halcyon.router.sql.WarmUp;
 import io.halcyon.router.transact.BlockingTransactions;
 import io.halcyon.router.transact.KvPrograms;
+import io.halcyon.router.transact.LargeTransactions;
 import io.halcyon.router.transact.Obstacles;
 import io.halcyon.router.transact.OneShots;
 import io.halcyon.router.transact.TransactionDesk;
@@ -219,6 +220,7 @@ public final class Router implements AutoCloseable {
             storage,
             clock,
             new ClusterNotifications(watches, () -> NotificationStore.now(storage)));
+    transactions.support(new LargeTransactions(engine.memory().space()));
     Access access = new Access(engine::catalog, clock, tls == null, config.auditAccess());
     if (!access.isOpen()) {
       closers.push(access.begin(loops.next()));

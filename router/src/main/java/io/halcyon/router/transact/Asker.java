@@ -7,6 +7,7 @@ import io.halcyon.router.activity.OpenSession;
 import io.halcyon.router.activity.Phase;
 import io.halcyon.router.activity.RunningStatement;
 import io.halcyon.rpc.room.Share;
+import io.halcyon.sql.error.SqlError;
 import io.halcyon.txn.coordinator.Answer;
 import io.halcyon.txn.coordinator.Coordinator;
 import io.halcyon.txn.coordinator.Statement;
@@ -78,6 +79,10 @@ final class Asker {
 
   <T> T onStrand(Supplier<T> task) {
     return await(CompletableFuture.supplyAsync(task, driver.strand()::execute));
+  }
+
+  void runOnStrand(Runnable task) {
+    await(CompletableFuture.runAsync(task, driver.strand()::execute));
   }
 
   private static Failure cancellation() {
@@ -195,6 +200,9 @@ final class Asker {
     } catch (ExecutionException e) {
       if (e.getCause() instanceof HalcyonException failure) {
         throw failure;
+      }
+      if (e.getCause() instanceof SqlError error) {
+        throw error;
       }
       throw new InvariantViolation("a statement broke: " + e.getCause());
     }

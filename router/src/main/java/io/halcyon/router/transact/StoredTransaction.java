@@ -38,6 +38,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -49,12 +50,17 @@ import org.jspecify.annotations.Nullable;
 final class StoredTransaction implements StorageTransaction {
   private static final int WRITE_BYTES = 64;
 
+  /// When the router's buffers are full, one part of so many of the usual amount is worth a spill.
+  private static final int EARLY_SPILL_PART = 32;
+
   private final PhysicalClock clock;
   private final BulkAccess bulk;
   private final TransactionDriver driver;
   private final Asker asker;
   private final Supplier<@Nullable Share> shares;
   private final Coordinator coordinator;
+  private final long spillBytes;
+  private long unspilledBytes;
   private long readTimestamp;
   private boolean validating;
   private final List<Check> reliedOn = new ArrayList<>();
@@ -70,6 +76,7 @@ final class StoredTransaction implements StorageTransaction {
     this.shares = shares;
     this.clock = transactions.clock();
     this.bulk = bulk;
+    this.spillBytes = transactions.spillBytes();
     this.driver = driver;
     this.asker = new Asker(driver, shares);
     this.coordinator = driver.coordinator();
@@ -403,11 +410,35 @@ final class StoredTransaction implements StorageTransaction {
           "object is too big to be stored: size %d, maximum size %d"
               .formatted(length, StoredKey.VALUE_BYTES_MAX));
     }
-    Failure full = driver.reserve((long) WRITE_BYTES + key.length + length);
+    reserve((long) WRITE_BYTES + key.length + length);
+    expect(asker.ask(statement), Answer.Done.class);
+  }
+
+  private void reserve(long bytes) {
+    if (unspilledBytes > spillBytes) {
+      spill();
+    }
+    Failure full = driver.reserve(bytes);
+    if (full != null && unspilledBytes > spillBytes / EARLY_SPILL_PART) {
+      spill();
+      full = driver.reserve(bytes);
+    }
     if (full != null) {
       throw new HalcyonException(full);
     }
-    expect(asker.ask(statement), Answer.Done.class);
+    unspilledBytes += bytes;
+  }
+
+  private void spill() {
+    // Two tasks, since an event loop may still run the first.
+    if (files().isPresent()) {
+      asker.runOnStrand(driver::spill);
+    }
+    unspilledBytes = 0;
+  }
+
+  private Optional<SpillFiles> files() {
+    return asker.onStrand(() -> Optional.ofNullable(driver.files()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.halcyon.router.transact;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.halcyon.core.failure.InvariantViolation;
 import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,16 @@ final class Strand {
   @GuardedBy("lock")
   private boolean running;
 
+  private volatile @Nullable Executor workers;
+
+  /// Says where tasks run that an event loop would run otherwise: those of a large transaction take
+  /// long, or wait for the disk.
+  ///
+  /// @param to starts virtual threads; null to use the calling thread again
+  void offload(@Nullable Executor to) {
+    workers = to;
+  }
+
   void execute(Runnable task) {
     synchronized (lock) {
       if (running) {
@@ -32,8 +43,18 @@ final class Strand {
       }
       running = true;
     }
-    Runnable next = task;
+    drain(task);
+  }
+
+  private void drain(Runnable first) {
+    Runnable next = first;
     while (next != null) {
+      Executor to = workers;
+      if (to != null && !Thread.currentThread().isVirtual()) {
+        Runnable handedOver = next;
+        to.execute(() -> drain(handedOver));
+        return;
+      }
       run(next);
       next = next();
     }

@@ -12,6 +12,7 @@ import io.halcyon.txn.coordinator.Statement;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Span;
+import io.halcyon.txn.spill.SpillConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,9 @@ import org.slf4j.LoggerFactory;
 /// Owned by its strand: everything but {@link #strand} is called on it.
 final class TransactionDriver {
   private static final Logger log = LoggerFactory.getLogger(TransactionDriver.class);
+
+  /// With more writes and locks than this, a step is too long for an event loop.
+  private static final int LOOP_KEYS_MAX = 4_096;
 
   /// Hears how a statement ends; called once, on the strand.
   interface Hearer {
@@ -61,6 +65,8 @@ final class TransactionDriver {
   private final long bornMillis;
   private long saidMillis;
   private long bufferedBytes;
+  private @Nullable SpillFiles files;
+  private boolean offloaded;
   private @Nullable Hearer waiting;
   // Why the transaction was ended from outside.
   private @Nullable Failure ended;
@@ -141,6 +147,9 @@ final class TransactionDriver {
   }
 
   private void perform(Statement statement) {
+    if (!offloaded && coordinator.writes() + coordinator.locks() > LOOP_KEYS_MAX) {
+      offload();
+    }
     routing.statement();
     watch.said(statement);
     input(new Input.Said(statement));
@@ -176,6 +185,36 @@ final class TransactionDriver {
       bufferedBytes += bytes;
     }
     return full;
+  }
+
+  private void offload() {
+    LargeTransactions large = transactions.large();
+    if (large != null && !gone) {
+      offloaded = true;
+      strand.offload(large.workers());
+    }
+  }
+
+  /// Returns the transaction's temporary files; null if it is gone, or the router has no space for
+  /// any. Later tasks of the strand run where they may wait for the disk.
+  @Nullable SpillFiles files() {
+    LargeTransactions large = transactions.large();
+    if (files == null && large != null && large.space().exists() && !gone) {
+      files = new SpillFiles(large.space());
+      offload();
+    }
+    return files;
+  }
+
+  /// Moves the buffered writes to its [#files], and frees their room.
+  ///
+  /// @throws io.halcyon.sql.error.SqlError if the disk fails or is full; the writes stay then
+  void spill() {
+    if (files != null && !gone && !coordinator.over()) {
+      long needed = coordinator.spill(files, SpillConfig.DEFAULT);
+      transactions.free(bufferedBytes - needed);
+      bufferedBytes = needed;
+    }
   }
 
   /// Ends the transaction without effect; the statement under way is answered with `why`. What may
@@ -405,6 +444,12 @@ final class TransactionDriver {
   private void leave() {
     if (!gone) {
       gone = true;
+      if (files != null) {
+        files.close();
+      }
+      if (offloaded) {
+        strand.offload(null);
+      }
       transactions.left(this, bufferedBytes);
     }
   }

@@ -42,6 +42,11 @@ public final class Transactions {
   /// Writes may take one part of so many of the heap.
   private static final int HEAP_PART = 4;
 
+  /// A transaction spills when it has buffered one part of so many of what all may.
+  private static final int SPILL_PART = 32;
+
+  private static final long SPILL_BYTES_MAX = 8 << 20;
+
   /// A transaction keeps its name, and so its place among others, for one part of so many of a
   /// lifetime.
   private static final int RENAMED_PART = 10;
@@ -75,6 +80,7 @@ public final class Transactions {
   private final AtomicBoolean ticking = new AtomicBoolean();
   private final Object empty = new Object();
   private volatile boolean draining;
+  private volatile @Nullable LargeTransactions large;
 
   /// @param timers the event loop
   public Transactions(
@@ -97,6 +103,20 @@ public final class Transactions {
     this.events = events;
     this.conflicts = new Recent<>(clock);
     this.oldReads = new OldReads(clock, config.holdAfter());
+  }
+
+  /// Lets large transactions leave the event loops and spill. Called before the first begins.
+  public void support(LargeTransactions resources) {
+    large = resources;
+  }
+
+  @Nullable LargeTransactions large() {
+    return large;
+  }
+
+  /// Returns how many bytes of writes an SQL transaction buffers before it spills them.
+  long spillBytes() {
+    return Math.min(SPILL_BYTES_MAX, bufferedBytesMax / SPILL_PART);
   }
 
   /// Opens a session.

@@ -34,7 +34,7 @@ public record TransactionsConfig(
     @Describe("Bytes of keys and values that one transaction may write.") long writeBytesMax,
     @Describe(
             "Maximum bytes of keys and values buffered by all transactions; capped at a "
-                + "quarter of the heap.")
+                + "quarter of the heap. An SQL transaction spills to disk beyond 1/32 of it, or 8 MiB.")
         long bufferedBytesMax,
     @Describe(
             "Reads of one transaction that are validated one by one; more are validated as one range.")
@@ -44,7 +44,7 @@ public record TransactionsConfig(
     @Describe(
             "Maximum duration of a transaction that writes or locks. In SQL it counts from "
                 + "the first lock, from the commit, or from when the transaction has written 1/64 "
-                + "of its write limit.")
+                + "of its write limit or 4 MiB.")
         Duration lifetime,
     @Describe(
             "Maximum duration of a transaction before it writes or locks; the MVCC versions "
@@ -67,8 +67,8 @@ public record TransactionsConfig(
           10_000,
           20_000,
           64,
-          2_000_000,
-          CoordinatorConfig.DEFAULT.writeBytesMax(),
+          50_000_000,
+          16L << 30,
           256L << 20,
           CoordinatorConfig.DEFAULT.readSpansMax(),
           CoordinatorConfig.DEFAULT.restartsMax(),

@@ -35,7 +35,7 @@ public final class SpillSpace {
   }
 
   /// Returns whether there may be any files.
-  boolean exists() {
+  public boolean exists() {
     return bytesMax > 0;
   }
 
@@ -50,7 +50,7 @@ public final class SpillSpace {
   }
 
   /// Opens a new file that nobody else can.
-  FileChannel open() {
+  public FileChannel open() {
     try {
       if (!Files.isDirectory(directory)) {
         Files.createDirectories(directory, ofUserAlone());
@@ -79,7 +79,7 @@ public final class SpillSpace {
   /// Takes room for bytes that are about to be written.
   ///
   /// @throws SqlError 53100, if there is none
-  void take(long count) {
+  public void take(long count) {
     if (bytes.addAndGet(count) > bytesMax) {
       bytes.addAndGet(-count);
       throw new SqlError(SqlState.DISK_FULL, "temporary files take too much disk space")
@@ -90,12 +90,12 @@ public final class SpillSpace {
     written.addAndGet(count);
   }
 
-  void giveBack(long count) {
+  public void giveBack(long count) {
     bytes.addAndGet(-count);
   }
 
   /// Returns what a client is told of a failure of the disk.
-  SqlError failed(String what, IOException failure) {
+  public SqlError failed(String what, IOException failure) {
     String reason = String.valueOf(failure.getMessage());
     boolean full = reason.contains("No space left") || reason.contains("quota exceeded");
     return new SqlError(

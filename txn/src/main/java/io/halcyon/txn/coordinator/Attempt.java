@@ -8,9 +8,10 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
+import io.halcyon.txn.spill.BufferedWrite;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Attempt {
   private final Isolation isolation;
   private final long givenReadAt;
-  private final WriteBuffer writes = new WriteBuffer();
+  private WriteBuffer writes = new WriteBuffer();
   private final ReadSet reads;
   private final HeldLocks locks = new HeldLocks();
   // Of all attempts: locks outlive a restart.
@@ -30,10 +31,11 @@ final class Attempt {
   private final Set<Key> contended = new LinkedHashSet<>();
   // Keys that are written and certainly have no intent of this attempt, nor will have.
   private final Set<Key> bare = new HashSet<>();
-  // With snapshots that several reads share: of each key written without a lock, the one of then.
-  private final Map<Key, Long> snapshots = new HashMap<>();
+
   private final Set<Key> presumed = new HashSet<>();
   private @Nullable Key patched;
+  // Of spilled writes: the keys below it may have intents that nothing is resolving yet.
+  private @Nullable Key preparedBelow;
   private RequestId request;
   private boolean sharesSnapshots;
   private @Nullable Key anchor;
@@ -165,13 +167,8 @@ final class Attempt {
   /// that comes later says nothing of what others have written in between.
   void write(Statement.Put put) {
     Key key = put.key();
-    if (sharesSnapshots && !writes.contains(key)) {
-      snapshots.remove(key); // of a write that was rolled back
-    }
-    if (sharesSnapshots && readAt != 0 && !put.derived() && reads.lockedAt(key) == null) {
-      snapshots.putIfAbsent(key, readAt);
-    }
-    writes.put(key, put.value(), put.keepsKey());
+    boolean bySnapshot = sharesSnapshots && !put.derived() && reads.lockedAt(key) == null;
+    writes.put(key, put.value(), bySnapshot ? readAt : 0, put.keepsKey());
   }
 
   /// Keys are to be written only if they are vacant.
@@ -227,7 +224,19 @@ final class Attempt {
     refused.forEach(write -> bare.add(write.key()));
   }
 
-  /// Returns the keys on which there may be intents.
+  /// Takes note that the spilled writes up to a key are being prepared.
+  void preparesUpTo(Key last) {
+    preparedBelow = last.next();
+  }
+
+  /// Hands over the spilled writes that may have intents, once; null if there are none.
+  @Nullable WriteBatches takePrepared() {
+    Key end = preparedBelow;
+    preparedBelow = null;
+    return end == null ? null : writes.batches(end);
+  }
+
+  /// Returns the keys on which there may be intents, unless writes were spilled.
   List<Key> mayHaveLaid() {
     return Lists.filter(writes.keys(), key -> !bare.contains(key));
   }
@@ -284,9 +293,10 @@ final class Attempt {
     contended.addAll(writes.keys());
     number++;
     restarts++;
-    writes.clear();
+    // The old buffer may still be read to remove its intents.
+    writes = new WriteBuffer();
     bare.clear();
-    snapshots.clear();
+    preparedBelow = null;
     presumed.clear();
     patched = null;
     reads.clear();
@@ -299,41 +309,51 @@ final class Attempt {
     doom = null;
   }
 
-  /// Returns the writes with what they are based on, by shard.
-  Map<ShardId, List<Write>> writesByShard(Routing routing) {
+  /// Returns writes with what they are based on, by shard.
+  Map<ShardId, List<Write>> byShard(Iterator<BufferedWrite> some, Routing routing) {
     Map<ShardId, List<Write>> byShard = new LinkedHashMap<>();
-    for (Key key : writes.keys()) {
-      var version = writes.get(key);
+    boolean modes = routing.hasLockModes();
+    some.forEachRemaining(write -> {
+      Key key = write.key();
       byShard
           .computeIfAbsent(routing.shardOf(key), _ -> new ArrayList<>())
           .add(
               new Write(
                   key,
-                  version == null ? null : version.value(),
-                  basis(key),
+                  write.value(),
+                  basis(write),
                   kind(key),
-                  writes.keepsKey(key) && routing.hasLockModes(),
+                  write.keepsKey() && modes,
                   locks.grant(key)));
-    }
+    });
     return byShard;
   }
 
   /// Returns the keys that are written only if nobody else has since they were read.
   List<Key> basedWrites() {
-    return Lists.filter(writes.keys(), key -> basis(key) != Write.BLIND);
+    List<Key> based = new ArrayList<>();
+    writes
+        .all()
+        .forEachRemaining(write -> {
+          if (basis(write) != Write.BLIND) {
+            based.add(write.key());
+          }
+        });
+    return based;
   }
 
   /// Returns whether it may hold locks, between statements. One that has prepared and lost has let
   /// go of those at the shards that it writes.
   boolean mayHoldLocks(Routing routing) {
     Set<ShardId> shards = new HashSet<>(lockShards);
-    if (preparing) {
+    if (preparing && !writes.hasSpilled()) {
       writes.keys().forEach(key -> shards.remove(routing.shardOf(key)));
     }
     return !shards.isEmpty();
   }
 
-  private long basis(Key key) {
+  private long basis(BufferedWrite write) {
+    Key key = write.key();
     Long locked = reads.lockedAt(key);
     return switch (isolation) {
       // The write is checked in place of the read: once it is laid nobody can change the key.
@@ -347,9 +367,9 @@ final class Attempt {
       }
       case READ_COMMITTED -> {
         // The write is checked in place of a lock or a validated read, too.
-        Long snapshot = snapshots.get(key);
+        long snapshot = write.snapshot();
         Long since = reads.since(key);
-        if (snapshot == null) {
+        if (snapshot == 0) {
           yield since == null ? Write.BLIND : since;
         }
         yield since == null ? snapshot : Math.min(since, snapshot);

@@ -10,6 +10,7 @@ import io.halcyon.txn.participant.Verdict;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
+import io.halcyon.txn.spill.BufferedWrite;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// | one phase (all on the anchor's shard) | `Ended` committed | told |
 /// | one phase | `MustMove` (it has read elsewhere, or would be too late) | prepare |
 /// | prepare (all but the anchor's own shard) | `Prepared` of all, at p | refresh up to the greatest p |
+/// | prepare of spilled writes (all shards) | `Prepared` of half a batch | the next batch |
 /// | refresh | `Done` of all | decide |
 /// | refresh, beyond what was relied on | | that is checked, too |
 /// | decide | later than it may be | abandon |
@@ -45,6 +47,9 @@ final class CommitTask {
   private long at;
   // Written in the entry that decides.
   private List<Write> along = List.of();
+  // The spilled writes that are not sent yet, and at how many open pieces more of them are.
+  private @Nullable WriteBatches unsent;
+  private int refillAt;
   private int moves;
   private boolean deserted;
   // Whether a prepare may arrive that was sent again since.
@@ -106,6 +111,11 @@ final class CommitTask {
   private void begin(Turn turn, TxnRef txn) {
     Attempt attempt = desk.attempt();
     version = desk.routing().version();
+    if (attempt.writes().hasSpilled() && !attempt.decisionOpen()) {
+      unsent = attempt.writes().batches(null);
+      prepare(turn, txn, List.of());
+      return;
+    }
     List<List<Write>> pieces = desk.writePieces();
     ShardId anchor = desk.routing().shardOf(txn.anchor());
     boolean local =
@@ -223,10 +233,25 @@ final class CommitTask {
     List<List<Write>> prepared = new ArrayList<>(pieces);
     prepared.remove(along);
     open = prepared.size();
-    if (open == 0) {
+    prepared.forEach(piece -> prepareOne(turn, txn, piece));
+    proceed(turn, txn);
+  }
+
+  /// Sends more spilled writes if it is time to, or refreshes if all writes are prepared.
+  private void proceed(Turn turn, TxnRef txn) {
+    if (unsent != null && open <= refillAt && unsent.hasNext()) {
+      List<BufferedWrite> batch = unsent.next();
+      desk.attempt().preparesUpTo(batch.getLast().key());
+      List<List<Write>> pieces = desk.pieces(batch.iterator());
+      open += pieces.size();
+      refillAt = pieces.size() / 2;
+      for (List<Write> piece : pieces) {
+        desk.attempt().lockShards().add(desk.routing().shardOf(piece.getFirst().key()));
+        prepareOne(turn, txn, piece);
+      }
+    } else if (open == 0) {
       refresh(turn, txn);
     }
-    prepared.forEach(piece -> prepareOne(turn, txn, piece));
   }
 
   private void prepareOne(Turn turn, TxnRef txn, List<Write> piece) {
@@ -270,9 +295,7 @@ final class CommitTask {
     if (response instanceof Response.Prepared prepared) {
       at = Math.max(at, prepared.at());
       open--;
-      if (open == 0) {
-        refresh(turn, txn);
-      }
+      proceed(turn, txn);
     } else if (response instanceof Response.Waiting waiting) {
       await(turn, txn, waiting, next -> prepareOne(next, txn, piece));
     } else if (response instanceof Response.Ended ended) {

@@ -11,6 +11,9 @@ import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Version;
+import io.halcyon.txn.spill.SpillConfig;
+import io.halcyon.txn.spill.SpillStore;
+import io.halcyon.txn.spill.SpilledWrites;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +48,11 @@ public final class Coordinator {
 
   /// Until it is engaged it has buffered one part of so many of what it may.
   private static final int SMALL_PART = 64;
+
+  private static final long SMALL_BYTES_MAX = 4 << 20;
+
+  /// Locks do not spill, here or at the leaders.
+  private static final int LOCKS_MAX = 2_000_000;
 
   private final Desk desk;
   private final Pusher pusher;
@@ -150,7 +158,8 @@ public final class Coordinator {
         && (statement instanceof Statement.Lock
             || statement instanceof Statement.Restart
             || (statement instanceof Statement.Put
-                && writes.bytes() > desk.config().writeBytesMax() / SMALL_PART)
+                && writes.bytes()
+                    > Math.min(SMALL_BYTES_MAX, desk.config().writeBytesMax() / SMALL_PART))
             || (statement instanceof Statement.Commit commit
                 && (writes.count() > 0 || (commit.remember() && ref() != null))));
   }
@@ -210,16 +219,30 @@ public final class Coordinator {
     return desk.attempt().writes().count();
   }
 
-  /// Returns the shards of the keys that are written.
+  /// Returns the shards of the keys that are written; all shards once writes were spilled.
   public Set<ShardId> shardsWritten() {
-    return desk.attempt().writes().keys().stream()
-        .map(desk.routing()::shardOf)
-        .collect(Collectors.toUnmodifiableSet());
+    WriteBuffer writes = desk.attempt().writes();
+    return writes.hasSpilled()
+        ? Set.copyOf(desk.routing().shardsOf(SpilledWrites.ALL_KEYS))
+        : writes.keys().stream()
+            .map(desk.routing()::shardOf)
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// Moves the buffered writes to temporary files, unless their commit has begun. From then on any
+  /// call may wait for the disk. If the store fails, its exception is passed on and nothing is
+  /// lost.
+  ///
+  /// @return the bytes of memory that all spilled writes still need
+  public long spill(SpillStore store, SpillConfig config) {
+    return committing != null || desk.over() ? 0 : desk.attempt().writes().spill(store, config);
   }
 
   /// Returns the least key of a span that the transaction has written; null if there is none.
   public @Nullable Key firstWrittenIn(Span span) {
-    return desk.attempt().writes().firstIn(span);
+    // The files of spilled writes go when it has finished.
+    WriteBuffer writes = desk.attempt().writes();
+    return desk.over() && writes.hasSpilled() ? null : writes.firstIn(span);
   }
 
   /// Returns the keys that the attempt has read and written, which the next one would lock. None if
@@ -334,6 +357,10 @@ public final class Coordinator {
       case Statement.Lock lock when attempt.superseded() -> {
         newSnapshot();
         new ReadTask(desk, pusher).insteadOf(turn, lock);
+      }
+      case Statement.Lock _ when locks() >= LOCKS_MAX -> {
+        String why = "a transaction may lock " + LOCKS_MAX + " keys; split it";
+        desk.undo(turn, new Answer.Failed(Answer.Reason.TOO_LARGE, why, null));
       }
       case Statement.Lock lock ->
           new LockTask(
@@ -481,16 +508,7 @@ public final class Coordinator {
       desk.tell(turn, new Answer.Done());
       return;
     }
-    desk.undo(
-        turn,
-        new Answer.Failed(
-            Answer.Reason.TOO_LARGE,
-            "a transaction may write "
-                + config.writesMax()
-                + " keys and "
-                + config.writeBytesMax()
-                + " bytes; split it, or raise router.transactions.writes-max and write-bytes-max",
-            null));
+    desk.undo(turn, new Answer.Failed(Answer.Reason.TOO_LARGE, config.describeWriteLimits(), null));
   }
 
   private void tick(Turn turn) {

@@ -72,4 +72,13 @@ public record CoordinatorConfig(
       throw new IllegalArgumentException("readers must live as long as writers");
     }
   }
+
+  /// Returns what a transaction is told that writes too much.
+  public String describeWriteLimits() {
+    return "a transaction may write "
+        + writesMax
+        + " keys and "
+        + writeBytesMax
+        + " bytes; split it, or raise router.transactions.writes-max and write-bytes-max";
+  }
 }

@@ -7,9 +7,11 @@ import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.TxnOutcome;
 import io.halcyon.txn.record.TxnRef;
 import io.halcyon.txn.record.Write;
+import io.halcyon.txn.spill.BufferedWrite;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -120,12 +122,11 @@ final class Desk {
       lost(turn, conflict);
       return;
     }
-    List<Key> keys = attempt.preparing() ? attempt.mayHaveLaid() : List.of();
+
     TxnOutcome aborted = new TxnOutcome.Aborted(TxnOutcome.Cause.COORDINATOR);
-    resolve(
+    resolveOwn(
         turn,
         txn,
-        keys,
         aborted,
         true,
         resolved ->
@@ -154,6 +155,11 @@ final class Desk {
     if (txn == null || !attempt.preparing()) {
       return;
     }
+    if (attempt.writes().hasSpilled()) {
+      resolveOwn(turn, txn, new TxnOutcome.Aborted(cause), ended, _ -> {});
+
+      return;
+    }
     List<Key> laid = attempt.mayHaveLaid();
     Set<ShardId> locked = new LinkedHashSet<>();
     attempt.writes().keys().forEach(key -> locked.add(routing.shardOf(key)));
@@ -167,14 +173,15 @@ final class Desk {
   /// Resolves the intents of a committed attempt, then lets its record go.
   void settle(Turn turn, TxnRef txn, TxnOutcome.Committed committed) {
     // Committing in one phase, and resolving, release the locks of a shard by the way.
-    attempt.writes().keys().forEach(key -> attempt.lockShards().remove(routing.shardOf(key)));
+    if (!attempt.writes().hasSpilled()) {
+      attempt.writes().keys().forEach(key -> attempt.lockShards().remove(routing.shardOf(key)));
+    }
     if (!attempt.preparing()) {
       return;
     }
-    resolve(
+    resolveOwn(
         turn,
         txn,
-        attempt.mayHaveLaid(),
         committed,
         true,
         next ->
@@ -184,6 +191,30 @@ final class Desk {
                 () -> routing.shardOf(txn.anchor()),
                 new Request.Forget(txn),
                 (_, _) -> {}));
+  }
+
+  /// Resolves the intents that the attempt may have, in the background.
+  private void resolveOwn(Turn turn, TxnRef txn, TxnOutcome outcome, boolean ended, Resolved done) {
+    if (!attempt.writes().hasSpilled()) {
+      resolve(
+          turn, txn, attempt.preparing() ? attempt.mayHaveLaid() : List.of(), outcome, ended, done);
+      return;
+    }
+    WriteBatches prepared = attempt.takePrepared();
+    if (prepared == null) {
+      done.all(turn);
+      return;
+    }
+    if (outcome instanceof TxnOutcome.Aborted(TxnOutcome.Cause cause)) {
+      // Removing the intents takes long. The record lets others pass them meanwhile.
+      calls.send(
+          turn,
+          Calls.Scope.BACKGROUND,
+          () -> routing.shardOf(txn.anchor()),
+          new Request.Abort(txn, cause),
+          (_, _) -> {});
+    }
+    new BatchedResolution(this, prepared, txn, outcome, ended, done).proceed(turn);
   }
 
   /// Resolves intents in the background. Keys may be named twice, as obstacles of a read are that
@@ -269,11 +300,16 @@ final class Desk {
 
   /// Returns the writes of each shard, in what fits into one message and one entry.
   List<List<Write>> writePieces() {
+    return pieces(attempt.writes().all());
+  }
+
+  /// The same for some of the writes.
+  List<List<Write>> pieces(Iterator<BufferedWrite> some) {
     List<List<Write>> pieces = new ArrayList<>();
     // Each intent names it.
     TxnRef txn = attempt.ref();
     long anchor = txn == null ? 0 : Pieces.size(txn.anchor());
-    for (List<Write> writes : attempt.writesByShard(routing).values()) {
+    for (List<Write> writes : attempt.byShard(some, routing).values()) {
       pieces.addAll(
           Pieces.of(
               writes,

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ final class ReadTask {
   /// So many rows more than its share a shard is asked for at least: short scans take one round.
   private static final int SCAN_ROWS_SPARE = 32;
 
+  /// Own writes that are looked at to tell how many rows a shard is asked for.
+  private static final int WRITES_COUNTED_MAX = 16_000;
+
   private final Desk desk;
   private final Pusher pusher;
   // In the order in which they came: runs that are sorted already.
@@ -36,6 +40,9 @@ final class ReadTask {
   private final Deque<Piece> unsent = new ArrayDeque<>();
   // Of the scan under way: what each shard has not told yet.
   private Map<ShardId, @Nullable Span> rests = new LinkedHashMap<>();
+  // Of the scan under way: its result so far, and how many rows of shards that has used up.
+  private final List<Row> scanned = new ArrayList<>();
+  private long consumed;
   // Of several ranges: what a shard has not told yet.
   private final List<Span> untold = new ArrayList<>();
   private long bytesMax = Long.MAX_VALUE;
@@ -90,6 +97,8 @@ final class ReadTask {
     begin = from;
     version = desk.routing().version();
     found.clear();
+    scanned.clear();
+    consumed = 0;
     unsent.clear();
     bytes = 0;
     open = 0;
@@ -134,37 +143,49 @@ final class ReadTask {
       rest.put(shard, null);
       unsent.add(piece(shard, scan.span(), wanted, scan.reverse()));
     }
-    scanOn(turn, scan, rest);
+    scanOn(turn, scan, scan.span(), rest);
   }
 
   /// Asks for the rows that the transaction has deleted, too; but not for all of a long range with
   /// each of its pages. Where they are dense, each round reads about as many as all before it.
   private Piece piece(ShardId shard, Span span, int rows, boolean reverse) {
-    long near = (long) rows + SCAN_ROWS_SPARE + found.size();
+    long near =
+        (long) rows + SCAN_ROWS_SPARE + Math.min(consumed + found.size(), WRITES_COUNTED_MAX);
     int deleted = desk.attempt().writes().deletedIn(span, reverse, near);
     int limit = (int) Math.min(Integer.MAX_VALUE, (long) rows + deleted);
     return new Piece(shard, List.of(span), limit, reverse);
   }
 
-  private void scanOn(Turn turn, Statement.Scan scan, Map<ShardId, @Nullable Span> rest) {
+  /// @param unmerged the part of the span whose rows are not in the result yet
+  private void scanOn(
+      Turn turn, Statement.Scan scan, Span unmerged, Map<ShardId, @Nullable Span> rest) {
     unsent.forEach(piece -> rest.put(piece.shard(), null));
     rests = rest;
     sendNext(
         turn,
         next -> {
           Span covered = covered(scan, rest);
-          List<Row> rows = merged(covered, scan);
-          boolean enough = rows.size() >= scan.limit() || fitting(rows, scan) < rows.size();
+          Span part =
+              scan.reverse()
+                  ? new Span(covered.start(), unmerged.end())
+                  : new Span(unmerged.start(), covered.end());
+          boolean cut = merge(part, scan);
+          boolean enough =
+              cut || scanned.size() >= scan.limit() || fitting(scanned, scan) < scanned.size();
           if (enough || covered.equals(scan.span())) {
-            answerScan(next, scan, covered, rows);
+            answerScan(next, scan, covered, scanned, cut);
             return;
           }
+          // Else a scan would hold all the rows that the transaction has deleted.
+          int before = found.size();
+          found.keySet().removeIf(part::contains);
+          consumed += before - found.size();
           rest.forEach((shard, left) -> {
             if (left != null && !toldFurther(left, covered, scan)) {
               unsent.add(piece(shard, left, scan.limit(), scan.reverse()));
             }
           });
-          scanOn(next, scan, rest);
+          scanOn(next, scan, behind(scan.span(), covered, scan.reverse()), rest);
         });
   }
 
@@ -193,7 +214,8 @@ final class ReadTask {
     return new Span(start, end);
   }
 
-  private List<Row> merged(Span covered, Statement.Scan scan) {
+  /// Adds the rows of a part to the result; returns whether they end early, at the bound of bytes.
+  private boolean merge(Span covered, Statement.Scan scan) {
     Comparator<Row> ascending = Comparator.comparing(Row::key);
     List<Row> rows =
         found.values().stream()
@@ -202,13 +224,25 @@ final class ReadTask {
             .sorted(scan.reverse() ? ascending.reversed() : ascending)
             .toList();
     Attempt attempt = desk.attempt();
-    return attempt.writes().over(rows, covered, attempt.readAt(), scan.reverse(), scan.limit());
+    WriteBuffer.Overlaid overlaid =
+        attempt
+            .writes()
+            .over(
+                rows,
+                covered,
+                attempt.readAt(),
+                scan.reverse(),
+                scan.limit() - scanned.size(),
+                scan.bytesMax());
+    scanned.addAll(overlaid.rows());
+    return overlaid.cut();
   }
 
-  private void answerScan(Turn turn, Statement.Scan scan, Span covered, List<Row> rows) {
+  private void answerScan(
+      Turn turn, Statement.Scan scan, Span covered, List<Row> rows, boolean incomplete) {
     int fitting = fitting(rows, scan);
     List<Row> cut = rows.subList(0, Math.min(fitting, scan.limit()));
-    boolean early = fitting < Math.min(rows.size(), scan.limit());
+    boolean early = incomplete || fitting < Math.min(rows.size(), scan.limit());
     Span seen = scan.whole() ? scan.span() : covered;
     if (!scan.whole() && !cut.isEmpty() && (early || cut.size() == scan.limit())) {
       seen = upTo(covered, cut.getLast().key(), scan.reverse());
@@ -244,7 +278,10 @@ final class ReadTask {
     int deleted = 0;
     for (Span span : ranges.spans()) {
       if (ranges.limitEach() < Integer.MAX_VALUE) {
-        deleted = Math.max(deleted, writes.deletedIn(span, false, Long.MAX_VALUE));
+        deleted =
+            writes.hasMoreThan(WRITES_COUNTED_MAX, span)
+                ? Integer.MAX_VALUE
+                : Math.max(deleted, writes.deletedIn(span, false, WRITES_COUNTED_MAX));
       }
       for (ShardId shard : desk.routing().shardsOf(span)) {
         byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(span);
@@ -278,18 +315,27 @@ final class ReadTask {
     }
     List<Row> rows = new ArrayList<>();
     List<Span> rest = new ArrayList<>();
+    // Spilled writes may be more than an answer can hold.
+    long ownBytesLeft = writes.hasSpilled() ? desk.config().pieceBytesMax() : Long.MAX_VALUE;
     for (Span span : ranges.spans()) {
       Span unread = left.get(span.start());
-      if (span.equals(unread)) {
+      if (span.equals(unread) || ownBytesLeft < 0) {
         rest.add(span);
         continue;
       }
       Span read = unread == null ? span : span.without(unread);
       List<Row> of = within(told, read);
       of = ranges.reverse() ? of.reversed() : of;
-      of = writes.over(of, read, at, ranges.reverse(), ranges.limitEach());
+      WriteBuffer.Overlaid overlaid =
+          writes.over(of, read, at, ranges.reverse(), ranges.limitEach(), ownBytesLeft);
+      ownBytesLeft -= writes.hasSpilled() ? Math.max(0, size(overlaid.rows()) - size(of)) : 0;
+      of = overlaid.rows();
       if (of.size() == ranges.limitEach()) {
         read = upTo(read, of.getLast().key(), ranges.reverse());
+      } else if (overlaid.cut()) {
+        read = upTo(read, of.getLast().key(), ranges.reverse());
+        rest.add(behind(span, read, ranges.reverse()));
+        ownBytesLeft = -1;
       } else if (unread != null) {
         rest.add(unread);
       }
@@ -308,6 +354,13 @@ final class ReadTask {
   /// Returns the part of a span that was read up to a key.
   private static Span upTo(Span span, Key last, boolean reverse) {
     return reverse ? new Span(last, span.end()) : new Span(span.start(), last.next());
+  }
+
+  /// Returns the part of a span that follows the part that was read.
+  private static Span behind(Span span, Span read, boolean reverse) {
+    return reverse
+        ? new Span(span.start(), read.start())
+        : new Span(Objects.requireNonNull(read.end()), span.end());
   }
 
   /// What follows when everything that was asked has been told.

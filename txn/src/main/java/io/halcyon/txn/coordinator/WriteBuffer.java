@@ -1,69 +1,96 @@
 package io.halcyon.txn.coordinator;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Row;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
 import io.halcyon.txn.record.Version;
+import io.halcyon.txn.spill.BufferedWrite;
+import io.halcyon.txn.spill.SpillConfig;
+import io.halcyon.txn.spill.SpillStore;
+import io.halcyon.txn.spill.SpilledWrites;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The writes of a transaction before it commits, with savepoints: an undo log per savepoint.
+/// The writes of a transaction before it commits, with savepoints. The latest are in memory;
+/// earlier ones may have been [spilled][#spill].
 ///
 /// PostgreSQL's semantics: rolling back to a savepoint keeps it and ends those after it; a name may
 /// be used again and then hides the older one.
 final class WriteBuffer {
-  private record Undo(Key key, boolean was, @Nullable Value value, boolean keptKey) {}
+  /// @param generation of the writes that follow it
+  private record Mark(String name, long generation, int count, long bytes) {}
 
-  private record Mark(String name, int undone) {}
+  private record Undo(Key key, long generation) {}
 
-  private final NavigableMap<Key, Version> writes = new TreeMap<>();
+  private final NavigableMap<Key, BufferedWrite> writes = new TreeMap<>();
+  // Of the writes in memory.
   private final List<Undo> undo = new ArrayList<>();
   private final List<Mark> marks = new ArrayList<>();
-  // Those whose every write has kept the row's keys.
-  private final Set<Key> keepingKey = new HashSet<>();
+  private @Nullable SpilledWrites spilled;
+  private long generation;
+  private int count;
   private long bytes;
   private @Nullable Key first;
 
-  void put(Key key, @Nullable Value value) {
-    put(key, value, false);
-  }
-
-  void put(Key key, @Nullable Value value, boolean keepsKey) {
+  /// See [BufferedWrite] for the parameters.
+  void put(Key key, @Nullable Value value, long snapshot, boolean keepsKey) {
     if (first == null) {
       first = key;
     }
-    Version before = writes.put(key, new Version(0, value));
+    BufferedWrite write = new BufferedWrite(key, value, snapshot, keepsKey, generation, null);
+    BufferedWrite before = writes.put(key, write);
+    bytes += write.bytes();
+    if (before == null) {
+      count++;
+    } else {
+      bytes -= before.bytes();
+      BufferedWrite restorable = marks.isEmpty() ? null : before.before(marks.getLast().generation);
+      writes.put(key, write.after(before).withOlder(restorable));
+    }
     if (!marks.isEmpty()) {
-      undo.add(
-          new Undo(key, before != null, before == null ? null : before.value(), keepsKey(key)));
+      undo.add(new Undo(key, generation));
     }
-    if (!keepsKey) {
-      keepingKey.remove(key);
-    } else if (before == null) {
-      keepingKey.add(key);
-    }
-    bytes += size(key, value) - (before == null ? 0L : size(key, before.value()));
   }
 
-  private static long size(Key key, @Nullable Value value) {
-    return (long) key.bytes().length + (value == null ? 0 : value.bytes().length);
+  /// Moves the writes in memory to a file. If the store fails, they stay.
+  ///
+  /// @return the bytes of memory that all spilled writes still need
+  long spill(SpillStore store, SpillConfig config) {
+    SpilledWrites target = spilled == null ? new SpilledWrites(store, config) : spilled;
+    if (!writes.isEmpty()) {
+      target.add(writes.values(), new TreeSet<>(Lists.map(marks, Mark::generation)));
+      spilled = target;
+      writes.clear();
+      undo.clear();
+    }
+    return target.memoryBytes();
   }
 
-  /// Returns whether all writes of a key have kept the row's keys.
-  boolean keepsKey(Key key) {
-    return keepingKey.contains(key);
+  boolean hasSpilled() {
+    return spilled != null;
+  }
+
+  /// Returns the writes of a buffer that has spilled and does not change any more.
+  ///
+  /// @param end the first key that is left out; null for none
+  WriteBatches batches(@Nullable Key end) {
+    Span span = new Span(SpilledWrites.ALL_KEYS.start(), end);
+    return new WriteBatches(within(span, false), Objects.requireNonNull(spilled).config());
   }
 
   void savepoint(String name) {
-    marks.add(new Mark(name, undo.size()));
+    generation++;
+    marks.add(new Mark(name, generation, count, bytes));
   }
 
   /// @return false if there is no such savepoint
@@ -72,22 +99,16 @@ final class WriteBuffer {
     if (at < 0) {
       return false;
     }
-    for (int i = undo.size(); i > marks.get(at).undone; i--) {
-      Undo last = undo.removeLast();
-      Version now = writes.get(last.key);
-      bytes -= now == null ? 0L : size(last.key, now.value());
-      if (last.keptKey) {
-        keepingKey.add(last.key);
-      } else {
-        keepingKey.remove(last.key);
-      }
-      if (last.was) {
-        writes.put(last.key, new Version(0, last.value));
-        bytes += size(last.key, last.value);
-      } else {
-        writes.remove(last.key);
-      }
+    Mark mark = marks.get(at);
+    while (!undo.isEmpty() && undo.getLast().generation >= mark.generation) {
+      writes.computeIfPresent(undo.removeLast().key, (_, write) -> write.before(mark.generation));
     }
+    if (spilled != null) {
+      spilled.rollbackTo(mark.generation);
+      spilled = spilled.isEmpty() ? null : spilled;
+    }
+    count = mark.count;
+    bytes = mark.bytes;
     marks.subList(at + 1, marks.size()).clear();
     return true;
   }
@@ -115,21 +136,14 @@ final class WriteBuffer {
     return -1;
   }
 
-  void clear() {
-    writes.clear();
-    keepingKey.clear();
-    undo.clear();
-    marks.clear();
-    bytes = 0;
-    first = null;
-  }
-
   boolean contains(Key key) {
-    return writes.containsKey(key);
+    return get(key) != null;
   }
 
+  /// Returns how many keys are written. One that is written again after it was spilled counts
+  /// again, here and in [#bytes].
   int count() {
-    return writes.size();
+    return count;
   }
 
   long bytes() {
@@ -137,7 +151,7 @@ final class WriteBuffer {
   }
 
   boolean isEmpty() {
-    return writes.isEmpty();
+    return count == 0;
   }
 
   /// Returns the key that was written first; null if none was.
@@ -145,68 +159,105 @@ final class WriteBuffer {
     return first;
   }
 
+  /// Returns the keys of the writes in memory.
   List<Key> keys() {
     return List.copyOf(writes.keySet());
+  }
+
+  /// Returns all writes in key order.
+  Iterator<BufferedWrite> all() {
+    return spilled == null ? writes.values().iterator() : within(SpilledWrites.ALL_KEYS, false);
   }
 
   /// Returns what a key was set to; null if it was not written. A version without a value is a
   /// deletion.
   @Nullable Version get(Key key) {
-    return writes.get(key);
+    BufferedWrite write = writes.get(key);
+    if (write == null && spilled != null) {
+      write = spilled.last(key);
+    }
+    return write == null ? null : new Version(0, write.value());
   }
 
   /// Returns how many of the first `most` writes in `span` are deletions: so many rows of a limited
   /// scan may vanish.
   int deletedIn(Span span, boolean reverse, long most) {
     int deleted = 0;
-    long seen = 0;
-    for (Version version : within(span, reverse).values()) {
-      if (seen++ == most) {
-        break;
-      }
-      deleted += version.exists() ? 0 : 1;
+    Iterator<BufferedWrite> all = within(span, reverse);
+    for (long seen = 0; seen < most && all.hasNext(); seen++) {
+      deleted += all.next().value() == null ? 1 : 0;
     }
     return deleted;
   }
 
-  /// Returns the least key of `span` that is written; null if none is.
-  @Nullable Key firstIn(Span span) {
-    Key key = writes.ceilingKey(span.start());
-    return key != null && span.contains(key) ? key : null;
+  /// Returns whether `span` has more than `most` writes.
+  boolean hasMoreThan(int most, Span span) {
+    if (count <= most) {
+      return false;
+    }
+    Iterator<BufferedWrite> all = within(span, false);
+    for (int seen = 0; seen < most && all.hasNext(); seen++) {
+      all.next();
+    }
+    return all.hasNext();
   }
 
-  private NavigableMap<Key, Version> within(Span span, boolean reverse) {
+  /// Returns the least key of `span` that is written; null if none is.
+  @Nullable Key firstIn(Span span) {
+    if (span.isPoint()) {
+      return contains(span.start()) ? span.start() : null;
+    }
+    Iterator<BufferedWrite> all = within(span, false);
+    return all.hasNext() ? all.next().key() : null;
+  }
+
+  private Iterator<BufferedWrite> within(Span span, boolean reverse) {
+    if (count == 0 || !span.contains(span.start())) {
+      return Collections.emptyIterator();
+    }
     Key end = span.end();
-    NavigableMap<Key, Version> within =
+    NavigableMap<Key, BufferedWrite> within =
         end == null
             ? writes.tailMap(span.start(), true)
             : writes.subMap(span.start(), true, end, false);
-    return reverse ? within.descendingMap() : within;
+    Iterator<BufferedWrite> inMemory =
+        (reverse ? within.descendingMap() : within).values().iterator();
+    return spilled == null ? inMemory : spilled.within(span, reverse, inMemory);
   }
+
+  /// Rows as they are with the own writes.
+  ///
+  /// @param cut whether they end early, at the bound of bytes; there is at least one then
+  record Overlaid(List<Row> rows, boolean cut) {}
 
   /// Returns the first `limit` rows of `covered` as they are with the own writes. Writes behind
   /// these are not looked at: a range is read in many pages.
   ///
   /// @param rows all that shards have of it, in the order of the scan
   /// @param at the timestamp that own writes are shown with
-  List<Row> over(List<Row> rows, Span covered, long at, boolean reverse, int limit) {
+  /// @param bytesMax the rows end when own writes of more bytes are among them
+  Overlaid over(List<Row> rows, Span covered, long at, boolean reverse, int limit, long bytesMax) {
     Comparator<Key> order = reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
     List<Row> merged = new ArrayList<>();
     int next = 0;
-    for (Map.Entry<Key, Version> own : within(covered, reverse).entrySet()) {
-      if (merged.size() >= limit) {
-        break;
+    long ownBytes = 0;
+    for (Iterator<BufferedWrite> all = within(covered, reverse);
+        merged.size() < limit && all.hasNext(); ) {
+      if (ownBytes > bytesMax) {
+        return new Overlaid(merged, true);
       }
-      for (; next < rows.size() && order.compare(rows.get(next).key(), own.getKey()) <= 0; next++) {
-        if (!rows.get(next).key().equals(own.getKey())) {
+      BufferedWrite own = all.next();
+      for (; next < rows.size() && order.compare(rows.get(next).key(), own.key()) <= 0; next++) {
+        if (!rows.get(next).key().equals(own.key())) {
           merged.add(rows.get(next));
         }
       }
-      if (own.getValue().exists()) {
-        merged.add(new Row(own.getKey(), new Version(at, own.getValue().value())));
+      if (own.value() != null) {
+        merged.add(new Row(own.key(), new Version(at, own.value())));
+        ownBytes += own.bytes();
       }
     }
     merged.addAll(rows.subList(next, rows.size()));
-    return merged.size() > limit ? merged.subList(0, limit) : merged;
+    return new Overlaid(merged.size() > limit ? merged.subList(0, limit) : merged, false);
   }
 }

@@ -48,7 +48,7 @@ class WriteBufferPropertyTest {
         default -> {
           Key key = Key.of("k" + random.nextInt(5));
           Value value = random.nextInt(4) == 0 ? null : new Value(new byte[random.nextInt(9)], 0);
-          buffer.put(key, value);
+          buffer.put(key, value, 0, false);
           writes.put(key, Optional.ofNullable(value));
         }
       }

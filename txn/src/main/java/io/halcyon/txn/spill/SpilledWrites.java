@@ -1,0 +1,100 @@
+package io.halcyon.txn.spill;
+
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Span;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+
+/// The writes that a transaction has moved to disk: a log-structured merge tree of two tiers.
+///
+/// Merged runs are not merged again. That bounds the work of one call, during which the transaction
+/// sends no heartbeat. A rollback to a savepoint reads and writes nothing: it deletes whole runs,
+/// and hides the later generations in the others.
+///
+/// Owned by the coordinator's thread.
+public final class SpilledWrites {
+  public static final Span ALL_KEYS = new Span(new Key(new byte[0]), null);
+
+  private final SpillStore store;
+  private final SpillConfig config;
+  // Oldest first; the first `merged` are results of merges.
+  private final List<SortedRun> runs = new ArrayList<>();
+  private int merged;
+
+  public SpilledWrites(SpillStore store, SpillConfig config) {
+    this.store = store;
+    this.config = config;
+  }
+
+  public SpillConfig config() {
+    return config;
+  }
+
+  /// Adds writes that are newer than all others. If the store fails, none is added.
+  ///
+  /// @param writes at least one, in key order
+  /// @param savepoints the generations that the transaction can roll back to
+  public void add(Collection<BufferedWrite> writes, NavigableSet<Long> savepoints) {
+    boolean merges = runs.size() - merged + 1 >= config.mergedRuns();
+    List<SortedRun> replaced = runs.subList(merges ? merged : runs.size(), runs.size());
+    int keys = writes.size() + replaced.stream().mapToInt(SortedRun::keys).sum();
+    Iterator<BufferedWrite> all = merge(replaced, writes.iterator(), ALL_KEYS, false);
+    SortedRun run = SortedRun.write(store, config.blockBytes(), all, keys, savepoints);
+    List<SortedRun> obsolete = List.copyOf(replaced);
+    replaced.clear();
+    runs.add(run);
+    merged += merges ? 1 : 0;
+    obsolete.forEach(SortedRun::close);
+  }
+
+  /// Undoes the writes from a generation on.
+  public void rollbackTo(long savepoint) {
+    // Generations grow from run to run, so runs before one that keeps a write lose none.
+    while (!runs.isEmpty() && !runs.getLast().rollbackTo(savepoint)) {
+      runs.removeLast().close();
+    }
+    merged = Math.min(merged, runs.size());
+  }
+
+  public boolean isEmpty() {
+    return runs.isEmpty();
+  }
+
+  /// Returns the last write of a key, regardless of earlier ones; null if there is none.
+  public @Nullable BufferedWrite last(Key key) {
+    for (int i = runs.size() - 1; i >= 0; i--) {
+      BufferedWrite write = runs.get(i).get(key);
+      if (write != null) {
+        return write;
+      }
+    }
+    return null;
+  }
+
+  /// Returns the writes in a span; valid until writes are added or rolled back.
+  ///
+  /// @param newer those of the span that are in memory, in the same order
+  public Iterator<BufferedWrite> within(Span span, boolean reverse, Iterator<BufferedWrite> newer) {
+    return merge(runs, newer, span, reverse);
+  }
+
+  /// Returns the size of the filters and indexes.
+  public long memoryBytes() {
+    return runs.stream().mapToLong(SortedRun::memoryBytes).sum();
+  }
+
+  private static Iterator<BufferedWrite> merge(
+      List<SortedRun> runs, Iterator<BufferedWrite> newer, Span span, boolean reverse) {
+    if (runs.isEmpty()) {
+      return newer;
+    }
+    List<Iterator<BufferedWrite>> sources = new ArrayList<>();
+    runs.forEach(run -> sources.add(run.within(span, reverse)));
+    sources.add(newer);
+    return new MergedWrites(sources, reverse);
+  }
+}

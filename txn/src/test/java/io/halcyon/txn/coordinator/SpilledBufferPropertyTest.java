@@ -1,0 +1,128 @@
+package io.halcyon.txn.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.core.testing.SeededTest;
+import io.halcyon.txn.fake.MemorySpillStore;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Span;
+import io.halcyon.txn.record.Value;
+import io.halcyon.txn.record.Version;
+import io.halcyon.txn.spill.SpillConfig;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class SpilledBufferPropertyTest {
+  private static final int KEYS = 12;
+
+  private final MemorySpillStore store = new MemorySpillStore();
+  private final WriteBuffer buffer = new WriteBuffer();
+
+  private record Expected(Key key, @Nullable Value value, long snapshot, boolean keepsKey) {
+    Expected then(Expected next) {
+      return new Expected(
+          key, next.value, snapshot == 0 ? next.snapshot : snapshot, keepsKey && next.keepsKey);
+    }
+  }
+
+  @SeededTest(runs = 200)
+  void spillsAndFailedSpillsChangeNothingThatCanBeObserved(RandomGenerator random) {
+    MemorySpillStore files = new MemorySpillStore();
+    WriteBuffer writes = new WriteBuffer();
+    SpillConfig config = new SpillConfig(random.nextInt(1, 120), random.nextInt(2, 5), 1, 1);
+    NavigableMap<Key, Expected> model = new TreeMap<>();
+    List<Map<Key, Expected>> savepoints = new ArrayList<>(List.of(Map.of()));
+    writes.savepoint("s0");
+    for (int step = 0; step < 100; step++) {
+      int at = random.nextInt(savepoints.size());
+      int action = random.nextInt(14);
+      if (action < 2) {
+        writes.savepoint("s" + savepoints.size());
+        savepoints.add(Map.copyOf(model));
+      } else if (action == 2 && at > 0) {
+        assertThat(writes.rollbackTo("s" + at)).isTrue();
+        model = new TreeMap<>(savepoints.get(at));
+        savepoints.subList(at + 1, savepoints.size()).clear();
+      } else if (action == 3 && at > 0) {
+        assertThat(writes.release("s" + at)).isTrue();
+        savepoints.subList(at, savepoints.size()).clear();
+      } else if (action < 6) {
+        files.failAfter(random.nextInt(20));
+        try {
+          var _ = writes.spill(files, config);
+        } catch (UncheckedIOException full) {
+          assertThat(writes.keys()).isNotEmpty();
+        }
+      } else {
+        Value value =
+            random.nextInt(4) == 0 ? null : new Value(new byte[] {(byte) step}, random.nextInt(2));
+        Expected write =
+            new Expected(
+                key(random.nextInt(KEYS)),
+                value,
+                random.nextBoolean() ? 0 : step,
+                random.nextInt(4) > 0);
+        writes.put(write.key, value, write.snapshot, write.keepsKey);
+        model.merge(write.key, write, Expected::then);
+      }
+      matches(writes, model, random);
+    }
+    assertThat(writes.rollbackTo("s0")).isTrue();
+    assertThat(writes.isEmpty()).isTrue();
+    assertThat(files.openFiles()).isZero();
+  }
+
+  private static void matches(
+      WriteBuffer writes, NavigableMap<Key, Expected> model, RandomGenerator random) {
+    List<Expected> all = new ArrayList<>();
+    writes
+        .all()
+        .forEachRemaining(each ->
+            all.add(new Expected(each.key(), each.value(), each.snapshot(), each.keepsKey())));
+    assertThat(all).isEqualTo(List.copyOf(model.values()));
+    int from = random.nextInt(KEYS);
+    Expected one = model.get(key(from));
+    assertThat(writes.get(key(from))).isEqualTo(one == null ? null : new Version(0, one.value));
+    Span span = new Span(key(from), key(random.nextInt(from, KEYS + 1)));
+    List<Row> rows =
+        all.stream()
+            .filter(each -> each.value != null && span.contains(each.key))
+            .map(each -> new Row(each.key, new Version(1, each.value)))
+            .toList();
+    boolean reverse = random.nextBoolean();
+    assertThat(writes.over(List.of(), span, 1, reverse, KEYS, Long.MAX_VALUE).rows())
+        .isEqualTo(reverse ? rows.reversed() : rows);
+  }
+
+  @Test
+  void spilledKeysTakeLittleMemoryAndAbsentOnesSeldomCostARead() {
+    long memory = 0;
+    for (int run = 0; run < 16; run++) {
+      for (int i = 0; i < 2_000; i++) {
+        buffer.put(key(32 * i + 2 * run), Value.EMPTY, 0, false);
+      }
+      memory = buffer.spill(store, SpillConfig.DEFAULT);
+    }
+    int before = store.reads();
+
+    for (int i = 0; i < 10_000; i++) {
+      assertThat(buffer.contains(key(2 * (i * 7_919 % 32_000) + 1))).isFalse();
+    }
+
+    assertThat(store.reads() - before).isLessThan(200);
+    assertThat(store.openFiles()).isEqualTo(2);
+    assertThat(memory).isLessThan(4 * 32_000);
+  }
+
+  private static Key key(int number) {
+    return Key.of("k" + (100_000 + number));
+  }
+}
