@@ -178,7 +178,8 @@ final class Holdings {
             shard,
             around.serving(),
             resources.config().replica(),
-            Evaluation.onCaller(resources.evaluation(), resources.timer()),
+            Evaluation.onCaller(
+                resources.evaluation(), resources.storage().readThreads(), resources.timer()),
             metrics,
             around.listener());
     around.opening(replica);

@@ -103,7 +103,7 @@ public class LeaderBenchmark {
             new Serving(
                 clock, new FloorKeeper(alone, clock, (_, _) -> {}), new Held(), HeldKeys.ofHeap()),
             ReplicaConfig.DEFAULT,
-            new Evaluation(Runnable::run, Runnable::run, (_, _) -> {}),
+            new Evaluation(Runnable::run, Runnable::run, Runnable::run, (_, _) -> {}),
             ReplicaMetrics.unread(SHARD),
             new ReplicaNews());
     replica = leader;

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param caller runs a short turn, normally on the calling thread
 /// @param pool a few platform threads
+/// @param reads many platform threads, the only ones here that may wait for the disk
 /// @param later runs a task after a delay; the task is short
-public record Evaluation(Executor caller, Executor pool, Later later) {
+public record Evaluation(Executor caller, Executor pool, Executor reads, Later later) {
   /// A timer. Thread-safe; a task given after its end is dropped.
   @FunctionalInterface
   public interface Later {
@@ -22,10 +23,11 @@ public record Evaluation(Executor caller, Executor pool, Later later) {
   }
 
   /// Returns one whose short turns run on the calling thread.
-  public static Evaluation onCaller(Executor pool, ScheduledExecutorService timer) {
+  public static Evaluation onCaller(Executor pool, Executor reads, ScheduledExecutorService timer) {
     return new Evaluation(
         Runnable::run,
         pool,
+        reads,
         (task, delayNanos) -> {
           if (!timer.isShutdown()) {
             var _ = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);

@@ -1,23 +1,32 @@
 package io.halcyon.node.replica;
 
-import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.engine.Version;
 import io.halcyon.txn.record.Key;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What keys hold as seen by the entry that is being evaluated: its own writes over the store.
 ///
 /// Used by one thread at a time.
 final class Overlay {
-  private final ShardStore store;
+  private final Function<byte[], @Nullable Version> newest;
   private final Map<Key, Slot> written = new HashMap<>();
 
-  private record Slot(@Nullable Version version) {}
+  private Map<Key, Slot> prefetched = Map.of();
 
-  Overlay(ShardStore store) {
-    this.store = store;
+  /// @param version null if the key is absent
+  record Slot(@Nullable Version version) {}
+
+  /// @param newest reads a key's newest stored version, expired or not
+  Overlay(Function<byte[], @Nullable Version> newest) {
+    this.newest = newest;
+  }
+
+  /// Takes the stored versions of the next write's keys.
+  void prefetched(Map<Key, Slot> versions) {
+    prefetched = versions;
   }
 
   boolean wrote(byte[] key) {
@@ -32,8 +41,9 @@ final class Overlay {
 
   /// Returns what the key holds, expired or not; null when absent or deleted.
   @Nullable Version stored(byte[] key) {
-    Slot slot = written.get(new Key(key));
-    return slot == null ? store.newest(key) : slot.version();
+    Key name = new Key(key);
+    Slot slot = written.getOrDefault(name, prefetched.get(name));
+    return slot == null ? newest.apply(key) : slot.version();
   }
 
   void put(byte[] key, long timestamp, long expiresAtMillis, byte[] value) {

@@ -3,10 +3,13 @@ package io.halcyon.node.replica;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
+import io.halcyon.raftstorage.engine.ReadScope;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.txn.participant.WouldBlockException;
 import io.halcyon.txn.record.RequestOutcome;
 import java.util.List;
+import java.util.Map;
 
 /// The evaluation of one entry's writes by the plain way: of single operations, as long as no
 /// transaction takes part in the shard (ADR-0012).
@@ -18,13 +21,14 @@ final class PlainBatch {
     /// It is answered, or shares the answer of its first try.
     SETTLED,
     IN_ENTRY,
-    /// It must wait for entries in flight.
+    /// It must wait for entries in flight, or for the disk.
     DEFERRED
   }
 
   private final Replica replica;
   private final Serving serving;
   private final Admittance admittance;
+  private final WritePrefetches prefetches;
   private final EntryWriter writer;
   private final LeaderState leader;
   private final InFlightEntry entry;
@@ -35,22 +39,36 @@ final class PlainBatch {
   PlainBatch(
       Replica replica,
       Serving serving,
-      Admittance admittance,
+      WritePrefetches prefetches,
       EntryWriter writer,
       LeaderState leader,
       InFlightEntry entry) {
     this.replica = replica;
     this.serving = serving;
-    this.admittance = admittance;
+    this.admittance = replica.admittance();
+    this.prefetches = prefetches;
     this.writer = writer;
     this.leader = leader;
     this.entry = entry;
     this.store = replica.store();
-    this.overlay = new Overlay(store);
+    this.overlay = new Overlay(store::newest);
     this.evaluator = new Evaluator(Evaluator.into(writer), overlay);
   }
 
   Step step(PendingWrite write) {
+    Step step;
+    try {
+      step = attempt(write);
+    } catch (WouldBlockException _) {
+      return Step.DEFERRED;
+    }
+    if (step != Step.DEFERRED) {
+      prefetches.release(write);
+    }
+    return step;
+  }
+
+  private Step attempt(PendingWrite write) {
     Command command = write.command();
     Failure refused = admittance.refusal(write, leader.term);
     if (refused != null) {
@@ -65,12 +83,16 @@ final class PlainBatch {
     if (denied != null) {
       return refuse(write, denied);
     }
+    if (prefetches.delays(write)) {
+      return Step.DEFERRED;
+    }
     if (command.serves() && recognised(write)) {
       return Step.SETTLED;
     }
     if (command.reads() && mustWait(command.keys())) {
       return Step.DEFERRED;
     }
+    overlay.prefetched(command.reads() ? prefetches.versions(write, overlay) : Map.of());
     return evaluate(write);
   }
 
@@ -96,24 +118,29 @@ final class PlainBatch {
       if (!leader.writesById.replace(id, first, write)) {
         // The first try is done, and has left its outcome or nothing at all.
         leader.writesById.put(id, write);
-      } else if (store.outcome(id) == null) {
+      } else if (!hasCachedOutcome(id)) {
         // Answered and not done: whether it will be applied is not known in this term.
         leader.writesById.put(id, first);
         write.fail(replica.notLeader());
         return true;
       }
     }
-    if (store.outcome(id) == null) {
-      return false;
-    }
-    RequestOutcome known = replica.shardState().outcome(id);
+    RequestOutcome known = prefetches.outcome(write);
     if (known == null) {
-      return false; // another request's, with an id that differs only in when it was made
+      return false;
     }
     leader.writesById.remove(id, write);
     write.evaluated(known.at(), SingleWrite.result(write, known.answer(), known.at()));
     replica.answerWhenPassed(known.at(), entry.session, List.of(write));
     return true;
+  }
+
+  private boolean hasCachedOutcome(RequestId id) {
+    try {
+      return ReadScope.cacheOnly(() -> store.outcome(id) != null);
+    } catch (WouldBlockException _) {
+      return false;
+    }
   }
 
   private boolean mustWait(List<byte[]> keys) {

@@ -36,6 +36,7 @@ final class Proposer {
   private final EntryWriter writer = new EntryWriter();
   private final ArrayDeque<PendingWrite> deferred = new ArrayDeque<>();
   private final Gathering gathering;
+  private final WritePrefetches prefetches;
   private final AtomicBoolean alarmed = new AtomicBoolean();
   private final ConcurrentLinkedQueue<HostedCall> asked = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<InFlightEntry> landed = new ConcurrentLinkedQueue<>();
@@ -54,6 +55,7 @@ final class Proposer {
     this.turns = new Turns(evaluation, serving::nowNanos, this::step);
     this.backlog = new Backlog(replica.shard(), config);
     this.admittance = replica.admittance();
+    this.prefetches = new WritePrefetches(replica, evaluation.reads());
     this.rulings = new Rulings(replica, serving, admittance);
     this.gathering = new Gathering(config.gatheringMax().toNanos(), config.entryOpsMax());
   }
@@ -189,6 +191,7 @@ final class Proposer {
   }
 
   private void beginHost(LeaderState leader) {
+    prefetches.keepOnlyOf(null);
     host = ParticipantHost.begin(replica, serving, config, leader);
     log.atDebug()
         .addKeyValue("shard", replica.shard())
@@ -353,6 +356,7 @@ final class Proposer {
   private void refuseAll(@Nullable LeaderState seen, Failure failure) {
     endHost(failure);
     landed.clear();
+    prefetches.keepOnlyOf(null);
     rulings.refuseAll(failure);
     HostedCall call;
     while ((call = asked.poll()) != null) {
@@ -395,7 +399,8 @@ final class Proposer {
   /// answered at once.
   private int evaluate(LeaderState leader, InFlightEntry entry) {
     writer.begin(leader.term);
-    PlainBatch batch = new PlainBatch(replica, serving, admittance, writer, leader, entry);
+    prefetches.keepOnlyOf(leader);
+    PlainBatch batch = new PlainBatch(replica, serving, prefetches, writer, leader, entry);
     int unseen = deferred.size();
     int settled = 0;
     for (int taken = 0; taken < config.entryOpsMax(); taken++) {

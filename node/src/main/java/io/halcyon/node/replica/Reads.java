@@ -7,16 +7,23 @@ import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.core.wire.OpRequest;
 import io.halcyon.proto.internal.v1.Call;
+import io.halcyon.raftstorage.engine.ReadScope;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txn.participant.Response;
+import io.halcyon.txn.participant.WouldBlockException;
 import io.halcyon.txn.record.Row;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Serves reads under C1–C3 without a log write.
 ///
@@ -27,7 +34,11 @@ import org.jspecify.annotations.Nullable;
 /// session → answer.
 ///
 /// At a follower: a closed timestamp that is recent enough, read there, check the lease.
+///
+/// The store is read from memory on the calling thread if possible, else on the read pool.
 final class Reads {
+  private static final Logger log = LoggerFactory.getLogger(Reads.class);
+
   /// What to read, once it is known at which timestamp.
   interface Query {
     /// Returns whether a write on these keys is pending.
@@ -60,15 +71,17 @@ final class Reads {
 
   private final Replica replica;
   private final Serving serving;
-  private final Executor blocking;
+  private final Evaluation evaluation;
+  private final Semaphore diskQueue;
   private final Exports exports;
   private final Fragments fragments;
 
-  /// @param blocking where a read continues that had to wait
-  Reads(Replica replica, Serving serving, Executor blocking) {
+  /// @param queuedMax most reads that wait for the disk
+  Reads(Replica replica, Serving serving, Evaluation evaluation, int queuedMax) {
     this.replica = replica;
     this.serving = serving;
-    this.blocking = blocking;
+    this.evaluation = evaluation;
+    this.diskQueue = new Semaphore(queuedMax);
     this.exports = new Exports(replica, serving);
     this.fragments = new Fragments(replica, serving);
   }
@@ -194,16 +207,68 @@ final class Reads {
         reply.fail(replica.notLeader());
         return;
       }
+      readAt = wanted;
+      fromStore(
+          () -> readClosed(store),
+          shown -> {
+            replica.metrics().followerRead();
+            if (stillOwned() && reply.reserve(shown.body().length)) {
+              answer(shown.body());
+            }
+          });
+    }
+
+    private Shown readClosed(ShardStore store) {
       // Intents first: one that is resolved in between has left its version.
-      if (replica.mayHoldIntents() && query.intents(replica.shardState(), wanted)) {
-        reply.fail(replica.notLeader());
+      if (replica.mayHoldIntents() && query.intents(replica.shardState(), readAt)) {
+        throw new HalcyonException(replica.notLeader());
+      }
+      return query.read(store, readAt, null);
+    }
+
+    private void fromStore(Supplier<Shown> read, Consumer<Shown> then) {
+      Shown shown;
+      try {
+        shown = ReadScope.cacheOnly(read);
+      } catch (WouldBlockException _) {
+        if (diskQueue.tryAcquire()) {
+          evaluation.reads().execute(() -> fromDisk(read, then));
+        } else {
+          reply.fail(
+              new Failure.Overloaded(
+                  "shard " + replica.shard() + " has too many reads waiting for the disk",
+                  Duration.ofMillis(20)));
+        }
         return;
       }
-      replica.metrics().followerRead();
-      Shown shown = query.read(store, wanted, null);
-      if (reply.reserve(shown.body().length)) {
-        answer(shown.body());
+      then.accept(shown);
+    }
+
+    private void fromDisk(Supplier<Shown> read, Consumer<Shown> then) {
+      try {
+        if (serving.nowNanos() - deadlineNanos > 0) {
+          reply.fail(new Failure.DeadlineExceeded("the read timed out waiting for the disk"));
+        } else {
+          then.accept(read.get());
+        }
+      } catch (HalcyonException e) {
+        failed(e);
+      } catch (RuntimeException e) {
+        log.atError().setCause(e).addKeyValue("shard", replica.shard()).log("a read failed");
+        reply.fail(new Failure.Internal("the node failed at a read; its log says more: " + e));
+      } finally {
+        diskQueue.release();
       }
+    }
+
+    /// Fails the read if its keys have moved while it waited (rule R1).
+    private boolean stillOwned() {
+      Ownership now = replica.ownership();
+      Failure refused = now == checked ? null : query.refusal(now);
+      if (refused != null) {
+        reply.fail(refused);
+      }
+      return refused == null;
     }
 
     private void begin(LeaderState leader) {
@@ -321,40 +386,40 @@ final class Reads {
     }
 
     /// Continues on the pool; what ran so far was a thread of the log.
-    private void later(LeaderState leader, java.util.function.Consumer<LeaderState> step) {
-      blocking.execute(() -> {
-        try {
-          if (replica.leader() == leader) {
-            step.accept(leader);
-          } else {
-            // A read begun in another term starts anew (rule C1).
-            reply.fail(replica.notLeader());
-          }
-        } catch (HalcyonException e) {
-          failed(e);
-        }
-      });
+    private void later(LeaderState leader, Consumer<LeaderState> step) {
+      evaluation
+          .pool()
+          .execute(() -> {
+            try {
+              if (replica.leader() == leader) {
+                step.accept(leader);
+              } else {
+                // A read begun in another term starts anew (rule C1).
+                reply.fail(replica.notLeader());
+              }
+            } catch (HalcyonException e) {
+              failed(e);
+            }
+          });
     }
 
     private void show(LeaderState leader) {
+      fromStore(
+          () -> query.read(replica.store(), readAt, leader.pending), shown -> show(leader, shown));
+    }
+
+    private void show(LeaderState leader, Shown shown) {
       if (replica.leader() != leader) {
         reply.fail(replica.notLeader());
         return;
       }
-      Shown shown = query.read(replica.store(), readAt, leader.pending);
+
       if (forParticipant(leader)) {
         // Perhaps it has shown what the participant did, of which the keys in flight know nothing.
         askParticipant(query.asked(readAt), List.of());
         return;
       }
-      Ownership now = replica.ownership();
-      Failure refused = now == checked ? null : query.refusal(now);
-      if (refused != null) {
-        // The ownership changed while the read waited (rule R1).
-        reply.fail(refused);
-        return;
-      }
-      if (!reply.reserve(shown.body().length)) {
+      if (!stillOwned() || !reply.reserve(shown.body().length)) {
         return;
       }
       if (serving.floor().passed(shown.timestamp())) {

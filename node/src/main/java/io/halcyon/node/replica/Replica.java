@@ -89,7 +89,7 @@ public final class Replica {
     this.hashes = new ReplicaHashes(this, serving, config.retryWindow());
     this.admittance = new Admittance(this, serving, config.retryWindow());
     this.proposer = new Proposer(this, serving, config, evaluation);
-    this.reads = new Reads(this, serving, evaluation.pool());
+    this.reads = new Reads(this, serving, evaluation, config.queuedOpsMax());
     this.own = new OwnWrites(this, serving);
     this.outcomes = new EntryOutcomes(this, serving);
   }

@@ -50,7 +50,7 @@ record SingleWrite(Command command, @Nullable RequestBinding binding, ShardStore
   @Override
   public Request.Evaluated evaluate(ShardState state, long at) {
     Sink sink = new Sink();
-    Evaluator.Result result = new Evaluator(sink, new Overlay(store)).evaluate(command, at);
+    Evaluator.Result result = new Evaluator(sink, new Overlay(store::newest)).evaluate(command, at);
     return new Request.Evaluated(
         new ArrayList<>(sink.writes.values()),
         new Value(BoundAnswer.encode(binding, new RememberedOutcome(at, result).answer()), 0),

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /// evaluation of writes when the frame has been read whole, so that one frame becomes one log
 /// entry.
 ///
-/// Point reads are answered on the event loop; ranges go to a bounded pool, and so do the gets of a
-/// frame that takes long: thousands of large values, or a slow disk.
+/// Point reads begin on the event loop, which never waits for the disk. Ranges go to a bounded
+/// pool, and so do the gets of a frame that takes long: thousands of large values.
 final class ShardFrames implements FrameHandler {
   private static final Logger log = LoggerFactory.getLogger(ShardFrames.class);
 

@@ -13,7 +13,8 @@ class TurnsTest {
   private long now;
   private int steps;
   private final Turns turns =
-      new Turns(new Evaluation(Runnable::run, pool::add, (_, _) -> {}), () -> now, this::step);
+      new Turns(
+          new Evaluation(Runnable::run, pool::add, pool::add, (_, _) -> {}), () -> now, this::step);
 
   private boolean step() {
     steps++;

@@ -71,7 +71,7 @@ public final class TestNode implements AutoCloseable {
             shard.shard,
             new Serving(clock, floor, lease, new HeldKeys(HELD_BYTES_MAX)),
             shard.config,
-            new Evaluation(shard.tasks::add, shard.tasks::add, this::later),
+            new Evaluation(shard.tasks::add, shard.tasks::add, shard::readFromDisk, this::later),
             new ReplicaMetrics(new SimpleMeterRegistry(), shard.shard),
             new Events());
     replica = opened;

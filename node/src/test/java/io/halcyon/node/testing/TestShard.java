@@ -59,6 +59,8 @@ public final class TestShard implements AutoCloseable {
   final InMemoryShard log;
   final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final List<TestNode> nodes = new ArrayList<>();
+  private final Queue<Runnable> heldReads = new ConcurrentLinkedQueue<>();
+  private volatile boolean diskHeld;
 
   public TestShard(Path directory, int count) throws IOException {
     this(directory, SHARD, count, REPLICA);
@@ -160,6 +162,29 @@ public final class TestShard implements AutoCloseable {
     if (task != null) {
       task.run();
     }
+  }
+
+  void readFromDisk(Runnable read) {
+    (diskHeld ? heldReads : tasks).add(read);
+  }
+
+  /// From now on the read pools run nothing but by {@link #finishDiskRead}.
+  public void holdDisk() {
+    diskHeld = true;
+  }
+
+  /// Runs the oldest held task of the read pools; returns false if there is none.
+  public boolean finishDiskRead() {
+    Runnable read = heldReads.poll();
+    if (read != null) {
+      read.run();
+    }
+    return read != null;
+  }
+
+  /// Returns how many store reads were allowed to wait for the disk.
+  public long blockingReads() {
+    return environment.blockingReads();
   }
 
   /// Lets everything happen that can.

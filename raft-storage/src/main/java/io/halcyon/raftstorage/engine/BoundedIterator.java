@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
@@ -21,6 +22,13 @@ final class BoundedIterator implements AutoCloseable {
   /// Else each block of 8 KiB is a call of the system.
   private static final int READ_AHEAD_BYTES = 128 << 10;
 
+  /// What opening costs, in steps.
+  private static final int OPEN_STEPS = 16;
+
+  /// A cache-only step gives up after so many tombstones.
+  private static final int SKIPPED_MAX = 4096;
+
+  private final ReadScope scope = ReadScope.current();
   private final Database database;
   private final List<AutoCloseable> owned = new ArrayList<>(4);
   private final RocksIterator iterator;
@@ -44,7 +52,8 @@ final class BoundedIterator implements AutoCloseable {
     this(database, family, snapshot, lower, upper, Caching.KEEP);
   }
 
-  /// @param snapshot what to read; null for the state at this moment
+  /// @param snapshot what to read; null for the state at this moment. That of the thread's {@link
+  ///   ReadScope} comes first
   /// @param lower first key; empty for none
   /// @param upper key after the last; null for none
   BoundedIterator(
@@ -55,11 +64,20 @@ final class BoundedIterator implements AutoCloseable {
       byte @Nullable [] upper,
       Caching caching) {
     this.database = database;
+    scope.charge(OPEN_STEPS);
     ReadOptions options = own(new ReadOptions().setVerifyChecksums(true));
     if (caching == Caching.PASS) {
       options.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
     }
-    if (snapshot != null) {
+    if (scope.isCacheOnly()) {
+      options.setReadTier(ReadTier.BLOCK_CACHE_TIER).setMaxSkippableInternalKeys(SKIPPED_MAX);
+    } else {
+      database.beforeBlockingRead();
+    }
+    ReadScope.View view = scope.view();
+    if (view != null) {
+      options.setSnapshot(view.snapshot());
+    } else if (snapshot != null) {
       options.setSnapshot(snapshot);
     }
     if (lower.length > 0) {
@@ -125,6 +143,7 @@ final class BoundedIterator implements AutoCloseable {
   }
 
   private boolean load() {
+    scope.charge(1);
     if (!iterator.isValid()) {
       keyLength = 0;
       try {

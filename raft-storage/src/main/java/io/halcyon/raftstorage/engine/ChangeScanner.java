@@ -55,19 +55,24 @@ final class ChangeScanner {
   /// first that was.
   ///
   /// @param owns whether a key counts
-  boolean changed(
-      byte[] start, byte @Nullable [] end, long afterTs, long upToTs, Predicate<byte[]> owns) {
+  /// @param keysMax most keys examined in `newest` and in each bucket of history
+  ChangeCheck changed(
+      byte[] start,
+      byte @Nullable [] end,
+      long afterTs,
+      long upToTs,
+      int keysMax,
+      Predicate<byte[]> owns) {
     horizon.check(afterTs);
     if (afterTs >= upToTs
         || afterTs >= writer.lastWrite(start, end)
         || (end != null && Arrays.compareUnsigned(start, end) >= 0)) {
-      return false;
+      return ChangeCheck.UNCHANGED;
     }
-    Window window = new Window(afterTs, upToTs, owns);
+    Window window = new Window(afterTs, upToTs, keysMax, owns);
     Snapshot snapshot = database.snapshot();
     try {
-      boolean changed =
-          newestIn(window, snapshot, start, end) || supersededIn(window, snapshot, start, end);
+      ChangeCheck changed = page(window, snapshot, start, end);
       horizon.check(afterTs);
       return changed;
     } finally {
@@ -76,44 +81,64 @@ final class ChangeScanner {
   }
 
   /// The timestamps above `after`, up to `upTo`, of keys that count.
-  private record Window(long after, long upTo, Predicate<byte[]> owns) {
+  private record Window(long after, long upTo, int keysMax, Predicate<byte[]> owns) {
     boolean has(long ts) {
       return ts > after && ts <= upTo;
     }
   }
 
-  private boolean newestIn(Window window, Snapshot snapshot, byte[] start, byte @Nullable [] end) {
+  /// History comes first: where it ends the page, it bounds the tombstones that `newest` skips.
+  private ChangeCheck page(Window window, Snapshot snapshot, byte[] start, byte @Nullable [] end) {
+    byte[] resume = null;
+    for (int bucket : HistoryBuckets.from(database, snapshot, Layout.bucket(window.after()))) {
+      ChangeCheck found =
+          supersededIn(window, snapshot, bucket, start, resume == null ? end : resume);
+      if (found.changed()) {
+        return found;
+      }
+      resume = found.resumeKey() == null ? resume : found.resumeKey();
+    }
+    ChangeCheck found = newestIn(window, snapshot, start, resume == null ? end : resume);
+    return found.changed() || found.resumeKey() != null ? found : new ChangeCheck(false, resume);
+  }
+
+  private ChangeCheck newestIn(
+      Window window, Snapshot snapshot, byte[] start, byte @Nullable [] end) {
     try (NewestCursor newest = new NewestCursor(database, snapshot, start, end, false)) {
+      int examined = 0;
       for (newest.start(); newest.valid(); newest.advance()) {
+        if (examined++ == window.keysMax()) {
+          return new ChangeCheck(false, newest.key());
+        }
         if (window.has(newest.timestamp()) && window.owns().test(newest.key())) {
-          return true;
+          return ChangeCheck.CHANGED;
         }
       }
-      return false;
+      return ChangeCheck.UNCHANGED;
     }
   }
 
-  private boolean supersededIn(
-      Window window, Snapshot snapshot, byte[] start, byte @Nullable [] end) {
-    for (int bucket : HistoryBuckets.from(database, snapshot, Layout.bucket(window.after()))) {
-      try (BoundedIterator iterator =
-          HistoryBuckets.iterate(database, snapshot, bucket, start, end)) {
-        for (boolean at = iterator.seekToFirst(); at; at = iterator.next()) {
-          long superseded = Layout.historySuperseded(iterator.keyBuffer(), iterator.keyLength());
-          HistoryEntry entry = new HistoryEntry(superseded, iterator.value());
-          boolean written =
-              window.has(entry.timestamp())
-                  || (entry.supersededByDelete() && window.has(superseded));
-          if (written
-              && window
-                  .owns()
-                  .test(Layout.historyUserKey(iterator.keyBuffer(), iterator.keyLength()))) {
-            return true;
-          }
+  private ChangeCheck supersededIn(
+      Window window, Snapshot snapshot, int bucket, byte[] start, byte @Nullable [] end) {
+    try (BoundedIterator iterator =
+        HistoryBuckets.iterate(database, snapshot, bucket, start, end)) {
+      int examined = 0;
+      for (boolean at = iterator.seekToFirst(); at; at = iterator.next()) {
+        byte[] key = Layout.historyUserKey(iterator.keyBuffer(), iterator.keyLength());
+        // The first key is always finished, so that the next page starts further on.
+        if (examined++ >= window.keysMax() && !Arrays.equals(key, start)) {
+          return new ChangeCheck(false, key);
+        }
+        long superseded = Layout.historySuperseded(iterator.keyBuffer(), iterator.keyLength());
+        HistoryEntry entry = new HistoryEntry(superseded, iterator.value());
+        boolean written =
+            window.has(entry.timestamp()) || (entry.supersededByDelete() && window.has(superseded));
+        if (written && window.owns().test(key)) {
+          return ChangeCheck.CHANGED;
         }
       }
+      return ChangeCheck.UNCHANGED;
     }
-    return false;
   }
 
   private void addNewest(

@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.engine;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.txn.participant.WouldBlockException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
@@ -30,10 +32,14 @@ import org.rocksdb.WriteOptions;
 ///
 /// Thread-safe. Callers are inside {@link #gate} while they use it, iterators included.
 final class Database implements AutoCloseable {
+  /// What a get costs, in iterator steps.
+  private static final int GET_STEPS = 4;
+
   private final ShardId shard;
   private final Path directory;
   private final StoreOptions options;
   private final MemtableBudget memtables;
+  private final ReadPool readPool;
   private final RocksDB rocks;
   private final List<ColumnFamilyHandle> handles;
   private final Map<ColumnFamily, ColumnFamilyHandle> byFamily = new EnumMap<>(ColumnFamily.class);
@@ -46,6 +52,7 @@ final class Database implements AutoCloseable {
   /// said again because everything rests on it.
   private final ReadOptions reads = new ReadOptions().setVerifyChecksums(true);
 
+  private final ReadOptions cachedReads = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
   private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
   private final FlushOptions flushes = new FlushOptions().setWaitForFlush(true);
 
@@ -53,13 +60,14 @@ final class Database implements AutoCloseable {
       ShardId shard,
       Path directory,
       StoreOptions options,
-      MemtableBudget memtables,
+      StorageEnvironment environment,
       RocksDB rocks,
       List<ColumnFamilyHandle> handles) {
     this.shard = shard;
     this.directory = directory;
     this.options = options;
-    this.memtables = memtables;
+    this.memtables = environment.memtables();
+    this.readPool = environment.readPool();
     this.rocks = rocks;
     this.handles = handles;
     Iterator<ColumnFamilyHandle> inOrder = handles.iterator();
@@ -95,8 +103,7 @@ final class Database implements AutoCloseable {
                   options.database(), directory.toString(), options.descriptors(), handles)
               : RocksDB.open(
                   options.database(), directory.toString(), options.descriptors(), handles);
-      return new Database(
-          shard, directory, options, environment.memtables(), rocks, List.copyOf(handles));
+      return new Database(shard, directory, options, environment, rocks, List.copyOf(handles));
     } catch (RocksDBException e) {
       options.close();
       throw new HalcyonException(classify(shard, directory, e), e);
@@ -123,7 +130,7 @@ final class Database implements AutoCloseable {
   /// Returns a copy of a record's value; one native call, one allocation.
   byte @Nullable [] get(ColumnFamily family, byte[] key) {
     try {
-      return rocks.get(handle(family), reads, key);
+      return rocks.get(handle(family), readOptions(), key);
     } catch (RocksDBException e) {
       throw failure(e);
     }
@@ -133,10 +140,31 @@ final class Database implements AutoCloseable {
   /// RocksDB#NOT_FOUND}. One native call, no allocation on the heap.
   int get(ColumnFamily family, byte[] buffer, int offset, int length, byte[] target) {
     try {
-      return rocks.get(handle(family), reads, buffer, offset, length, target, 0, target.length);
+      return rocks.get(
+          handle(family), readOptions(), buffer, offset, length, target, 0, target.length);
     } catch (RocksDBException e) {
       throw failure(e);
     }
+  }
+
+  private ReadOptions readOptions() {
+    ReadScope scope = ReadScope.current();
+    if (scope.isCacheOnly()) {
+      scope.charge(GET_STEPS);
+      return cachedReads;
+    }
+    beforeBlockingRead();
+    ReadScope.View view = scope.view();
+    return view == null ? reads : view.options();
+  }
+
+  /// Precedes every get and iterator that may wait for the disk.
+  void beforeBlockingRead() {
+    readPool.blockingReads().increment();
+  }
+
+  ReadPool readPool() {
+    return readPool;
   }
 
   /// Writes a batch without a write-ahead log; a failure is fatal, because what the entry did is
@@ -230,7 +258,13 @@ final class Database implements AutoCloseable {
   }
 
   /// Returns what to throw for an exception of a read; corruption and read errors close the gate.
-  HalcyonException failure(RocksDBException e) {
+  RuntimeException failure(RocksDBException e) {
+    Status status = e.getStatus();
+    if (status != null
+        && status.getCode() == Status.Code.Incomplete
+        && ReadScope.current().isCacheOnly()) {
+      return new WouldBlockException();
+    }
     Failure failure = classify(shard, directory, e);
     if (failure instanceof Failure.Corrupted) {
       gate.fail(failure);
@@ -287,6 +321,7 @@ final class Database implements AutoCloseable {
     }
     rocks.close();
     reads.close();
+    cachedReads.close();
     writes.close();
     flushes.close();
     options.close();

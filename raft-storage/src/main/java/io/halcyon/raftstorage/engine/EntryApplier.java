@@ -22,6 +22,7 @@ final class EntryApplier {
   private final PendingKeys pending = new PendingKeys();
   private final NewestRows rows;
   private final KeyGap gap;
+  private final OldVersions oldVersions;
   private final OutcomeMarks outcomes;
   private final AttemptMarks attempts;
   private final OutOfOrderWrite outOfOrder;
@@ -47,6 +48,7 @@ final class EntryApplier {
       EntryReader anyEntry) {
     this.rows = rows;
     this.gap = new KeyGap(database);
+    this.oldVersions = new OldVersions(rows, database.readPool());
     this.outcomes = outcomes;
     this.attempts = attempts;
     this.batch = batch;
@@ -67,7 +69,7 @@ final class EntryApplier {
     buffer = entry.buffer();
     pending.reset(buffer, entry.count());
     gap.reset(buffer);
-    entry.rewind();
+    oldVersions.reset(entry);
     while (entry.next()) {
       switch (entry.kind()) {
         case PUT -> put();
@@ -198,13 +200,13 @@ final class EntryApplier {
   }
 
   private int read() {
-    int length = rows.beforeWrite(buffer, entry.keyOffset(), entry.keyLength(), record);
+    int length = oldVersions.read(entry.keyOffset(), record);
     if (length <= record.length) {
       return length;
     }
     record = new byte[Integer.highestOneBit(length) * 2];
     // Only this thread writes, so the record is still the same.
-    return rows.beforeWrite(buffer, entry.keyOffset(), entry.keyLength(), record);
+    return oldVersions.read(entry.keyOffset(), record);
   }
 
   private void outcome() {

@@ -7,29 +7,41 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Snapshot;
 
 /// Walks over one bucket of history in either direction, key by key; of each key it shows the entry
-/// with the least superseded timestamp above the read. Keys that have none are passed over.
+/// with the least superseded timestamp above the read. Keys that have none are passed over, but
+/// after many of them it stops at one: else each page of a scan would walk to the end of the range.
 ///
 /// Used by one thread.
 final class HistoryCursor implements AutoCloseable {
   private final BoundedIterator iterator;
+  private final int passedMax;
   private final boolean reverse;
   private final long readAt;
   private boolean atEntry;
+  private boolean valid;
   private byte[] key = new byte[0];
   private @Nullable HistoryEntry candidate;
   private long skipped;
 
-  private HistoryCursor(BoundedIterator iterator, boolean reverse, long readAt) {
+  private HistoryCursor(BoundedIterator iterator, boolean reverse, long readAt, int passedMax) {
+    this.passedMax = passedMax;
     this.iterator = iterator;
     this.reverse = reverse;
     this.readAt = readAt;
-    this.atEntry = reverse ? iterator.seekToLast() : iterator.seekToFirst();
-    advance();
+    try {
+      this.atEntry = reverse ? iterator.seekToLast() : iterator.seekToFirst();
+      advance();
+    } catch (RuntimeException e) {
+      iterator.close();
+      throw e;
+    }
   }
 
   /// Opens a cursor for each bucket that has keys of the range superseded after the read, in
   /// ascending order of buckets.
-  static List<HistoryCursor> open(Database database, Snapshot snapshot, ScanRange range) {
+  ///
+  /// @param passedMax most keys without a candidate that one step passes over
+  static List<HistoryCursor> open(
+      Database database, Snapshot snapshot, ScanRange range, int passedMax) {
     List<HistoryCursor> cursors = new ArrayList<>();
     try {
       int bucket = Layout.bucket(range.readAt());
@@ -38,7 +50,8 @@ final class HistoryCursor implements AutoCloseable {
             new HistoryCursor(
                 HistoryBuckets.iterate(database, snapshot, found, range.start(), range.end()),
                 range.reverse(),
-                range.readAt());
+                range.readAt(),
+                passedMax);
         if (cursor.valid()) {
           cursors.add(cursor);
         } else {
@@ -53,7 +66,7 @@ final class HistoryCursor implements AutoCloseable {
   }
 
   boolean valid() {
-    return candidate != null;
+    return valid;
   }
 
   byte[] key() {
@@ -69,10 +82,10 @@ final class HistoryCursor implements AutoCloseable {
     return skipped;
   }
 
-  /// Moves to the next key that has a candidate.
+  /// Moves to the next key that has a candidate, or some way towards it.
   void advance() {
     candidate = null;
-    while (atEntry && candidate == null) {
+    for (int passed = 0; atEntry && candidate == null && passed <= passedMax; passed++) {
       key = Layout.historyUserKey(iterator.keyBuffer(), iterator.keyLength());
       byte[] prefix = Arrays.copyOf(iterator.keyBuffer(), prefixLength());
       do {
@@ -80,6 +93,7 @@ final class HistoryCursor implements AutoCloseable {
         atEntry = reverse ? iterator.prev() : iterator.next();
       } while (atEntry && samePrefix(prefix));
     }
+    valid = candidate != null || atEntry;
   }
 
   /// Forward, the first entry above the read is the candidate; backward, the last one met.

@@ -35,7 +35,8 @@ final class NewestRows {
   /// RocksDB#NOT_FOUND}.
   int get(byte[] key, int offset, int length, byte[] target) {
     long before = sequence.get();
-    if ((before & 1) != 0) {
+    ReadScope.View view = ReadScope.current().view();
+    if ((before & 1) != 0 || (view != null && view.sequence() != before)) {
       return database.get(ColumnFamily.NEWEST, key, offset, length, target);
     }
     RowRing.Name name = name(key, offset, length);
@@ -51,6 +52,11 @@ final class NewestRows {
       cache.put(name, row, () -> sequence.get() == before);
     }
     return found;
+  }
+
+  /// Returns a number that changes with every batch. The cache serves a snapshot until then.
+  long sequence() {
+    return sequence.get();
   }
 
   private static int asOfRocks(int cachedLength) {
@@ -76,7 +82,8 @@ final class NewestRows {
     sequence.incrementAndGet();
   }
 
-  /// As {@link #get}, of a key that the batch has not touched yet.
+  /// As {@link #get}, of a key that the batch has not touched yet. The writer may have other
+  /// threads call it while it waits.
   int beforeWrite(byte[] key, int offset, int length, byte[] target) {
     int found = cache.get(name(key, offset, length), target);
     return found == RowRing.MISSING

@@ -92,7 +92,7 @@ final class RangeMerge {
   /// Returns the key's entry of the lowest bucket: the first that was superseded after the read.
   private @Nullable HistoryEntry superseded(byte[] key) {
     for (HistoryCursor cursor : history) {
-      if (cursor.valid() && Arrays.equals(cursor.key(), key)) {
+      if (cursor.candidate() != null && Arrays.equals(cursor.key(), key)) {
         return cursor.candidate();
       }
     }

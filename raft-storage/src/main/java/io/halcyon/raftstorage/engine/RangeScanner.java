@@ -14,6 +14,9 @@ import org.rocksdb.Snapshot;
 ///
 /// Thread-safe.
 final class RangeScanner {
+  /// A short page looks no further ahead in history than it is long, and no page further than this.
+  private static final int PASSED_MAX = 16;
+
   private final Database database;
   private final GcHorizon horizon;
   private final StoreWriter writer;
@@ -53,7 +56,7 @@ final class RangeScanner {
     try (NewestCursor newest =
         new NewestCursor(database, snapshot, range.start(), range.end(), range.reverse())) {
       newest.start();
-      history = HistoryCursor.open(database, snapshot, range);
+      history = HistoryCursor.open(database, snapshot, range, Math.min(range.limit(), PASSED_MAX));
       // Dropping files passes by snapshots, but not by open iterators.
       horizon.check(range.readAt());
       return new RangeMerge(range, newest, history, writer.maxDeletion()).page();

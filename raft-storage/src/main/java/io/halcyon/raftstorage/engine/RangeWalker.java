@@ -3,7 +3,6 @@ package io.halcyon.raftstorage.engine;
 import io.halcyon.core.hlc.HlcTimestamp;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.rocksdb.Snapshot;
 
 /// Walks over many rows of a range at a timestamp. {@link Stretches} that earlier walks have left
@@ -24,15 +23,14 @@ final class RangeWalker {
   private final Stretches stretches;
   private final GcHorizon horizon;
 
-  /// Raised before each write.
-  private final LongSupplier maxDeletion;
+  private final StoreWriter writer;
 
-  RangeWalker(Database database, NewestRows rows, GcHorizon horizon, LongSupplier maxDeletion) {
+  RangeWalker(Database database, NewestRows rows, GcHorizon horizon, StoreWriter writer) {
     this.database = database;
     this.rows = rows;
     this.stretches = rows.stretches();
     this.horizon = horizon;
-    this.maxDeletion = maxDeletion;
+    this.writer = writer;
   }
 
   /// @param examinedMax the page ends with the batch in which so many keys are reached, shown or
@@ -113,7 +111,9 @@ final class RangeWalker {
         Snapshot snapshot = database.snapshot();
         List<HistoryCursor> history = List.of();
         try {
-          history = HistoryCursor.open(database, snapshot, range);
+          if (readAt < writer.lastWrite(at, end)) {
+            history = HistoryCursor.open(database, snapshot, range, examinedMax);
+          }
           // Dropping files passes by snapshots, but not by open iterators.
           horizon.check(readAt);
           byte[] changed =
@@ -131,7 +131,7 @@ final class RangeWalker {
     }
 
     private void overNewest(Snapshot snapshot, byte[] end, Stretches.Watch watch) {
-      long deletion = Math.min(maxDeletion.getAsLong(), readAt);
+      long deletion = Math.min(writer.maxDeletion(), readAt);
       shown = Math.max(shown, deletion);
       try (BoundedIterator iterator =
           new BoundedIterator(database, ColumnFamily.NEWEST, snapshot, at, end)) {
@@ -205,7 +205,7 @@ final class RangeWalker {
       try (NewestCursor newest =
           new NewestCursor(database, snapshot, range.start(), range.end(), false)) {
         newest.start();
-        return new RangeMerge(range, newest, history, maxDeletion.getAsLong()).page();
+        return new RangeMerge(range, newest, history, writer.maxDeletion()).page();
       }
     }
 

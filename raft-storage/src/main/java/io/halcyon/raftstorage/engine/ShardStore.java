@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// write can reach any more sees the same for ever; below the garbage horizon it is refused.
 ///
 /// **Threads**: one thread applies; everything else comes from any thread, concurrently. Calls
-/// block in native code. {@link #close} waits for calls inside.
+/// block in native code, except under {@link ReadScope#cacheOnly}. {@link #close} waits for calls
+/// inside.
 ///
 /// **Failures**: every method throws {@link HalcyonException}: `Unavailable` when closed,
 /// `Corrupted` when stored bytes are damaged or unreadable, `Unavailable` for other I/O errors.
@@ -68,7 +69,7 @@ public final class ShardStore implements AutoCloseable {
     this.points =
         new PointReader(database, rows, horizon, writer::maxTimestamp, writer::maxDeletion);
     this.ranges = new RangeScanner(database, horizon, writer);
-    this.walker = new RangeWalker(database, rows, horizon, writer::maxDeletion);
+    this.walker = new RangeWalker(database, rows, horizon, writer);
     this.changes = new ChangeScanner(database, horizon, writer);
     this.exports = new ExportScanner(database, horizon);
     this.records = new RecordScanner(database, points);
@@ -273,11 +274,23 @@ public final class ShardStore implements AutoCloseable {
   /// Returns whether anything in a range was written or deleted in `(afterTs, upToTs]`. The
   /// deletion of an absent key changes nothing and does not count.
   ///
+  /// @param keysMax the page ends after about so many keys
   /// @param owns whether the shard serves a key; others do not count
   /// @throws HalcyonException with `OutOfRange` if `afterTs` lies below the garbage horizon
-  public boolean changed(
-      byte[] start, byte @Nullable [] end, long afterTs, long upToTs, Predicate<byte[]> owns) {
-    return guarded(() -> changes.changed(start, end, afterTs, upToTs, owns));
+  public ChangeCheck changed(
+      byte[] start,
+      byte @Nullable [] end,
+      long afterTs,
+      long upToTs,
+      int keysMax,
+      Predicate<byte[]> owns) {
+    return guarded(() -> changes.changed(start, end, afterTs, upToTs, keysMax, owns));
+  }
+
+  /// Runs `reads` so that their gets and scans of this store see one state, whatever is applied
+  /// meanwhile. They must read no other store.
+  public <T> T onSnapshot(Supplier<T> reads) {
+    return guarded(() -> ReadScope.onSnapshot(database, rows.sequence(), reads));
   }
 
   /// Returns the outcome that is remembered for a request, or null.

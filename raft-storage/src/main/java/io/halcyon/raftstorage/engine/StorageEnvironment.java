@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.engine;
 
 import java.util.EnumSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
@@ -23,6 +24,7 @@ public final class StorageEnvironment implements AutoCloseable {
   private final Cache cache;
   private final RowCache rows;
   private final ScanCache scans;
+  private final ReadPool readPool = new ReadPool();
   private final WriteBufferManager writeBuffers;
   private final MemtableBudget memtables;
   private final @Nullable RateLimiter rateLimiter;
@@ -63,6 +65,20 @@ public final class StorageEnvironment implements AutoCloseable {
   /// Returns the bytes in the block cache, memtables included.
   public long cacheUsedBytes() {
     return closed.get() ? 0 : cache.getUsage();
+  }
+
+  /// Returns the threads for reads that may wait for the disk.
+  public Executor readThreads() {
+    return readPool;
+  }
+
+  /// Returns how many gets and iterators were allowed to wait for the disk.
+  public long blockingReads() {
+    return readPool.blockingReads().sum();
+  }
+
+  ReadPool readPool() {
+    return readPool;
   }
 
   Cache cache() {
@@ -107,6 +123,7 @@ public final class StorageEnvironment implements AutoCloseable {
     if (rateLimiter != null) {
       rateLimiter.close();
     }
+    readPool.close();
     writeBuffers.close();
     cache.close();
   }

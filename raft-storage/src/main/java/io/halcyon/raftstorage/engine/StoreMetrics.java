@@ -45,6 +45,13 @@ public final class StoreMetrics {
     FunctionCounter.builder("halcyon.storage.scans.misses", environment.scans(), ScanCache::misses)
         .description("Rows of long range scans read from RocksDB")
         .register(registry);
+    FunctionCounter.builder(
+            "halcyon.storage.reads.blocking", environment, StorageEnvironment::blockingReads)
+        .description("Gets and iterators that were allowed to wait for the disk")
+        .register(registry);
+    Gauge.builder("halcyon.storage.reads.queued", environment.readPool(), ReadPool::queued)
+        .description("Reads waiting for a thread of the read pool")
+        .register(registry);
     Gauge.builder("halcyon.storage.scans.used", environment.scans(), ScanCache::bytes)
         .baseUnit("bytes")
         .description("bytes in the scan cache")

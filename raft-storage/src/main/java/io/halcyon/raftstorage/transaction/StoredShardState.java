@@ -87,7 +87,9 @@ public final class StoredShardState implements ShardState {
 
   @Override
   public boolean changed(Span span, long after, long upTo) {
-    return store.changed(span.start().bytes(), endOf(span), after, upTo, owns);
+    return store
+        .changed(span.start().bytes(), endOf(span), after, upTo, Integer.MAX_VALUE, owns)
+        .changed();
   }
 
   /// Returns a page that may be short, even empty, with a rest, when much was passed over or is

@@ -40,7 +40,11 @@ class PrefixMarksTest {
         String start = prefix(random) + random.nextInt(2);
         String end = random.nextBoolean() ? start.substring(0, 7) + "9" : "table-d";
         long after = Math.max(0, now - random.nextInt(6));
-        assertThat(fixture.store.changed(bytes(start), bytes(end), after, now, _ -> true))
+        assertThat(
+                fixture
+                    .store
+                    .changed(bytes(start), bytes(end), after, now, Integer.MAX_VALUE, _ -> true)
+                    .changed())
             .as("%s to %s after %d", start, end, after)
             .isEqualTo(
                 written.stream()

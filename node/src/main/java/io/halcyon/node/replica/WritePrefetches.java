@@ -1,0 +1,136 @@
+package io.halcyon.node.replica;
+
+import io.halcyon.core.id.RequestId;
+import io.halcyon.core.runtime.Lists;
+import io.halcyon.raftstorage.engine.ReadScope;
+import io.halcyon.txn.participant.WouldBlockException;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.RequestOutcome;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Reads what plain writes depend on: from memory if possible, else on the read pool while the
+/// write is deferred. A write that prefetches versions latches their keys until it is evaluated, so
+/// the versions stay the newest.
+///
+/// Owned by the proposer's turn.
+final class WritePrefetches {
+  /// Values beyond so many bytes are not kept, but read again when the write is evaluated.
+  private static final int KEPT_BYTES_MAX = 16 << 20;
+
+  private final Replica replica;
+  private final Executor reads;
+  private final Map<PendingWrite, CompletableFuture<Optional<RequestOutcome>>> outcomes =
+      new HashMap<>();
+  private final Map<PendingWrite, CompletableFuture<Map<Key, Overlay.Slot>>> versions =
+      new HashMap<>();
+  private final Map<Key, PendingWrite> latches = new HashMap<>();
+  private @Nullable LeaderState leader;
+  private @Nullable Ownership ownership;
+
+  WritePrefetches(Replica replica, Executor reads) {
+    this.replica = replica;
+    this.reads = reads;
+  }
+
+  /// Discards what was read in another term or under another ownership.
+  ///
+  /// @param now null if plain writes are not evaluated any more
+  void keepOnlyOf(@Nullable LeaderState now) {
+    if (now != leader || ownership != replica.ownership()) {
+      leader = now;
+      ownership = replica.ownership();
+      outcomes.clear();
+      versions.clear();
+      latches.clear();
+    }
+  }
+
+  /// Returns whether a write waits for its own prefetch, or for another write's latch.
+  boolean delays(PendingWrite write) {
+    if (outcomes.isEmpty() && versions.isEmpty()) {
+      return false;
+    }
+    return isRunning(outcomes.get(write))
+        || isRunning(versions.get(write))
+        || Lists.any(
+            write.command().keys(), key -> latches.getOrDefault(new Key(key), write) != write);
+  }
+
+  private static boolean isRunning(@Nullable CompletableFuture<?> read) {
+    return read != null && !read.isDone();
+  }
+
+  /// Returns the stored outcome of a write's request id, or null. The write is registered as the
+  /// first try of that id, so none is stored meanwhile.
+  ///
+  /// @throws WouldBlockException if it is being prefetched now
+  @Nullable RequestOutcome outcome(PendingWrite write) {
+    RequestId id = write.command().id();
+    return read(outcomes, write, () -> Optional.ofNullable(replica.shardState().outcome(id)))
+        .orElse(null);
+  }
+
+  /// Returns the newest stored versions of a write's keys.
+  ///
+  /// @param entry of the entry being evaluated, which has all writes in flight on these keys
+  /// @throws WouldBlockException if the write must be deferred
+  Map<Key, Overlay.Slot> versions(PendingWrite write, Overlay entry) {
+    List<byte[]> keys = write.command().keys();
+    if (Lists.any(keys, entry::wrote)) {
+      // A prefetch could miss that entry.
+      return ReadScope.cacheOnly(() -> newest(Lists.filter(keys, key -> !entry.wrote(key))));
+    }
+    try {
+      return read(versions, write, () -> newest(keys));
+    } catch (WouldBlockException e) {
+      keys.forEach(key -> latches.put(new Key(key), write));
+      throw e;
+    }
+  }
+
+  /// Takes note that a write is evaluated or answered.
+  void release(PendingWrite write) {
+    if (!outcomes.isEmpty()) {
+      outcomes.keySet().remove(write);
+    }
+    if (!versions.isEmpty() && versions.keySet().remove(write)) {
+      write.command().keys().forEach(key -> latches.remove(new Key(key)));
+    }
+  }
+
+  private Map<Key, Overlay.Slot> newest(List<byte[]> keys) {
+    Map<Key, Overlay.Slot> found = new HashMap<>();
+    long bytes = 0;
+    for (byte[] key : keys) {
+      var version = replica.store().newest(key);
+      bytes += version == null ? 0 : version.value().length;
+      if (version == null || bytes <= KEPT_BYTES_MAX) {
+        found.put(new Key(key), new Overlay.Slot(version));
+      }
+    }
+    return found;
+  }
+
+  private <T> T read(
+      Map<PendingWrite, CompletableFuture<T>> started, PendingWrite write, Supplier<T> read) {
+    CompletableFuture<T> done = started.isEmpty() ? null : started.get(write);
+    try {
+      return done == null ? ReadScope.cacheOnly(read) : done.join();
+    } catch (WouldBlockException e) {
+      CompletableFuture<T> running = CompletableFuture.supplyAsync(read, reads);
+      started.put(write, running);
+      var _ = running.whenComplete((_, _) -> replica.flush());
+      throw e;
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.halcyon.raftstorage.engine;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The platform threads on which a process waits for its disks. Their number is the I/O queue
+/// depth, so it far exceeds the cores; idle ones end. Callers bound what they queue.
+///
+/// Thread-safe. A task given after {@link #close} is dropped.
+final class ReadPool implements Executor, AutoCloseable {
+  private static final int THREADS = Math.max(64, 4 * Runtime.getRuntime().availableProcessors());
+  private static final int IDLE_SECONDS = 30;
+
+  private final LongAdder blockingReads = new LongAdder();
+  private final ThreadPoolExecutor threads =
+      new ThreadPoolExecutor(
+          THREADS,
+          THREADS,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("halcyon-read-", 0).factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
+
+  ReadPool() {
+    threads.allowCoreThreadTimeOut(true);
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    threads.execute(task);
+  }
+
+  /// Runs `part` for each number below `count` in parallel and waits for all. The caller takes
+  /// parts too, so it never waits behind the queue.
+  void runAll(int count, IntConsumer part) {
+    AtomicInteger next = new AtomicInteger();
+    Semaphore done = new Semaphore(0);
+    AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+    Runnable worker =
+        () -> {
+          for (int i = next.getAndIncrement(); i < count; i = next.getAndIncrement()) {
+            try {
+              part.accept(i);
+            } catch (RuntimeException e) {
+              failure.compareAndSet(null, e);
+            } finally {
+              done.release();
+            }
+          }
+        };
+    for (int helpers = 1; helpers < count && next.get() < count; helpers++) {
+      execute(worker);
+    }
+    worker.run();
+    done.acquireUninterruptibly(count);
+    RuntimeException first = failure.get();
+    if (first != null) {
+      throw first;
+    }
+  }
+
+  /// Counts the gets and iterators, on any thread, that were allowed to wait for the disk.
+  LongAdder blockingReads() {
+    return blockingReads;
+  }
+
+  int queued() {
+    return threads.getQueue().size();
+  }
+
+  @Override
+  public void close() {
+    threads.shutdown();
+  }
+}

@@ -1,0 +1,79 @@
+package io.halcyon.raftstorage.engine;
+
+import io.halcyon.txn.participant.WouldBlockException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.Snapshot;
+
+/// How the calling thread reads stores: blocking (the default), from memory only, or from a
+/// snapshot. It belongs to the thread because that is what may or may not wait.
+public final class ReadScope {
+  /// The work of one cache-only scope, in iterator steps: a few milliseconds.
+  private static final int STEPS_MAX = 8192;
+
+  private static final ThreadLocal<ReadScope> CURRENT = ThreadLocal.withInitial(ReadScope::new);
+
+  /// A snapshot that all reads of a scope use.
+  ///
+  /// @param sequence of {@link NewestRows}, read before the snapshot was taken
+  record View(Snapshot snapshot, ReadOptions options, long sequence) {}
+
+  private boolean cacheOnly;
+  private int stepsLeft;
+  private @Nullable View view;
+
+  private ReadScope() {}
+
+  /// Runs `reads` so that they use memtables and caches only, and do bounded work. A store throws
+  /// {@link WouldBlockException} for a read that needs more.
+  public static <T extends @Nullable Object> T cacheOnly(Supplier<T> reads) {
+    ReadScope scope = current();
+    if (scope.cacheOnly) {
+      return reads.get();
+    }
+    scope.cacheOnly = true;
+    scope.stepsLeft = STEPS_MAX;
+    try {
+      return reads.get();
+    } finally {
+      scope.cacheOnly = false;
+    }
+  }
+
+  /// Runs `reads`, which use no other store, on one snapshot. The caller is inside the gate.
+  static <T> T onSnapshot(Database database, long sequence, Supplier<T> reads) {
+    ReadScope scope = current();
+    View outer = scope.view;
+    Snapshot snapshot = database.snapshot();
+    try (ReadOptions options = new ReadOptions()) {
+      scope.view = new View(snapshot, options.setSnapshot(snapshot), sequence);
+      return reads.get();
+    } finally {
+      scope.view = outer;
+      database.release(snapshot);
+    }
+  }
+
+  static ReadScope current() {
+    return CURRENT.get();
+  }
+
+  boolean isCacheOnly() {
+    return cacheOnly;
+  }
+
+  @Nullable View view() {
+    return view;
+  }
+
+  /// Counts work against the budget of a cache-only scope.
+  void charge(int steps) {
+    if (cacheOnly) {
+      if (stepsLeft < steps) {
+        throw new WouldBlockException();
+      }
+      stepsLeft -= steps;
+    }
+  }
+}
