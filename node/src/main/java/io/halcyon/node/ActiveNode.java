@@ -459,6 +459,11 @@ final class ActiveNode implements AutoCloseable {
   /// What replicas tell.
   private final class Events implements Replica.Listener {
     @Override
+    public ClusterState cluster() {
+      return resources.view().current();
+    }
+
+    @Override
     public void leading(ShardId shard, long term) {
       resources.background().execute(() -> began(shard));
     }

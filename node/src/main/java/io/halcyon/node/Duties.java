@@ -228,13 +228,14 @@ final class Duties implements AutoCloseable {
             : HistoryHolds.collectibleAnyway(wanted);
     node.replicas().all().forEach(replica -> replica.hashes().releaseIdle());
     for (Replica replica : node.replicas().all()) {
+      long protectedFrom = replica.protectedRequestsFrom();
       replica
           .store()
           .collectGarbage(
               horizon,
               // Twice the window: an id is refused long before its outcome is forgotten.
-              now - 2 * config.retryWindow().toMillis());
-      forget(replica, now - config.retryWindow().toMillis());
+              Math.min(protectedFrom, now - 2 * config.retryWindow().toMillis()));
+      forget(replica, Math.min(protectedFrom, now - config.retryWindow().toMillis()));
     }
   }
 

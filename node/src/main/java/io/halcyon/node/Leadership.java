@@ -7,6 +7,7 @@ import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.movement.TokenMover;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.node.replica.Replica;
+import io.halcyon.node.replica.ReplicaSet;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ShardRecord;
@@ -36,8 +37,12 @@ final class Leadership {
   /// Balance is no reason to disturb a shard that has just got a leader.
   private static final long SETTLED_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// Locks do not survive a change of leader, so balancing waits this long for a moment without.
+  /// Below cluster version 12 a transfer loses locks, so balancing waits this long for a moment
+  /// without any.
   private static final long LOCKS_PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /// Covers saving the locks; Raft gives up its own part sooner.
+  private static final long HANDOVER_SECONDS = 20;
 
   /// A follower that misses more entries than this would take too long to take over.
   private static final long LAG_ENTRIES_MAX = 1_000;
@@ -144,7 +149,7 @@ final class Leadership {
   }
 
   private boolean waitsForLocks(Replica replica) {
-    return replica.hasLocks() && nanosSinceFirst(deferrals, replica) < LOCKS_PATIENCE_NANOS;
+    return replica.wouldLoseLocks() && nanosSinceFirst(deferrals, replica) < LOCKS_PATIENCE_NANOS;
   }
 
   /// Returns whether the shard is new or has been led here for a while, and can be spared.
@@ -264,6 +269,15 @@ final class Leadership {
     return moved;
   }
 
+  /// Saves the locks of the shards that a stopping node still leads, and grants no more: a transfer
+  /// may have failed, or another node may hand a shard over at the last moment.
+  static void retire(ReplicaSet replicas)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    for (Future<Void> saved : replicas.all().stream().map(Replica::retire).toList()) {
+      saved.get(HANDOVER_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
   private boolean moveAway(Replica replica) {
     List<NodeId> behind = new ArrayList<>();
     for (NodeId target : otherHosts(replica.shard())) {
@@ -278,7 +292,7 @@ final class Leadership {
 
   private boolean transferAndWait(Replica replica, NodeId target) {
     try {
-      replica.transferLeadership(target).get(3, TimeUnit.SECONDS);
+      replica.transferLeadership(target).get(HANDOVER_SECONDS, TimeUnit.SECONDS);
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -517,6 +517,7 @@ public final class Node implements AutoCloseable {
               .background()
               .submit(() -> {
                 node.moveLeadersAway();
+                Leadership.retire(node.replicas());
                 node.leave();
                 return true;
               });

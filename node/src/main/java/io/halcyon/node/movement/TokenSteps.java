@@ -66,6 +66,7 @@ public final class TokenSteps {
             .setTerms(
                 MoveTerms.newBuilder()
                     .setBound(terms.bound())
+                    .setLocks(terms.locks())
                     .setForgottenBeforeMillis(terms.forgottenBefore())
                     .setHistoryFrom(terms.historyFrom()))
             .build();
@@ -78,7 +79,10 @@ public final class TokenSteps {
                 request.getRing(),
                 session,
                 new Tenancy.Terms(
-                    terms.getBound(), terms.getForgottenBeforeMillis(), terms.getHistoryFrom()));
+                    terms.getBound(),
+                    terms.getForgottenBeforeMillis(),
+                    terms.getHistoryFrom(),
+                    terms.getLocks()));
         yield MoveTokensResponse.getDefaultInstance();
       }
       case STEP_UNSPECIFIED, UNRECOGNIZED ->

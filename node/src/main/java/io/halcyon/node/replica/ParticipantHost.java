@@ -3,11 +3,11 @@ package io.halcyon.node.replica;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.id.RequestId;
 import io.halcyon.core.key.StoredKey;
-import io.halcyon.core.runtime.Randomness;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.transaction.ChangeWriter;
 import io.halcyon.raftstorage.transaction.StoredShardState;
 import io.halcyon.txn.cache.TimestampCache;
+import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
 import io.halcyon.txn.participant.Now;
@@ -49,6 +49,7 @@ final class ParticipantHost {
   private final ParticipantConfig participants;
   private final ChangeWriter changes = new ChangeWriter(StoredKey::token);
   private final Participant participant;
+  private final LockTable locks;
   private final HostedAnswers answers;
   private final Ownership ownership;
   private final Map<Long, HostedCall> calls = new HashMap<>();
@@ -73,13 +74,14 @@ final class ParticipantHost {
   /// The mark at or below which everything counts as read is taken after the leader shows this host
   /// to readers: a plain read that has not seen it took its timestamp before.
   static ParticipantHost begin(
-      Replica replica, Serving serving, ReplicaConfig config, LeaderState leader) {
+      Replica replica, Serving serving, ReplicaConfig config, LeaderState leader, LockTable locks) {
     leader.participating(true);
-    return new ParticipantHost(replica, serving, config, leader);
+    return new ParticipantHost(replica, serving, config, leader, locks);
   }
 
   private ParticipantHost(
-      Replica replica, Serving serving, ReplicaConfig config, LeaderState leader) {
+      Replica replica, Serving serving, ReplicaConfig config, LeaderState leader, LockTable locks) {
+    this.locks = locks;
     this.replica = replica;
     this.serving = serving;
     this.config = config;
@@ -100,7 +102,7 @@ final class ParticipantHost {
             new IndexedShardState(state, intents),
             new TimestampCache(CACHE_SLOTS, CACHE_RANGES, lowWater),
             new RowPatcher(),
-            Randomness.identity());
+            locks);
     this.answers = new HostedAnswers(replica, serving, this::retry);
     state.allIntents().forEach(intents::add);
     usedNanos = serving.nowNanos();
@@ -213,6 +215,7 @@ final class ParticipantHost {
   }
 
   void tick() {
+    participant.protectRequestsFrom(replica.protectedRequestsFrom());
     step(new Input.Tick());
   }
 
@@ -334,6 +337,11 @@ final class ParticipantHost {
       entry.proposals.add(propose.proposal());
       latest = Math.max(latest, propose.latest());
     }
+    if (!entry.proposals.isEmpty() && replica.store().forgottenBeforeMillis() == 0) {
+      // Without a horizon each replica drops outcomes by its own clock, and a long transaction
+      // could miss that its request has committed.
+      writer.forgetBefore(1);
+    }
     if (latest > 0) {
       serving.floor().assigned(replica.shard(), latest);
     }
@@ -372,6 +380,15 @@ final class ParticipantHost {
     }
     long left = (patientNanos - serving.nowNanos()) / 1_000_000;
     return patient.isEmpty() ? IDLE_TICK_MILLIS : Math.clamp(left, 1, IDLE_TICK_MILLIS);
+  }
+
+  LockTable locks() {
+    return locks;
+  }
+
+  /// Returns whether this host is of the leader's term.
+  boolean belongsTo(@Nullable LeaderState now) {
+    return now == leader;
   }
 
   /// Returns whether this host is of the leader's term and of what the shard owns now.

@@ -3,11 +3,14 @@ package io.halcyon.node.replica;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.failure.InvariantViolation;
+import io.halcyon.core.runtime.Randomness;
 import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.ReplicatedLog.Outcome;
+import io.halcyon.txn.lock.LockTable;
 import java.util.ArrayDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +47,7 @@ final class Proposer {
   private long tickNanos = Long.MAX_VALUE;
   private final AtomicBoolean ticks = new AtomicBoolean();
   private final Rulings rulings;
+  private final Handovers handovers;
   // Owned by the turn, but for what it says itself.
   private volatile @Nullable ParticipantHost host;
 
@@ -57,6 +61,7 @@ final class Proposer {
     this.admittance = replica.admittance();
     this.prefetches = new WritePrefetches(replica, evaluation.reads());
     this.rulings = new Rulings(replica, serving, admittance);
+    this.handovers = new Handovers(replica, serving, evaluation, new HandoverSteps());
     this.gathering = new Gathering(config.gatheringMax().toNanos(), config.entryOpsMax());
   }
 
@@ -92,6 +97,10 @@ final class Proposer {
   /// Queues what is for the participant, which begins to evaluate if it does not yet.
   void ask(HostedCall call) {
     asked.add(call);
+  }
+
+  Handovers handovers() {
+    return handovers;
   }
 
   /// Returns the participant's host while it evaluates.
@@ -155,12 +164,27 @@ final class Proposer {
   private boolean evaluateSome() {
     LeaderState leader = replica.leader();
     endHostUnlessOf(leader);
+    handovers.follow(leader);
     if (leader == null) {
       refuseAll(null, replica.notLeader());
       return false;
     }
+    // Read first: only an entry in flight can open the term or change the ownership.
+    boolean quiet = leader.inFlightCount() == 0;
+    if (handovers.pending()) {
+      if (!quiet) {
+        return false;
+      }
+      if (!replica.bound().ready()) {
+        return plain(leader);
+      }
+      return !turns.mayTakeLong() || handovers.step(leader);
+    }
     if (rulings.comeFirst(leader, writer, this::propose)) {
       return false;
+    }
+    if (handovers.pending()) {
+      return true; // a ruling was applied just now
     }
     ParticipantHost participant = host;
     return participant == null ? plain(leader) : participate(leader, participant);
@@ -174,7 +198,7 @@ final class Proposer {
       if (inFlight > 0) {
         return false;
       }
-      beginHost(leader);
+      beginHost(leader, LockTable.seeded(Randomness.identity()));
       return true;
     }
     int queued = backlog.ops() + deferred.size();
@@ -190,9 +214,33 @@ final class Proposer {
     return fill(leader);
   }
 
-  private void beginHost(LeaderState leader) {
+  private final class HandoverSteps implements Handovers.Evaluating {
+    @Override
+    public LockTable end() {
+      ParticipantHost ending = host;
+      endHost(replica.notLeader());
+      return ending == null ? LockTable.seeded(Randomness.identity()) : ending.locks();
+    }
+
+    @Override
+    public void begin(LeaderState leader, LockTable locks) {
+      if (locks.size() > 0 || leader.participating()) {
+        beginHost(leader, locks);
+      }
+    }
+
+    @Override
+    public void propose(LeaderState leader, InFlightEntry entry, Consumer<EntryWriter> effects) {
+      leader.begin(entry);
+      writer.begin(leader.term);
+      effects.accept(writer);
+      Proposer.this.propose(leader, entry);
+    }
+  }
+
+  private void beginHost(LeaderState leader, LockTable locks) {
     prefetches.keepOnlyOf(null);
-    host = ParticipantHost.begin(replica, serving, config, leader);
+    host = ParticipantHost.begin(replica, serving, config, leader, locks);
     log.atDebug()
         .addKeyValue("shard", replica.shard())
         .addKeyValue("term", leader.term)
@@ -316,11 +364,8 @@ final class Proposer {
 
   private void endHostUnlessOf(@Nullable LeaderState leader) {
     ParticipantHost ending = host;
-    if (ending != null && !ending.serves(leader)) {
+    if (ending != null && !ending.belongsTo(leader)) {
       endHost(replica.notLeader());
-      if (leader != null) {
-        leader.participating(false);
-      }
     }
   }
 

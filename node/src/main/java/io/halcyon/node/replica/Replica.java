@@ -7,6 +7,7 @@ import io.halcyon.core.id.ShardId;
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.core.ring.Ring;
 import io.halcyon.core.wire.OpRequest;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.ReplicaLoad;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class Replica {
   private static final Logger log = LoggerFactory.getLogger(Replica.class);
 
-  /// What a replica tells its node. Called on any thread; must not block.
+  /// What a replica tells and asks its node. Called on any thread; must not block.
   public interface Listener {
     /// This replica leads now and serves.
     void leading(ShardId shard, long term);
@@ -42,6 +43,11 @@ public final class Replica {
 
     /// Another replica is known to lead now.
     default void ledBy(ShardId shard, NodeId leader) {}
+
+    /// Returns the cluster's state as the node knows it.
+    default ClusterState cluster() {
+      return ClusterState.getDefaultInstance();
+    }
 
     /// The replica stopped for good.
     void failed(ShardId shard, Failure failure);
@@ -302,8 +308,27 @@ public final class Replica {
     return log().lastArrivalNanos();
   }
 
+  /// Transfers leadership, and with it the locks.
   public CompletableFuture<Void> transferLeadership(NodeId target) {
-    return log().transferLeadership(target);
+    return proposer.handovers().transfer(target);
+  }
+
+  /// Stops serving as leader for good, and leaves the locks to whichever replica leads next.
+  ///
+  /// @return completes when closing the replica loses no lock that can be saved
+  public CompletableFuture<Void> retire() {
+    Handovers handovers = proposer.handovers();
+    return handovers.enabled() ? handovers.suspend() : CompletableFuture.completedFuture(null);
+  }
+
+  ClusterState cluster() {
+    return listener.cluster();
+  }
+
+  /// Returns the creation time from which requests must be remembered, however old they are.
+  public long protectedRequestsFrom() {
+    return ProtectedRequests.from(
+        cluster(), serving.lease().valid(), serving.clock().physical().millis());
   }
 
   /// See `ReplicatedLog.resign`.
@@ -403,10 +428,10 @@ public final class Replica {
     return proposer.host() != null;
   }
 
-  /// Returns whether a change of leader would now cost a transaction its locks.
-  public boolean hasLocks() {
+  /// Returns whether a transfer of leadership would now cost a transaction its locks.
+  public boolean wouldLoseLocks() {
     ParticipantHost host = proposer.host();
-    return host != null && host.hasLocks();
+    return host != null && host.hasLocks() && !proposer.handovers().enabled();
   }
 
   /// Returns the transactions that have intents here; none unless this replica leads.

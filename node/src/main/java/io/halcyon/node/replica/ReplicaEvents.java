@@ -49,6 +49,7 @@ final class ReplicaEvents implements LogListener {
       if (entry.kind() == EffectKind.META && Arrays.equals(entry.key(), Ownership.META)) {
         owns(Ownership.parse(replica.shard(), value(entry), replica.heat()));
       } else if (entry.kind() == EffectKind.META) {
+        replica.proposer().handovers().applied(entry.key(), entry.valueLength());
         replica.tenancy().applied(entry.key(), value(entry), Objects.requireNonNull(store));
         replica.hashes().applied(index, entry.key(), value(entry), Objects.requireNonNull(store));
       } else if (entry.kind() == EffectKind.INTENT_PUT) {
@@ -80,6 +81,7 @@ final class ReplicaEvents implements LogListener {
     store = opened;
     replica.bound().restored(opened.bound());
     replica.tenancy().restored(opened);
+    replica.proposer().handovers().restored(opened);
     replica.hashes().restored(opened);
     byte[] record = opened.meta(Ownership.META);
     replica.owns(

@@ -1,5 +1,6 @@
 package io.halcyon.node.replica;
 
+import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.TokenSet;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// What a shard owns, and whose records it takes in: the shard's side of a movement of tokens. The
@@ -32,7 +34,8 @@ public final class Tenancy {
   /// @param bound at or above everything that it has served (C1)
   /// @param forgottenBefore what is remembered of older requests may be dropped
   /// @param historyFrom below it versions may be missing
-  public record Terms(long bound, long forgottenBefore, long historyFrom) {}
+  /// @param locks a page with the locks of the tokens' keys; empty if there are none
+  public record Terms(long bound, long forgottenBefore, long historyFrom, ByteString locks) {}
 
   private final Replica replica;
   private final Serving serving;
@@ -140,9 +143,17 @@ public final class Tenancy {
 
   /// Has the shard own its part of a ring, from which tokens may be missing that it served so far.
   public Terms own(RingRecord ring) {
-    await(replica.own().putOwnership(ring));
+    Ownership next = Ownership.parse(replica.shard(), ring.toByteArray(), replica.heat());
+    var locks = new AtomicReference<>(ByteString.EMPTY);
+    await(
+        replica
+            .own()
+            .rule((_, entry) -> {
+              locks.set(replica.proposer().handovers().departing(next));
+              return owning(ring, entry);
+            }));
     ShardStore store = replica.store();
-    return new Terms(store.bound(), store.forgottenBeforeMillis(), store.gcHorizon());
+    return new Terms(store.bound(), store.forgottenBeforeMillis(), store.gcHorizon(), locks.get());
   }
 
   /// Has the shard own tokens whose records were taken in during a session.
@@ -166,6 +177,7 @@ public final class Tenancy {
               }
               entry.forgetBefore(terms.forgottenBefore());
               refuseReadsBelow(terms.historyFrom(), entry);
+              Handovers.arriving(terms.locks(), entry);
               // Last: the tokens are served from then on.
               return owning(ring, entry);
             }));

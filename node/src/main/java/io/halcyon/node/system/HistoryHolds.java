@@ -52,6 +52,7 @@ public final class HistoryHolds {
                 .setId(request.getId())
                 .setHolder(request.getHolder())
                 .setTimestamp(request.getTimestamp())
+                .setRequestMillis(request.getRequestMillis())
                 .setRenewedMillis(nowMillis))
         .build();
   }

@@ -12,6 +12,7 @@ import io.halcyon.node.replica.HeldKeys;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaMetrics;
 import io.halcyon.node.replica.Serving;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
 import io.halcyon.raftstorage.log.InMemoryLog;
@@ -211,6 +212,11 @@ public final class TestNode implements AutoCloseable {
   }
 
   private final class Events implements Replica.Listener {
+    @Override
+    public ClusterState cluster() {
+      return shard.cluster;
+    }
+
     @Override
     public void leading(ShardId of, long term) {}
 

@@ -15,10 +15,12 @@ import io.halcyon.core.wire.OpRequest;
 import io.halcyon.node.replica.Replica;
 import io.halcyon.node.replica.ReplicaConfig;
 import io.halcyon.node.replica.Rings;
+import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.RingRecord;
 import io.halcyon.raftstorage.engine.StorageConfig;
 import io.halcyon.raftstorage.engine.StorageEnvironment;
 import io.halcyon.raftstorage.log.InMemoryShard;
+import io.halcyon.rpc.release.Levels;
 import io.halcyon.txn.participant.Request;
 import io.halcyon.txnwire.TxnCodec;
 import java.io.IOException;
@@ -35,6 +37,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -57,6 +60,8 @@ public final class TestShard implements AutoCloseable {
   final ReplicaConfig config;
   final StorageEnvironment environment = StorageEnvironment.open(STORAGE);
   final InMemoryShard log;
+  volatile ClusterState cluster =
+      ClusterState.newBuilder().setLevel(Levels.FAULT_ISOLATION).build();
   final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final List<TestNode> nodes = new ArrayList<>();
   private final Queue<Runnable> heldReads = new ConcurrentLinkedQueue<>();
@@ -111,6 +116,12 @@ public final class TestShard implements AutoCloseable {
       vnodes.put(each, 8);
     }
     return Rings.record(Ring.initial(vnodes));
+  }
+
+  /// Changes the cluster's state at all nodes.
+  public void cluster(UnaryOperator<ClusterState.Builder> change) {
+    ClusterState before = cluster;
+    cluster = change.apply(before.toBuilder()).build();
   }
 
   /// Returns a node; they count from 1.

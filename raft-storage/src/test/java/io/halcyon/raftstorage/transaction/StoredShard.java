@@ -3,6 +3,7 @@ package io.halcyon.raftstorage.transaction;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.txn.bound.LogBound;
 import io.halcyon.txn.cache.TimestampCache;
+import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
 import io.halcyon.txn.participant.Now;
@@ -53,7 +54,7 @@ final class StoredShard implements AutoCloseable {
             db.state(),
             new TimestampCache(1 << 10, 4, bound.lowWater(term)),
             (_, patch) -> patch,
-            term << 32);
+            LockTable.seeded(term << 32));
   }
 
   /// Restarts the replica, which then leads again.

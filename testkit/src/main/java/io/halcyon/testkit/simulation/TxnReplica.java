@@ -4,6 +4,7 @@ import io.halcyon.core.failure.InvariantViolation;
 import io.halcyon.testkit.simulation.LogEntry.Payload;
 import io.halcyon.txn.cache.ReadCache;
 import io.halcyon.txn.cache.TimestampCache;
+import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
 import io.halcyon.txn.participant.Now;
@@ -108,7 +109,7 @@ final class TxnReplica implements RaftMember.Listener {
               state,
               cache(now),
               TxnProgram::patched,
-              scene.nextGrantSeed());
+              LockTable.seeded(scene.nextGrantSeed()));
     }
     node.later(() -> step(new Input.BoundMoved(), null));
   }

@@ -3,25 +3,19 @@ package io.halcyon.testkit.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ConfigLoader;
-import io.halcyon.proto.v1.GetClusterResponse;
-import io.halcyon.proto.v1.ShardRecord;
-import io.halcyon.proto.v1.TransferLeaderRequest;
 import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.EmbeddedNode;
 import io.halcyon.testkit.Halcyon;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /// A transaction keeps its locks for as long as its session may be idle, and fails if it loses one.
 @Timeout(120)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LostLocksIT {
   private static final String ROUTER = "router:\n  transactions:\n    idle-timeout: 1s\n";
 
@@ -31,10 +25,12 @@ class LostLocksIT {
   @BeforeAll
   static void start() throws Exception {
     cluster =
-        SteadyCluster.start(
-            Halcyon.cluster(3)
-                .routerSettings(config ->
-                    ConfigLoader.of("router", config).file("test", ROUTER).load().value()));
+        Halcyon.cluster(3)
+            .shards(3)
+            .readyWithin(Duration.ofMinutes(5))
+            .routerSettings(
+                config -> ConfigLoader.of("router", config).file("test", ROUTER).load().value())
+            .start();
     url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test";
     cluster
         .client()
@@ -53,7 +49,6 @@ class LostLocksIT {
   }
 
   @Test
-  @Order(1)
   void onlyTheSessionsSettingEndsAnIdleTransaction() throws Exception {
     try (JdbcSession busy = new JdbcSession(url);
         JdbcSession idle = new JdbcSession(url);
@@ -72,10 +67,8 @@ class LostLocksIT {
     }
   }
 
-  /// After the first, since leaders move back some seconds later.
   @Test
-  @Order(2)
-  void noTransactionCommitsWhoseLocksWentWithTheirLeader() throws Exception {
+  void noTransactionCommitsWhoseLocksWentWithACrashedLeader() throws Exception {
     List<JdbcSession> sessions = new ArrayList<>();
     for (String isolation : List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")) {
       for (String locking :
@@ -91,7 +84,13 @@ class LostLocksIT {
       }
     }
 
-    changeAllLeaders();
+    for (EmbeddedNode node : cluster.nodes()) {
+      node.kill();
+    }
+    for (EmbeddedNode node : cluster.nodes()) {
+      node.start();
+    }
+    cluster.awaitReady(Duration.ofMinutes(1));
 
     // To lock a row again does not make up for the time between.
     sessions.getFirst().ok("SELECT FROM stock WHERE id = 3 FOR UPDATE");
@@ -106,35 +105,5 @@ class LostLocksIT {
                 .sql()
                 .query("SELECT FROM stock WHERE n < 0 UNION ALL SELECT FROM sale"))
         .isEmpty();
-  }
-
-  @Test
-  @Order(3)
-  void balancingWaitsForLocks() throws Exception {
-    SteadyCluster.awaitPreferredLeaders(cluster);
-    changeAllLeaders();
-    try (JdbcSession session = new JdbcSession(url)) {
-      // Longer than balancing leaves a new leader alone.
-      session.ok("BEGIN; SELECT FROM stock FOR UPDATE; SELECT pg_sleep(8); COMMIT");
-    }
-    SteadyCluster.awaitPreferredLeaders(cluster);
-  }
-
-  private static void changeAllLeaders() {
-    GetClusterResponse before = cluster.admin().cluster();
-    for (ShardRecord shard : before.getState().getShardsList()) {
-      if (shard.getId() != 0) {
-        long next = SteadyCluster.leader(before, shard) % 3 + 1;
-        var _ =
-            cluster
-                .admin()
-                .transfer(
-                    TransferLeaderRequest.newBuilder()
-                        .setShard(shard.getId())
-                        .setTargetNode(next)
-                        .build(),
-                    Duration.ofSeconds(30));
-      }
-    }
   }
 }

@@ -5,15 +5,19 @@ import io.halcyon.txn.record.Owner;
 import io.halcyon.txn.record.TxnId;
 import io.halcyon.txn.record.TxnRef;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The locks of one shard's leader in one term.
@@ -45,7 +49,8 @@ import org.jspecify.annotations.Nullable;
 /// | any | `release` | none |
 ///
 /// Each new lock gets the next *grant number*. An owner that remembers {@link #lastGrant} can later
-/// ask whether it has held a lock without interruption since.
+/// ask whether it has held a lock without interruption since. A lock that is [restored][#restore]
+/// from another table keeps the numbers that were valid there.
 ///
 /// Not thread-safe.
 public final class LockTable {
@@ -55,7 +60,9 @@ public final class LockTable {
     private final long sinceMillis;
     private long askedMillis;
     private long untilMillis;
+    // 0 for a restored lock that its owner has not asked this table for.
     private long grant;
+    private Grants earlier = Grants.NONE;
     // The last statement that has asked for it.
     private long sequence;
 
@@ -87,6 +94,14 @@ public final class LockTable {
       return upgrade == null ? queue.get(owner) : upgrade;
     }
 
+    Map<Owner, Claim> claims(SavedLock.State state) {
+      return switch (state) {
+        case HELD -> holders;
+        case UPGRADING -> upgrades;
+        case QUEUED -> queue;
+      };
+    }
+
     void leaveQueue(Owner owner) {
       upgrades.remove(owner);
       queue.remove(owner);
@@ -97,20 +112,39 @@ public final class LockTable {
     }
   }
 
+  /// What one owner holds or waits for.
+  private static final class Owned {
+    private final Set<Key> keys = new LinkedHashSet<>();
+    // Those with a place in the queue or a deadline: they can expire while the owner lives.
+    private final Set<Key> timed = new LinkedHashSet<>();
+    private long heardMillis;
+
+    Owned(long nowMillis) {
+      heardMillis = nowMillis;
+    }
+  }
+
   /// What a locked key takes of the heap besides its bytes, about.
   public static final int LOCK_BYTES = 500;
 
   private final Map<Key, Entry> entries = new HashMap<>();
   // In the order of coming, so that a run can be repeated.
-  private final Map<Owner, Set<Key>> byOwner = new LinkedHashMap<>();
+  private final Map<Owner, Owned> byOwner = new LinkedHashMap<>();
   private long bytes;
-  private final long firstGrant;
+
   private long lastGrant;
 
   /// @param firstGrant positive, and far from that of any other table: drawn at random
   public LockTable(long firstGrant) {
-    this.firstGrant = firstGrant;
+
     this.lastGrant = firstGrant;
+  }
+
+  /// Returns an empty table.
+  ///
+  /// @param seed drawn at random, so that no other table gives out the same grant numbers
+  public static LockTable seeded(long seed) {
+    return new LockTable((seed >>> 2) + 1);
   }
 
   /// Takes a lock, or a place in the queue.
@@ -124,6 +158,8 @@ public final class LockTable {
     Claim held = entry.holders.get(owning);
     if (held != null && held.mode.covers(mode)) {
       held.asked(owner, nowMillis, untilMillis);
+      held.grant = held.grant == 0 ? ++lastGrant : held.grant;
+      index(owning, key, entry, nowMillis).heardMillis = nowMillis;
       return List.of();
     }
     Claim waiting = entry.waiting(owning);
@@ -134,7 +170,7 @@ public final class LockTable {
       }
       Claim claim = waiting == null ? new Claim(owner, mode, nowMillis, untilMillis) : waiting;
       grant(entry, owning, claim, mode);
-      byOwner.computeIfAbsent(owning, _ -> new LinkedHashSet<>()).add(key);
+      index(owning, key, entry, nowMillis).heardMillis = nowMillis;
       return List.of();
     }
     if (waiting != null) {
@@ -143,21 +179,32 @@ public final class LockTable {
     } else if (mayQueue) {
       (held == null ? entry.queue : entry.upgrades)
           .put(owning, new Claim(owner, mode, nowMillis, untilMillis));
-      byOwner.computeIfAbsent(owning, _ -> new LinkedHashSet<>()).add(key);
+      index(owning, key, entry, nowMillis);
     } else {
       drop(key, entry);
     }
     return blockers;
   }
 
+  private Owned index(Owner owner, Key key, Entry entry, long nowMillis) {
+    Owned owned = byOwner.computeIfAbsent(owner, _ -> new Owned(nowMillis));
+    owned.keys.add(key);
+    Claim held = entry.holders.get(owner);
+    if (held == null || held.untilMillis != Long.MAX_VALUE || entry.waiting(owner) != null) {
+      owned.timed.add(key);
+    } else {
+      owned.timed.remove(key);
+    }
+    return owned;
+  }
+
   private void grant(Entry entry, Owner owning, Claim claim, LockMode mode) {
     entry.leaveQueue(owning);
     claim.mode = mode;
     Claim weaker = entry.holders.put(owning, claim);
-    if (weaker == null) {
-      claim.grant = ++lastGrant;
-    } else {
-      claim.grant = weaker.grant;
+    claim.grant = weaker == null || weaker.grant == 0 ? ++lastGrant : weaker.grant;
+    if (weaker != null) {
+      claim.earlier = weaker.earlier;
       claim.sequence = Math.max(claim.sequence, weaker.sequence);
     }
   }
@@ -168,11 +215,13 @@ public final class LockTable {
   }
 
   /// Returns whether an owner has held a lock without interruption since {@link #lastGrant}
-  /// returned `grant`; false if that was another table's.
+  /// returned `grant`; here, or in a table from which the lock was restored.
   public boolean heldSince(Owner owner, Key key, long grant) {
     Entry entry = entries.get(key);
     Claim held = entry == null ? null : entry.holders.get(owner);
-    return held != null && grant >= firstGrant && grant <= lastGrant && held.grant <= grant;
+    return held != null
+        && ((held.grant != 0 && held.grant <= grant && grant <= lastGrant)
+            || held.earlier.contains(grant));
   }
 
   /// Records which of an owner's statements has asked for a key, for {@link #unlock}.
@@ -277,7 +326,11 @@ public final class LockTable {
   public Set<Key> release(TxnId attempt) {
     Owner owner = attempt.owner();
     Set<Key> moved = new LinkedHashSet<>();
-    for (Key key : List.copyOf(byOwner.getOrDefault(owner, Set.of()))) {
+    Owned owned = byOwner.get(owner);
+    if (owned == null) {
+      return moved;
+    }
+    for (Key key : List.copyOf(owned.keys)) {
       Entry entry = entries.get(key);
       if (entry == null || later(entry, attempt)) {
         continue;
@@ -306,7 +359,7 @@ public final class LockTable {
     if (entry.holders.isEmpty()) {
       Claim claim = new Claim(owner, LockMode.EXCLUSIVE, nowMillis, Long.MAX_VALUE);
       grant(entry, owning, claim, LockMode.EXCLUSIVE);
-      byOwner.computeIfAbsent(owning, _ -> new LinkedHashSet<>()).add(key);
+      index(owning, key, entry, nowMillis);
     }
   }
 
@@ -327,12 +380,9 @@ public final class LockTable {
   /// Keeps the locks of an owner for longer: its coordinator was heard of. Not its places in
   /// queues, which it may have given up.
   public void touch(Owner owner, long nowMillis) {
-    for (Key key : byOwner.getOrDefault(owner, Set.of())) {
-      Entry entry = entries.get(key);
-      Claim held = entry == null ? null : entry.holders.get(owner);
-      if (held != null) {
-        held.askedMillis = nowMillis;
-      }
+    Owned owned = byOwner.get(owner);
+    if (owned != null) {
+      owned.heardMillis = nowMillis;
     }
   }
 
@@ -343,14 +393,16 @@ public final class LockTable {
   public Set<Key> expire(long queuedBefore, long heldBefore, long nowMillis) {
     List<Map.Entry<Owner, Key>> places = new ArrayList<>();
     List<Map.Entry<Owner, Key>> locks = new ArrayList<>();
-    byOwner.forEach((owner, keys) -> {
-      for (Key key : keys) {
+    byOwner.forEach((owner, owned) -> {
+      boolean silent = owned.heardMillis < heldBefore;
+      for (Key key : silent ? owned.keys : owned.timed) {
         Entry entry = entries.get(key);
         if (entry != null) {
           if (stale(entry.waiting(owner), queuedBefore, nowMillis)) {
             places.add(Map.entry(owner, key));
           }
-          if (stale(entry.holders.get(owner), heldBefore, nowMillis)) {
+          Claim held = entry.holders.get(owner);
+          if (held != null && (silent || held.untilMillis < nowMillis)) {
             locks.add(Map.entry(owner, key));
           }
         }
@@ -384,10 +436,73 @@ public final class LockTable {
   }
 
   private void forget(Owner owner, Key key) {
-    Set<Key> keys = byOwner.get(owner);
-    if (keys != null && keys.remove(key) && keys.isEmpty()) {
-      byOwner.remove(owner);
+    Owned owned = byOwner.get(owner);
+    if (owned != null) {
+      owned.timed.remove(key);
+      if (owned.keys.remove(key) && owned.keys.isEmpty()) {
+        byOwner.remove(owner);
+      }
     }
+  }
+
+  /// Returns the locks and queue places of some keys, owners with few locks first. The table must
+  /// not change while they are taken.
+  public Iterator<SavedLock> save(Predicate<Key> which, long nowMillis) {
+    List<Map.Entry<Owner, Key>> all = new ArrayList<>();
+    byOwner.entrySet().stream()
+        .sorted(Comparator.comparingInt(each -> each.getValue().keys.size()))
+        .forEachOrdered(
+            each -> each.getValue().keys.forEach(key -> all.add(Map.entry(each.getKey(), key))));
+    return all.stream()
+        .filter(each -> which.test(each.getValue()))
+        .flatMap(each -> saved(each.getKey(), each.getValue(), nowMillis).stream())
+        .iterator();
+  }
+
+  private List<SavedLock> saved(Owner owner, Key key, long nowMillis) {
+    Entry entry = Objects.requireNonNull(entries.get(key));
+    List<SavedLock> saved = new ArrayList<>(1);
+    for (SavedLock.State state : SavedLock.State.values()) {
+      Claim claim = entry.claims(state).get(owner);
+      // A claim with a deadline belongs to a single operation, whose call ends with its
+      // participant.
+      if (claim != null && claim.untilMillis == Long.MAX_VALUE) {
+        Grants grants =
+            claim.grant == 0 ? claim.earlier : claim.earlier.with(claim.grant, lastGrant);
+        long age = nowMillis - claim.sinceMillis;
+        saved.add(new SavedLock(key, claim.txn, claim.mode, state, age, claim.sequence, grants));
+      }
+    }
+    return saved;
+  }
+
+  /// Adds what another table has saved. This table must not have served the key since.
+  public void restore(SavedLock lock, long nowMillis) {
+    Claim claim = new Claim(lock.txn(), lock.mode(), nowMillis - lock.ageMillis(), Long.MAX_VALUE);
+    claim.sequence = lock.sequence();
+    claim.earlier = lock.grants();
+    Owner owner = lock.txn().id().owner();
+    Entry entry = entries.computeIfAbsent(lock.key(), this::newEntry);
+    entry.claims(lock.state()).put(owner, claim);
+    index(owner, lock.key(), entry, nowMillis);
+  }
+
+  /// Prepares for a new participant. Drops the claims of single operations and of keys that are not
+  /// `owned`. The others get a full timeout, because their owners could not be heard meanwhile.
+  public void resume(Predicate<Key> owned, long nowMillis) {
+    for (Key key : List.copyOf(entries.keySet())) {
+      Entry entry = Objects.requireNonNull(entries.get(key));
+      boolean stays = owned.test(key);
+      for (SavedLock.State state : SavedLock.State.values()) {
+        for (Claim claim : List.copyOf(entry.claims(state).values())) {
+          claim.askedMillis = nowMillis;
+          if (!stays || claim.untilMillis != Long.MAX_VALUE) {
+            leave(claim.txn.id().owner(), key, state != SavedLock.State.HELD, new HashSet<>());
+          }
+        }
+      }
+    }
+    byOwner.values().forEach(each -> each.heardMillis = nowMillis);
   }
 
   private Entry newEntry(Key key) {

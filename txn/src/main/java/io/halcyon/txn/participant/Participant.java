@@ -67,20 +67,21 @@ public final class Participant {
   private final Writer writer;
   private final Resolver resolver;
   private boolean forgetting;
+  private long protectedFromMillis = Long.MAX_VALUE;
   private long renewing;
   private long renewedMillis;
   private long expiredMillis;
 
   /// @param cache empty, and counting everything at or below the term's low-water mark as read
-  /// @param seed drawn at random, so that no other participant gives out the same grant numbers
+  /// @param locks empty, or as a {@link io.halcyon.txn.lock.LockHandover} has returned them
   public Participant(
       ParticipantConfig config,
       TermBound bound,
       ShardState state,
       ReadCache cache,
       Patcher patcher,
-      long seed) {
-    this.locks = new LockTable((seed >>> 2) + 1);
+      LockTable locks) {
+    this.locks = locks;
     this.config = config;
     this.state = state;
     Scene scene = new Scene(bound, state, cache, flights, locks, new RecentWriters(), patcher);
@@ -111,6 +112,12 @@ public final class Participant {
   /// From now on nothing is written or prepared at or below `timestamp`.
   public void closed(long timestamp) {
     writer.closed(timestamp);
+  }
+
+  /// Keeps the deduplication horizon from passing requests created at or after a time: their
+  /// transactions may outlive the retry window.
+  public void protectRequestsFrom(long createdMillis) {
+    protectedFromMillis = createdMillis;
   }
 
   /// Returns whether any call waits inside.
@@ -274,7 +281,7 @@ public final class Participant {
   /// Lets what is older than the retry window be dropped.
   private void forget(Turn turn) {
     long window = config.retryWindowMillis();
-    long before = HlcTimestamp.millisOf(turn.hlc()) - window;
+    long before = Math.min(HlcTimestamp.millisOf(turn.hlc()) - window, protectedFromMillis);
     if (forgetting || before - state.forgottenBeforeMillis() < Math.max(1, window / FORGET_STEPS)) {
       return;
     }

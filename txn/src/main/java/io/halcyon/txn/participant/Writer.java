@@ -348,7 +348,13 @@ final class Writer {
     RequestId request = txn.id().request();
     Response decided = anchor.decided(txn);
     if (decided != null) {
-      return turn.reply(call, decided, Anchor.shownBy(decided));
+      turn.reply(call, decided, Anchor.shownBy(decided));
+      if (decided instanceof Response.Ended(TxnRef winner, TxnOutcome.Committed _, _)
+          && winner.id().equals(txn.id())) {
+        // Its locks are still here if they were handed over while the commit was in flight.
+        unlocked.unlocked(turn, scene.locks().release(txn.id()));
+      }
+      return Turn.SETTLED;
     }
     if (scene.flights().deciding(request)) {
       return new Wait.ForDecision(request);

@@ -3,6 +3,7 @@ package io.halcyon.txn.fake;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.txn.bound.LogBound;
 import io.halcyon.txn.cache.TimestampCache;
+import io.halcyon.txn.lock.LockTable;
 import io.halcyon.txn.participant.Effect;
 import io.halcyon.txn.participant.Input;
 import io.halcyon.txn.participant.Now;
@@ -60,7 +61,7 @@ public final class FakeShard {
             state,
             new TimestampCache(1 << 10, 4, bound.lowWater(term)),
             FakeShard::appended,
-            term << 32);
+            LockTable.seeded(term << 32));
   }
 
   /// Asks and returns the number of the call.

@@ -1,0 +1,221 @@
+package io.halcyon.node.replica;
+
+import com.google.protobuf.ByteString;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.core.runtime.Randomness;
+import io.halcyon.raftstorage.engine.ShardStore;
+import io.halcyon.raftstorage.entry.EntryWriter;
+import io.halcyon.raftstorage.log.ReplicatedLog;
+import io.halcyon.rpc.release.Levels;
+import io.halcyon.txn.lock.LockHandover;
+import io.halcyon.txn.lock.LockPages;
+import io.halcyon.txn.lock.LockTable;
+import io.halcyon.txn.lock.SavedLock;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs {@link LockHandover}s for a replica: before a planned leader change, after an election that
+/// finds saved locks, and when the shard's ownership changes. Nothing else is evaluated meanwhile.
+///
+/// The pages are records of the shard's metadata, so they survive restarts and reach a replica that
+/// catches up by snapshot.
+///
+/// Owned by the proposer's turn, except where a method says otherwise.
+final class Handovers {
+  private static final byte[] FIRST_PAGE = pageName(0);
+  private static final int PAGE_BYTES = 256 << 10;
+
+  /// The locks of moving tokens travel in one message and one entry.
+  private static final int MOVING_BYTES_MAX = 2 << 20;
+
+  private static final long RETRY_NANOS = 10_000_000;
+
+  /// What a handover needs of the proposer.
+  interface Evaluating {
+    /// Ends the participant and returns its locks; an empty table if there is none.
+    LockTable end();
+
+    void begin(LeaderState leader, LockTable locks);
+
+    void propose(LeaderState leader, InFlightEntry entry, Consumer<EntryWriter> effects);
+  }
+
+  private final Replica replica;
+  private final Serving serving;
+  private final Evaluation evaluation;
+  private final Evaluating evaluating;
+  private final AtomicInteger suspensions = new AtomicInteger();
+  private final Queue<CompletableFuture<Void>> awaitingSave = new ConcurrentLinkedQueue<>();
+  private volatile boolean stored;
+  private @Nullable LeaderState term;
+  private @Nullable LockHandover running;
+  private @Nullable InFlightEntry proposed;
+
+  Handovers(Replica replica, Serving serving, Evaluation evaluation, Evaluating evaluating) {
+    this.replica = replica;
+    this.serving = serving;
+    this.evaluation = evaluation;
+    this.evaluating = evaluating;
+  }
+
+  private static byte[] pageName(int page) {
+    return ("locks/" + page).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /// Returns whether locks may be saved: an older release would neither respect nor remove them.
+  /// Any thread.
+  boolean enabled() {
+    return !replica.isSystem() && Levels.of(replica.cluster()) >= Levels.FAULT_ISOLATION;
+  }
+
+  /// Saves the locks, then transfers leadership; serves again if that fails. Any thread.
+  CompletableFuture<Void> transfer(NodeId target) {
+    ReplicatedLog log = replica.log();
+    if (!enabled() || replica.leader() == null) {
+      return log.transferLeadership(target);
+    }
+    return suspend()
+        .thenComposeAsync(_ -> log.transferLeadership(target), evaluation.pool())
+        .whenComplete((_, _) -> {
+          suspensions.decrementAndGet();
+          replica.proposer().kick();
+        });
+  }
+
+  /// Stops evaluating, in this term and later ones. Any thread.
+  ///
+  /// @return completes when the locks are saved or the replica does not lead
+  CompletableFuture<Void> suspend() {
+    var saved = new CompletableFuture<Void>();
+    suspensions.incrementAndGet();
+    awaitingSave.add(saved);
+    replica.proposer().kick();
+    return saved;
+  }
+
+  /// Notes a metadata record; called by the thread that applies.
+  void applied(byte[] name, int valueBytes) {
+    if (Arrays.equals(name, FIRST_PAGE)) {
+      stored = valueBytes > 0;
+    }
+  }
+
+  /// Notes a store that was opened or replaced; called by the thread that applies.
+  void restored(ShardStore store) {
+    stored = store.meta(FIRST_PAGE) != null;
+  }
+
+  /// Forgets the handover of a term that has ended.
+  void follow(@Nullable LeaderState leader) {
+    if (leader != term) {
+      term = leader;
+      running = null;
+      proposed = null;
+    }
+    if (leader == null) {
+      reportSaved();
+    }
+  }
+
+  /// Returns whether {@link #step} must come before any evaluation.
+  boolean pending() {
+    ParticipantHost host = replica.proposer().host();
+    return running != null
+        || stored
+        || suspensions.get() > 0
+        || (host != null && !host.serves(term));
+  }
+
+  /// Does one step, in a term that is open and has no entry in flight; returns whether to go on.
+  boolean step(LeaderState leader) {
+    LockHandover handover = running;
+    if (handover == null) {
+      handover =
+          new LockHandover(
+              evaluating.end(),
+              page -> replica.store().meta(pageName(page)),
+              Randomness::identity,
+              PAGE_BYTES);
+      running = handover;
+    }
+    InFlightEntry last = proposed;
+    proposed = null;
+    if (last != null && !(last.outcome instanceof ReplicatedLog.Outcome.Applied)) {
+      evaluation.later().run(replica.proposer()::kick, RETRY_NANOS);
+      return false;
+    }
+    if (last != null) {
+      handover.applied();
+    }
+    switch (handover.next(suspensions.get() > 0, key -> replica.owns(key.bytes()), millis())) {
+      case LockHandover.Write write -> propose(leader, write);
+      case LockHandover.Continue _ -> {}
+      case LockHandover.Suspended _ -> {
+        reportSaved();
+        return false;
+      }
+      case LockHandover.Serve(LockTable locks) -> {
+        running = null;
+        evaluating.begin(leader, locks);
+      }
+    }
+    return true;
+  }
+
+  private void propose(LeaderState leader, LockHandover.Write write) {
+    var entry = new InFlightEntry(serving.lease().session(), serving.clock().peek());
+    proposed = entry;
+    evaluating.propose(
+        leader,
+        entry,
+        writer -> {
+          switch (write) {
+            case LockHandover.Save save -> writer.meta(pageName(save.page()), save.locks().bytes());
+            case LockHandover.Remove(int pages) -> {
+              for (int page = 0; page < pages; page++) {
+                writer.meta(pageName(page), new byte[0]);
+              }
+            }
+          }
+        });
+  }
+
+  private void reportSaved() {
+    CompletableFuture<Void> saved;
+    while ((saved = awaitingSave.poll()) != null) {
+      saved.complete(null);
+    }
+  }
+
+  /// Returns a page with the locks of the keys that the shard gives up by the ruling being decided;
+  /// empty if there are none. Locks that do not fit are lost, those of the largest owners first.
+  ByteString departing(Ownership next) {
+    ParticipantHost host = replica.proposer().host();
+    if (host == null || !enabled()) {
+      return ByteString.EMPTY;
+    }
+    Iterator<SavedLock> locks =
+        host.locks().save(key -> replica.owns(key.bytes()) && !next.owns(key.bytes()), millis());
+    return locks.hasNext()
+        ? ByteString.copyFrom(LockPages.encode(locks, MOVING_BYTES_MAX))
+        : ByteString.EMPTY;
+  }
+
+  /// Stores what {@link #departing} returned at another shard, in the entry that takes its keys.
+  static void arriving(ByteString page, EntryWriter entry) {
+    if (!page.isEmpty()) {
+      entry.meta(FIRST_PAGE, page.toByteArray());
+    }
+  }
+
+  private long millis() {
+    return serving.nowNanos() / 1_000_000;
+  }
+}

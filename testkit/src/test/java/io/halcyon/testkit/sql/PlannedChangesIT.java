@@ -1,0 +1,177 @@
+package io.halcyon.testkit.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.halcyon.proto.v1.TransferLeaderRequest;
+import io.halcyon.testkit.EmbeddedCluster;
+import io.halcyon.testkit.EmbeddedNode;
+import io.halcyon.testkit.Halcyon;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Planned changes of a shard's leader abort no transaction.
+@Timeout(180)
+class PlannedChangesIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private static EmbeddedCluster cluster;
+  private static String url;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = Halcyon.cluster(3).shards(3).readyWithin(Duration.ofMinutes(5)).start();
+    url = "jdbc:postgresql://" + cluster.routerPostgresAddress() + "/halcyon?user=test";
+    cluster
+        .client()
+        .sql()
+        .update(
+            """
+            CREATE TABLE stock (id int PRIMARY KEY, n int);
+            CREATE TABLE counter (id int PRIMARY KEY, n int);
+            CREATE TABLE closed (id int PRIMARY KEY);
+            INSERT INTO stock SELECT i, 0 FROM generate_series(0, 99) i;
+            INSERT INTO counter SELECT i, 0 FROM generate_series(0, 7) i
+            """);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void locksOfEveryModeOutlastTwoTransfers() throws Exception {
+    List<JdbcSession> holders = new ArrayList<>();
+    for (String isolation : List.of("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")) {
+      for (String locking :
+          List.of(
+              "SELECT FROM stock WHERE id = %d FOR KEY SHARE",
+              "SELECT FROM stock WHERE id = %d FOR SHARE",
+              "UPDATE stock SET n = -1 WHERE id = %d",
+              "SELECT FROM stock WHERE id = %d FOR UPDATE")) {
+        JdbcSession session = new JdbcSession(url);
+        session.ok("BEGIN ISOLATION LEVEL " + isolation + "; " + locking.formatted(holders.size()));
+        holders.add(session);
+      }
+    }
+
+    transferAllLeaders();
+    transferAllLeaders();
+
+    assertThat(lockable("id < 12", "UPDATE")).isEqualTo("0");
+    assertThat(lockable("id < 12", "NO KEY UPDATE")).isEqualTo("3");
+    assertThat(lockable("id < 12", "SHARE")).isEqualTo("6");
+    assertThat(lockable("id < 12", "KEY SHARE")).isEqualTo("9");
+    for (JdbcSession session : holders) {
+      try (session) {
+        session.ok("COMMIT");
+      }
+    }
+  }
+
+  @Test
+  void savepointsAndTableLocksOutlastATransfer() throws Exception {
+    try (JdbcSession holder = new JdbcSession(url);
+        JdbcSession other = new JdbcSession(url)) {
+      holder.ok("BEGIN; LOCK TABLE closed; SELECT FROM stock WHERE id = 20 FOR SHARE");
+      holder.ok("SAVEPOINT s; SELECT FROM stock WHERE id IN (20, 21) FOR UPDATE");
+
+      transferAllLeaders();
+
+      assertThat(other.run("SET lock_timeout = 200; BEGIN; LOCK TABLE closed")).isEqualTo("!55P03");
+      assertThat(lockable("id IN (20, 21)", "SHARE")).isEqualTo("0");
+      holder.ok("ROLLBACK TO s");
+      assertThat(lockable("id IN (20, 21)", "UPDATE")).isEqualTo("1");
+      assertThat(lockable("id IN (20, 21)", "SHARE")).isEqualTo("2");
+      holder.ok("COMMIT");
+    }
+  }
+
+  @Test
+  void aRollingRestartUnderLoadAbortsNothing() throws Exception {
+    abortsNothing(() -> {
+      for (EmbeddedNode node : cluster.nodes()) {
+        node.stop();
+        node.start();
+        cluster.awaitReady(PATIENCE);
+      }
+    });
+  }
+
+  private interface Operation {
+    void run() throws Exception;
+  }
+
+  /// Runs an operation while one transaction holds locks throughout and others wait for each other.
+  private static void abortsNothing(Operation operation) throws Exception {
+    var done = new AtomicBoolean();
+    try (JdbcSession holder = new JdbcSession(url);
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      holder.ok("UPDATE counter SET n = 0");
+      holder.ok("BEGIN; UPDATE stock SET n = n + 1 WHERE id >= 50");
+      List<Future<Integer>> workers =
+          IntStream.range(0, 4).mapToObj(_ -> threads.submit(() -> increment(done))).toList();
+      try {
+        operation.run();
+      } finally {
+        done.set(true);
+      }
+      int commits = 0;
+      for (Future<Integer> worker : workers) {
+        commits += worker.get();
+      }
+      assertThat(lockable("id >= 50", "UPDATE")).isEqualTo("0");
+      holder.ok("COMMIT");
+      assertThat(commits).isPositive();
+      assertThat(holder.run("SELECT sum(n) FROM counter")).isEqualTo(String.valueOf(2 * commits));
+    }
+  }
+
+  private static int increment(AtomicBoolean done) throws Exception {
+    int commits = 0;
+    try (JdbcSession session = new JdbcSession(url)) {
+      do {
+        session.ok("BEGIN ISOLATION LEVEL READ COMMITTED");
+        session.ok("UPDATE counter SET n = n + 1 WHERE id = " + commits % 3);
+        session.ok("UPDATE counter SET n = n + 1 WHERE id = " + (3 + commits % 5));
+        session.ok("COMMIT");
+        commits++;
+      } while (!done.get());
+    }
+    return commits;
+  }
+
+  /// Counts the rows that can be locked at once, and has released them when it returns.
+  private static String lockable(String predicate, String mode) throws Exception {
+    try (JdbcSession session = new JdbcSession(url)) {
+      session.ok("BEGIN; SAVEPOINT probe");
+      String count =
+          session.run(
+              "SELECT count(*) FROM (SELECT id FROM stock WHERE %s FOR %s SKIP LOCKED) free"
+                  .formatted(predicate, mode));
+      session.ok("ROLLBACK TO probe; ROLLBACK");
+      return count;
+    }
+  }
+
+  private static void transferAllLeaders() {
+    for (var replica : cluster.admin().cluster().getReplicasList()) {
+      if (replica.getShard() != 0 && replica.getRole().equals("LEADER")) {
+        var request =
+            TransferLeaderRequest.newBuilder()
+                .setShard(replica.getShard())
+                .setTargetNode(replica.getNode() % 3 + 1);
+        var _ = cluster.admin().transfer(request.build(), PATIENCE);
+      }
+    }
+  }
+}
