@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -33,18 +34,20 @@ public final class Machine {
     this.forced = new Forced(directory.resolve("forced"));
     try {
       Files.createDirectories(forced.directory());
-      writeJar(directory.resolve("agent.jar"));
+      // The agent's class comes from the server's class path, where this one is, too.
+      writeJar(
+          directory.resolve("agent.jar"), Map.of("Premain-Class", ServerAgent.class.getName()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     this.controls = Controls.open(directory.resolve("controls"));
   }
 
-  /// The agent's class comes from the server's class path, where this one is, too.
-  private static void writeJar(Path jar) throws IOException {
+  /// Writes a jar that has only a manifest.
+  static void writeJar(Path jar, Map<String, String> attributes) throws IOException {
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-    manifest.getMainAttributes().putValue("Premain-Class", ServerAgent.class.getName());
+    attributes.forEach(manifest.getMainAttributes()::putValue);
     try (OutputStream out = Files.newOutputStream(jar);
         JarOutputStream entries = new JarOutputStream(out, manifest)) {
       entries.finish();

@@ -69,7 +69,7 @@ final class ContainerHosts implements Hosts {
 
   @Override
   public Life.Starter prepare(
-      ServerId server, Launch launch, List<String> arguments, List<Path> directories) {
+      ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories) {
     List<Bind> volumes =
         directories.stream().map(each -> Bind.parse(volume(each) + ":" + each)).toList();
     return log -> {

@@ -12,7 +12,8 @@ interface Hosts extends AutoCloseable {
   enum Listener {
     RPC,
     PEERS,
-    HTTP
+    HTTP,
+    POSTGRES
   }
 
   /// Returns the address that a server listens on and others reach it at.
@@ -26,7 +27,7 @@ interface Hosts extends AutoCloseable {
   /// @param arguments of the `halcyon` command
   /// @param directories that are there for the server as they are here, at the same paths
   Life.Starter prepare(
-      ServerId server, Launch launch, List<String> arguments, List<Path> directories);
+      ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories);
 
   /// Returns the network between the hosts; empty if it cannot be disturbed.
   Optional<Network> network();

@@ -1,5 +1,6 @@
 package io.halcyon.chaos.cluster;
 
+import io.halcyon.chaos.agent.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 /// How a JVM with the `halcyon` command is started.
 ///
 /// @param classPath of the command
-public record Launch(Path java, List<String> jvmFlags, String classPath) implements Commands {
+public record Launch(Path java, List<String> jvmFlags, String classPath) implements ServerLaunch {
   private static final String MAIN = "io.halcyon.cli.Main";
 
   /// Lean on a small machine that also runs the tests; the compiler of the first tier only, because
@@ -65,9 +66,13 @@ public record Launch(Path java, List<String> jvmFlags, String classPath) impleme
     return flag.startsWith("-XX:SharedArchiveFile=") || flag.startsWith("-Xlog:cds");
   }
 
-  /// Returns the JVM's flags for where Halcyon is installed otherwise, as a value of
-  /// `JDK_JAVA_OPTIONS`.
-  String flagsElsewhere() {
+  @Override
+  public Launch forServer(ServerId server, Machine machine) {
+    return with(machine.jvmFlags());
+  }
+
+  @Override
+  public String flagsElsewhere() {
     return jvmFlags.stream()
         .filter(flag -> !isOfArchive(flag))
         .map(flag -> '"' + flag + '"')
@@ -82,15 +87,7 @@ public record Launch(Path java, List<String> jvmFlags, String classPath) impleme
   }
 
   @Override
-  public String run(String routers, String... arguments) {
-    ProcessBuilder builder = new ProcessBuilder(command(List.of(arguments)));
-    // Commands that need no router would refuse an option for it.
-    builder.environment().keySet().removeIf(name -> name.startsWith("HALCYON_"));
-    builder.environment().put("HALCYON_ROUTER", routers);
-    return Shell.run(builder, "", "halcyon " + String.join(" ", arguments));
-  }
-
-  List<String> command(List<String> arguments) {
+  public List<String> command(List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(java.toString());
     command.addAll(jvmFlags);

@@ -108,7 +108,7 @@ public final class LocalCluster implements ClusterDriver {
             "--router.listen.host=" + hosts.host(id),
             "--router.listen.grpc-port=" + hosts.port(id, Hosts.Listener.RPC),
             "--router.listen.http-port=" + hosts.port(id, Hosts.Listener.HTTP),
-            "--router.listen.postgres-port=0"));
+            "--router.listen.postgres-port=" + hosts.port(id, Hosts.Listener.POSTGRES)));
     arguments.addAll(spec.routerFlags());
     return arguments;
   }
@@ -123,7 +123,7 @@ public final class LocalCluster implements ClusterDriver {
     Life.Starter starter =
         hosts.prepare(
             id,
-            spec.launch().with(machine.jvmFlags()),
+            spec.launch().forServer(id, machine),
             arguments,
             id.isNode() ? List.of(own, data(id)) : List.of(own));
     servers.put(id, new LocalServer(id, starter, hosts, spec.directory().resolve(id + ".log")));
@@ -148,6 +148,11 @@ public final class LocalCluster implements ClusterDriver {
       }
     });
     return leaders;
+  }
+
+  /// Returns the shards that a node says it leads; none if it does not answer.
+  public List<Integer> ledShards(ServerId node) {
+    return server(node).ledShards();
   }
 
   @Override
@@ -236,6 +241,11 @@ public final class LocalCluster implements ClusterDriver {
   @Override
   public String address(ServerId server) {
     return hosts.address(server, Hosts.Listener.RPC);
+  }
+
+  /// Returns where a router serves the PostgreSQL protocol, `host:port`.
+  public String postgresAddress(ServerId router) {
+    return hosts.address(router, Hosts.Listener.POSTGRES);
   }
 
   @Override

@@ -23,7 +23,7 @@ public record LocalSpec(
     int routers,
     int shards,
     Path directory,
-    Launch launch,
+    ServerLaunch launch,
     String image,
     List<String> nodeFlags,
     List<String> routerFlags,
@@ -59,12 +59,29 @@ public record LocalSpec(
       int routers,
       int shards,
       Path directory,
-      Launch launch,
+      ServerLaunch launch,
       String image,
       Optional<FileSystem> disks) {
     this(
         backend, nodes, routers, shards, directory, launch, image, List.of(), List.of(), disks,
         Set.of());
+  }
+
+  /// Returns those settings that are for one kind of server, as flags.
+  ///
+  /// @throws IllegalArgumentException unless each is `node.KEY=VALUE` or `router.KEY=VALUE`
+  public static List<String> flags(ServerId.Kind kind, List<String> settings) {
+    for (String setting : settings) {
+      if (!setting.matches("(node|router)\\.[^=]+=.*")) {
+        throw new IllegalArgumentException(
+            "a setting must be node.KEY=VALUE or router.KEY=VALUE: " + setting);
+      }
+    }
+    String prefix = kind == ServerId.Kind.NODE ? "node." : "router.";
+    return settings.stream()
+        .filter(each -> each.startsWith(prefix))
+        .map(each -> "--" + each)
+        .toList();
   }
 
   /// Returns the flags of nodes that keep about so many entries of each log.

@@ -45,7 +45,7 @@ final class LoopbackHosts implements Hosts {
 
   @Override
   public Life.Starter prepare(
-      ServerId server, Launch launch, List<String> arguments, List<Path> directories) {
+      ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories) {
     return Life.ofCommand(launch.command(arguments));
   }
 

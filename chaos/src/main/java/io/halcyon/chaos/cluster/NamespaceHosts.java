@@ -121,7 +121,7 @@ final class NamespaceHosts implements Hosts {
 
   @Override
   public Life.Starter prepare(
-      ServerId server, Launch launch, List<String> arguments, List<Path> directories) {
+      ServerId server, ServerLaunch launch, List<String> arguments, List<Path> directories) {
     List<String> command = new ArrayList<>(entry(server));
     // Linux shares processors out by session: a server that starts, with one busy thread, gets as
     // much as one with twenty, as if each had a machine or a container.

@@ -62,6 +62,7 @@ record Subnet(String start, Map<ServerId, String> addresses) {
     return switch (listener) {
       case RPC -> server.isNode() ? 7410 : 7400;
       case PEERS -> 7411;
+      case POSTGRES -> 7432;
       case HTTP -> server.isNode() ? 7481 : 7480;
     };
   }

@@ -14,7 +14,8 @@ public record Partition(String name, Set<Link> cut) {
   }
 
   /// Cuts some servers off from others, both ways.
-  static Partition between(String name, Collection<ServerId> some, Collection<ServerId> others) {
+  public static Partition between(
+      String name, Collection<ServerId> some, Collection<ServerId> others) {
     Set<Link> cut = new HashSet<>();
     for (ServerId one : some) {
       for (ServerId other : others) {
