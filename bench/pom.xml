@@ -15,6 +15,7 @@
     <dependency><groupId>io.halcyon</groupId><artifactId>testkit</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.halcyon</groupId><artifactId>sql</artifactId></dependency>
+    <dependency><groupId>io.halcyon</groupId><artifactId>chaos</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>

@@ -1,5 +1,6 @@
 package io.halcyon.bench;
 
+import io.halcyon.bench.isolation.IsolationCommand;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       KvCommand.class,
       TransferCommand.class,
+      IsolationCommand.class,
       RawCommand.class,
       TlsCommand.class,
       JmhCommand.class

@@ -88,6 +88,8 @@ final class SourceTree {
                       "router",
                       "client",
                       "checker",
+                      "verify",
+                      "chaos",
                       "testkit")),
               Map.entry(
                   "cli",

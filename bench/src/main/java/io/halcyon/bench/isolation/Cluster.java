@@ -1,0 +1,127 @@
+package io.halcyon.bench.isolation;
+
+import io.halcyon.chaos.cluster.Backend;
+import io.halcyon.chaos.cluster.Launcher;
+import io.halcyon.chaos.cluster.LocalCluster;
+import io.halcyon.chaos.cluster.LocalSpec;
+import io.halcyon.chaos.cluster.ServerId;
+import io.halcyon.chaos.cluster.Topology;
+import io.halcyon.chaos.cluster.rpc.AdminClient;
+import io.halcyon.client.HalcyonClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Three nodes and a router, each a process. Every node has a replica of every shard.
+final class Cluster implements AutoCloseable {
+  static final List<ServerId> NODES = List.of(ServerId.node(1), ServerId.node(2), ServerId.node(3));
+  static final ServerId ROUTER = ServerId.router(1);
+
+  /// What distinguishes one cluster from another. Consecutive parts with one profile share a
+  /// cluster.
+  ///
+  /// @param settings `node.KEY=VALUE` or `router.KEY=VALUE`
+  record Profile(
+      Backend backend,
+      int shards,
+      List<String> settings,
+      Function<ServerId, List<String>> jvmFlags) {}
+
+  private final LocalCluster driver;
+  private final AdminClient admin;
+
+  /// Prepares a cluster; {@link #start} runs it.
+  Cluster(Profile profile, Path script, Path directory) {
+    Launcher launcher =
+        new Launcher(
+            script,
+            List.of(),
+            server -> {
+              List<String> flags = new ArrayList<>(profile.jvmFlags().apply(server));
+              flags.add(GcLog.flag(directory, server));
+              return flags;
+            });
+    driver =
+        new LocalCluster(
+            new LocalSpec(
+                profile.backend(),
+                NODES.size(),
+                1,
+                profile.shards(),
+                directory,
+                launcher,
+                LocalSpec.IMAGE,
+                LocalSpec.flags(ServerId.Kind.NODE, profile.settings()),
+                LocalSpec.flags(ServerId.Kind.ROUTER, profile.settings()),
+                Optional.empty(),
+                Set.of()),
+            launcher);
+    admin = new AdminClient(driver);
+  }
+
+  void start() throws InterruptedException {
+    driver.servers().forEach(driver::start);
+    balance();
+  }
+
+  LocalCluster driver() {
+    return driver;
+  }
+
+  AdminClient admin() {
+    return admin;
+  }
+
+  HalcyonClient client() {
+    return HalcyonClient.connect(driver.address(ROUTER));
+  }
+
+  Sql sql() throws SQLException {
+    return sql("halcyon");
+  }
+
+  Sql sql(String database) throws SQLException {
+    return new Sql(
+        "jdbc:postgresql://%s/%s?user=halcyon".formatted(driver.postgresAddress(ROUTER), database));
+  }
+
+  /// Waits until all servers are ready, and gives each data shard to its preferred leader, so that
+  /// the cluster has no reason to move a leader during a measurement.
+  void balance() throws InterruptedException {
+    driver.awaitReady(Waits.PATIENCE);
+    for (Topology.Shard shard : admin.topology().dataShards()) {
+      moveLeader(shard.id(), shard.replicas().getFirst());
+    }
+  }
+
+  /// Retries, because a transfer is refused during an election or another transfer.
+  void moveLeader(int shard, ServerId to) throws InterruptedException {
+    long deadline = System.nanoTime() + Waits.PATIENCE.toNanos();
+    String refusal = "";
+    while (!admin.topology().shard(shard).isLedBy(to)) {
+      if (System.nanoTime() - deadline >= 0) {
+        throw new IllegalStateException(to + " did not become the leader of s" + shard + refusal);
+      }
+      try {
+        admin.transferLeader(shard, to);
+      } catch (IllegalStateException e) {
+        refusal = ": " + e.getMessage();
+      }
+      Waits.elapse(Duration.ofMillis(200));
+    }
+  }
+
+  /// Kills the servers and deletes their data. The logs stay.
+  @Override
+  public void close() {
+    admin.close();
+    driver.close();
+    NODES.stream().filter(node -> Files.exists(driver.data(node))).forEach(driver::erase);
+  }
+}
