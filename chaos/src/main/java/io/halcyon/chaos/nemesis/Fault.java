@@ -19,6 +19,25 @@ public sealed interface Fault {
   /// @param choice which shard: a number of any size
   record KillLeader(int choice, Duration down) implements Fault {}
 
+  /// Silences the node that has a role at that moment.
+  ///
+  /// @param choice which node, if several have the role: a number of any size
+  record Silence(Role role, Means means, int choice, Duration length) implements Fault {
+    /// Which node is silenced.
+    public enum Role {
+      /// A node that leads no shard, or else the fewest.
+      FOLLOWER,
+      SYSTEM_LEADER
+    }
+
+    /// How it is silenced.
+    public enum Means {
+      KILL,
+      PAUSE,
+      ISOLATE
+    }
+  }
+
   /// Kills several nodes at once, and starts them again after a while.
   record KillSome(List<ServerId> servers, Duration down) implements Fault {
     public KillSome {
@@ -174,6 +193,11 @@ public sealed interface Fault {
     return switch (this) {
       case Kill f -> "kill -9 " + f.server() + ", down " + seconds(f.down());
       case KillLeader f -> "kill -9 of a leader, down " + seconds(f.down());
+      case Silence f ->
+          "%s a %s for %s"
+              .formatted(f.means(), f.role(), seconds(f.length()))
+              .replace('_', ' ')
+              .toLowerCase(Locale.ROOT);
       case KillSome f -> "kill -9 " + f.servers() + ", down " + seconds(f.down());
       case KillAll f -> "kill -9 of all, down " + seconds(f.down());
       case Wipe f -> "kill -9 " + f.server() + " and delete its data, down " + seconds(f.down());

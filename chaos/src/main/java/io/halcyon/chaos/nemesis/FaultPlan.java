@@ -1,6 +1,8 @@
 package io.halcyon.chaos.nemesis;
 
 import io.halcyon.chaos.cluster.ServerId;
+import io.halcyon.chaos.nemesis.Fault.Silence.Means;
+import io.halcyon.chaos.nemesis.Fault.Silence.Role;
 import io.halcyon.core.runtime.Randomness;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -132,12 +134,15 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case KILL_NODE -> new Fault.Kill(any(nodes), down());
       case KILL_ROUTER -> new Fault.Kill(any(routers), down());
       case KILL_LEADER -> new Fault.KillLeader(random.nextInt(Integer.MAX_VALUE), LEADER_DOWN);
+      case KILL_FOLLOWER -> silence(Role.FOLLOWER, Means.KILL, pause());
       case KILL_MAJORITY ->
           new Fault.KillSome(shuffled(nodes).subList(0, nodes.size() / 2 + 1), MAJORITY_DOWN);
       case KILL_ALL -> new Fault.KillAll(down());
       case WIPE -> new Fault.Wipe(any(nodes), down());
       case PAUSE_NODE -> new Fault.Pause(any(nodes), pause());
       case PAUSE_ROUTER -> new Fault.Pause(any(routers), pause());
+      case PAUSE_FOLLOWER -> silence(Role.FOLLOWER, Means.PAUSE, pause());
+      case PAUSE_SYSTEM_LEADER -> silence(Role.SYSTEM_LEADER, Means.PAUSE, pause());
       case LATE_ENTRY -> new Fault.LateEntry(random.nextInt(Integer.MAX_VALUE), FORGOTTEN);
       case RESTART -> new Fault.Restart(random.nextInt(4) == 0 ? any(routers) : any(nodes));
       case ROLL -> roll();
@@ -192,6 +197,8 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case RING -> new Fault.Cut(Partition.ring(shuffled(nodes)), cut());
       case ONE_WAY -> new Fault.Cut(oneWay(), cut());
       case ISOLATE_LEADER -> new Fault.CutLeader(random.nextInt(Integer.MAX_VALUE), cut());
+      case ISOLATE_FOLLOWER -> silence(Role.FOLLOWER, Means.ISOLATE, cut());
+      case ISOLATE_SYSTEM_LEADER -> silence(Role.SYSTEM_LEADER, Means.ISOLATE, cut());
       case CUT_AHEAD -> new Fault.CutAhead(Duration.ofMillis(SKEW_MILLIS_MAX), AHEAD_LENGTH);
       case CUT_ROUTER -> new Fault.Cut(cutRouter(), cut());
       case FLAP ->
@@ -203,6 +210,10 @@ public final class FaultPlan implements Iterator<FaultPlan.Planned> {
       case DELAY -> delay();
       case LAG -> new Fault.Delay(List.of(any(nodes)), LIMP_EACH, Duration.ZERO, LIMP_LENGTH);
     };
+  }
+
+  private Fault silence(Role role, Means means, Duration length) {
+    return new Fault.Silence(role, means, random.nextInt(Integer.MAX_VALUE), length);
   }
 
   /// Returns how far a clock is ahead, or behind.

@@ -5,17 +5,24 @@ import io.halcyon.chaos.cluster.ClusterDriver;
 import io.halcyon.chaos.cluster.Disks;
 import io.halcyon.chaos.cluster.Network;
 import io.halcyon.chaos.cluster.ServerId;
+import io.halcyon.chaos.cluster.Topology;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.runtime.Randomness;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -57,7 +64,24 @@ public final class Nemesis {
       case Fault.KillLeader kill -> aim(kill);
       case Fault.CutLeader cut -> aim(cut);
       case Fault.CutAhead cut -> aim(cut);
+      case Fault.Silence silence -> aim(silence);
       default -> fault;
+    };
+  }
+
+  private Fault aim(Fault.Silence silence) {
+    ServerId node =
+        switch (silence.role()) {
+          case FOLLOWER -> leadingFewest(silence.choice());
+          case SYSTEM_LEADER -> systemLeader();
+        };
+    return switch (silence.means()) {
+      case KILL -> new Fault.Kill(node, silence.length());
+      case PAUSE -> new Fault.Pause(node, silence.length());
+      case ISOLATE ->
+          new Fault.Cut(
+              Partition.between("isolate " + node, List.of(node), cluster.servers()),
+              silence.length());
     };
   }
 
@@ -96,13 +120,34 @@ public final class Nemesis {
     return new Fault.Cut(Partition.between(name, List.of(leader), nodes), cut.length());
   }
 
+  private ServerId leadingFewest(int choice) {
+    // A node that is still starting leads nothing either, but no commit can be waiting for it.
+    cluster.awaitReady(patience);
+    Collection<ServerId> leaders = leaders().values();
+    List<ServerId> nodes =
+        new ArrayList<>(cluster.servers().stream().filter(ServerId::isNode).toList());
+    Collections.rotate(nodes, choice);
+    return Collections.min(
+        nodes, Comparator.comparingInt(node -> Collections.frequency(leaders, node)));
+  }
+
+  private ServerId systemLeader() {
+    return Objects.requireNonNull(
+        leaders("the system shard", shard -> shard == Topology.SYSTEM_SHARD)
+            .get(Topology.SYSTEM_SHARD));
+  }
+
   /// Returns the leaders that there are, by shard in order; at least one.
   private Map<Integer, ServerId> leaders() {
+    return leaders("a shard", _ -> true);
+  }
+
+  private Map<Integer, ServerId> leaders(String name, Predicate<Integer> awaited) {
     long deadline = SystemClock.INSTANCE.monotonicNanos() + patience.toNanos();
     Map<Integer, ServerId> leaders = cluster.leaders();
-    while (leaders.isEmpty()) {
+    while (leaders.keySet().stream().noneMatch(awaited)) {
       if (SystemClock.INSTANCE.monotonicNanos() >= deadline) {
-        throw new IllegalStateException("no node says that it leads a shard");
+        throw new IllegalStateException("no node says that it leads " + name);
       }
       LockSupport.parkNanos(POLL_NANOS);
       leaders = cluster.leaders();
@@ -218,7 +263,7 @@ public final class Nemesis {
         disorder(Network.Disorder.cutting(both.partition().cut()), both.length());
         cluster.machine(both.fast()).clock(Duration.ZERO, 0);
       }
-      case Fault.KillLeader _, Fault.CutAhead _, Fault.CutLeader _ ->
+      case Fault.KillLeader _, Fault.CutAhead _, Fault.CutLeader _, Fault.Silence _ ->
           throw new IllegalStateException("not aimed: " + fault);
       case Fault.Flap flap -> {
         Duration half = flap.period().dividedBy(2);

@@ -12,11 +12,14 @@ public enum NemesisKind {
   KILL_NODE("kill-node", "kill", 1, "kill -9 of a node, started again after up to 2.5 s"),
   KILL_ROUTER("kill-router", "kill", 1, "kill -9 of a router, started again after up to 2.5 s"),
   KILL_LEADER("kill-leader", "kill", 3, "kill -9 of a shard's leader, which stays down for 5 s"),
+  KILL_FOLLOWER("kill-follower", "kill", 3, "kill -9 of the node that leads the fewest shards"),
   KILL_MAJORITY("kill-majority", "kill", 3, "kill -9 of a majority of the nodes, for 3 s"),
   KILL_ALL("kill-all", "kill", 1, "kill -9 of every process at once"),
   WIPE("wipe", "wipe", 3, "kill -9 of a node, its data is deleted, and it is replaced"),
   PAUSE_NODE("pause-node", "pause", 1, "SIGSTOP of a node for 2 to 4 s, then SIGCONT"),
   PAUSE_ROUTER("pause-router", "pause", 1, "SIGSTOP of a router for 2 to 4 s, then SIGCONT"),
+  PAUSE_FOLLOWER("pause-follower", "pause", 3, "SIGSTOP of the node that leads the fewest shards"),
+  PAUSE_SYSTEM_LEADER("pause-system-leader", "pause", 3, "SIGSTOP of the system shard's leader"),
   PAUSE_AND_KILL("pause-and-kill", "pause", 2, "a node is frozen, another killed meanwhile"),
   LATE_ENTRY(
       "late-entry",
@@ -60,6 +63,10 @@ public enum NemesisKind {
   ONE_WAY("one-way", "partition", 2, "one node hears nobody, or nobody hears it"),
   ISOLATE_LEADER(
       "isolate-leader", "partition", 2, "a shard's leader is cut off from the other nodes"),
+  ISOLATE_FOLLOWER(
+      "isolate-follower", "partition", 3, "the node that leads the fewest shards is cut off"),
+  ISOLATE_SYSTEM_LEADER(
+      "isolate-system-leader", "partition", 3, "the system shard's leader is cut off"),
   CUT_AHEAD(
       "cut-ahead",
       "partition",

@@ -26,7 +26,8 @@ public record Outage(
     Optional<Duration> reads,
     Duration longestWriteGap,
     Duration longestReadGap,
-    Map<String, Long> failures) {
+    Map<String, Long> failures,
+    ShardStalls stalls) {
   public Outage {
     failures = Map.copyOf(failures);
   }
@@ -34,7 +35,12 @@ public record Outage(
   /// @param lanes how many lanes there are
   /// @param untilNanos when all had recovered, or one stopped to wait for it
   public static Outage of(
-      String kind, Fault fault, List<Sample> samples, int lanes, long untilNanos) {
+      String kind,
+      Fault fault,
+      List<Sample> samples,
+      int lanes,
+      long untilNanos,
+      ShardStalls stalls) {
     Map<String, Long> failures = new TreeMap<>();
     for (Sample sample : samples) {
       if (!sample.ok()
@@ -50,7 +56,8 @@ public record Outage(
         recovery(samples, lanes, false, fault.toNanos()),
         longestGap(samples, lanes, true, fault.fromNanos(), untilNanos),
         longestGap(samples, lanes, false, fault.fromNanos(), untilNanos),
-        failures);
+        failures,
+        stalls);
   }
 
   private static Optional<Duration> recovery(

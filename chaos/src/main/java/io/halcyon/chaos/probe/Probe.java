@@ -1,5 +1,7 @@
 package io.halcyon.chaos.probe;
 
+import io.halcyon.chaos.cluster.ServerId;
+import io.halcyon.chaos.cluster.Topology;
 import io.halcyon.client.HalcyonClient;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
@@ -18,13 +20,17 @@ import java.util.function.LongSupplier;
 ///
 /// Thread-safe; the lock is this object.
 public final class Probe implements AutoCloseable {
-  private static final int KEYS = 12;
+  private static final int KEYS_MIN = 12;
   private static final String PREFIX = "chaos/probe/";
   private static final long BEAT_NANOS = Duration.ofMillis(250).toNanos();
 
   /// How exactly a recovery is known: a call that hangs is given up after this time.
   private static final Duration TIMEOUT = Duration.ofMillis(1_500);
 
+  /// A key, and the router that its calls try first.
+  public record Lane(String key, ServerId router) {}
+
+  private final List<Lane> lanes = new ArrayList<>();
   private final LongSupplier runNanos;
   private final List<HalcyonClient> connections = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -40,8 +46,13 @@ public final class Probe implements AutoCloseable {
   /// Begins.
   ///
   /// @param runNanos the run's clock
-  public Probe(List<String> routers, LongSupplier runNanos) {
+  public Probe(List<String> routers, Topology topology, LongSupplier runNanos) {
     this.runNanos = runNanos;
+    for (String key : keys(topology)) {
+      for (int router = 1; router <= routers.size(); router++) {
+        lanes.add(new Lane(key, ServerId.router(router)));
+      }
+    }
     for (int i = 0; i < routers.size(); i++) {
       List<String> addresses = new ArrayList<>(routers);
       Collections.rotate(addresses, -i);
@@ -51,25 +62,33 @@ public final class Probe implements AutoCloseable {
               .timeout(TIMEOUT)
               .build());
     }
-    newest = new long[2 * lanes()];
+    newest = new long[2 * lanes.size()];
     Arrays.fill(newest, Long.MIN_VALUE);
     lastFailures = new String[newest.length];
     Arrays.fill(lastFailures, "");
-    for (int lane = 0; lane < lanes(); lane++) {
+    for (int lane = 0; lane < lanes.size(); lane++) {
       int own = lane;
       threads.add(Thread.ofVirtual().name("chaos-probe").start(() -> go(own, true)));
       threads.add(Thread.ofVirtual().name("chaos-probe").start(() -> go(own, false)));
     }
   }
 
-  /// Returns how many lanes there are.
-  public int lanes() {
-    return KEYS * connections.size();
+  /// Returns equally many keys on each data shard.
+  static List<String> keys(Topology topology) {
+    int each = Math.ceilDiv(KEYS_MIN, topology.dataShards().size());
+    return topology.dataShards().stream()
+        .flatMap(shard -> topology.keysOn(shard.id(), PREFIX).limit(each))
+        .toList();
+  }
+
+  /// Returns the lanes, by their number in the samples.
+  public List<Lane> lanes() {
+    return List.copyOf(lanes);
   }
 
   private void go(int lane, boolean write) {
     HalcyonClient client = connections.get(lane % connections.size());
-    String key = PREFIX + lane / connections.size();
+    String key = lanes.get(lane).key();
     try {
       do {
         long from = runNanos.getAsLong();
@@ -99,7 +118,7 @@ public final class Probe implements AutoCloseable {
 
   private synchronized void note(Sample sample, String detail) {
     samples.add(sample);
-    int index = (sample.write() ? 0 : lanes()) + sample.lane();
+    int index = (sample.write() ? 0 : lanes.size()) + sample.lane();
     if (!sample.ok()) {
       lastFailures[index] = sample.failure() + ": " + detail;
     } else {
@@ -129,14 +148,13 @@ public final class Probe implements AutoCloseable {
     List<String> stuck = new ArrayList<>();
     for (int i = 0; i < newest.length; i++) {
       if (newest[i] < sinceNanos) {
-        int lane = i % lanes();
+        int lane = i % lanes.size();
         stuck.add(
-            "%s of %s%d by router %d (%s)"
+            "%s of %s by router %d (%s)"
                 .formatted(
-                    i < lanes() ? "put" : "get",
-                    PREFIX,
-                    lane / connections.size(),
-                    lane % connections.size() + 1,
+                    i < lanes.size() ? "put" : "get",
+                    lanes.get(lane).key(),
+                    lanes.get(lane).router().number(),
                     lastFailures[i]));
       }
     }

@@ -1,12 +1,16 @@
 package io.halcyon.chaos.run;
 
 import io.halcyon.chaos.cluster.ClusterDriver;
+import io.halcyon.chaos.cluster.Topology;
+import io.halcyon.chaos.cluster.rpc.AdminClient;
 import io.halcyon.chaos.nemesis.Fault;
 import io.halcyon.chaos.nemesis.FaultPlan;
+import io.halcyon.chaos.nemesis.Impact;
 import io.halcyon.chaos.nemesis.Nemesis;
 import io.halcyon.chaos.probe.Outage;
 import io.halcyon.chaos.probe.Probe;
 import io.halcyon.chaos.probe.Sample;
+import io.halcyon.chaos.probe.ShardStalls;
 import io.halcyon.core.runtime.Randomness;
 import io.halcyon.verify.run.Disturbance;
 import io.halcyon.verify.run.FaultLog;
@@ -27,6 +31,7 @@ final class Chaos implements Disturbance {
 
   private final ChaosSpec spec;
   private final ClusterDriver cluster;
+  private final AdminClient admin;
   private final FaultPlan plan;
   private final Nemesis nemesis;
 
@@ -38,7 +43,8 @@ final class Chaos implements Disturbance {
   private final List<String> problems = new ArrayList<>();
   private List<Sample> samples = List.of();
 
-  Chaos(ChaosSpec spec, ClusterDriver cluster) {
+  Chaos(ChaosSpec spec, ClusterDriver cluster, AdminClient admin) {
+    this.admin = admin;
     this.spec = spec;
     this.cluster = cluster;
     this.nemesis = new Nemesis(cluster, spec.recoveryPatience());
@@ -53,7 +59,7 @@ final class Chaos implements Disturbance {
 
   @Override
   public void run(Stop stop, FaultLog faults) throws InterruptedException {
-    try (Probe probe = new Probe(cluster.routerAddresses(), faults::nowNanos)) {
+    try (Probe probe = new Probe(cluster.routerAddresses(), admin.topology(), faults::nowNanos)) {
       try {
         disturb(probe, stop, faults);
       } finally {
@@ -80,9 +86,11 @@ final class Chaos implements Disturbance {
     FaultPlan.Planned planned = plan.next();
 
     Fault fault = planned.fault();
+    Topology topology;
     long number;
     try {
       fault = nemesis.aim(fault);
+      topology = admin.topology();
       number = faults.begins(fault.describe());
       nemesis.inflict(fault);
     } catch (IllegalStateException e) {
@@ -92,8 +100,13 @@ final class Chaos implements Disturbance {
     }
     io.halcyon.checker.report.Fault done = faults.healed(number);
     boolean available = available(probe, done.toNanos(), "after: " + fault.describe(), faults);
+    List<Sample> calls = probe.samples();
+    long now = faults.nowNanos();
+    Impact impact = Impact.of(fault, topology, cluster.servers());
+    ShardStalls stalls =
+        ShardStalls.of(impact, topology, probe.lanes(), calls, done.fromNanos(), now);
     Outage outage =
-        Outage.of(planned.kind().title(), done, probe.samples(), probe.lanes(), faults.nowNanos());
+        Outage.of(planned.kind().title(), done, calls, probe.lanes().size(), now, stalls);
     outages.add(outage);
     if (available) {
       faults.say(
@@ -105,6 +118,7 @@ final class Chaos implements Disturbance {
               seconds(outage.longestWriteGap()),
               seconds(outage.longestReadGap())));
     }
+    faults.say(StallTable.line(stalls));
     boolean impatient = spec.rounds() == 0 && timing.nextBoolean();
     return available && (impatient || ready("after: " + fault.describe()));
   }

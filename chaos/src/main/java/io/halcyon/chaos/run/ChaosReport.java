@@ -169,6 +169,15 @@ public record ChaosReport(
     List<String> columns = new ArrayList<>(List.of("at", "fault"));
     columns.addAll(COLUMNS.subList(2, COLUMNS.size()));
     page.table("Faults", outages.size() + " faults, each with what it cost", columns, rows);
+    page.table(
+        "Affected and unaffected shards",
+        "a fault affects the shards whose leader or quorum it hits; the longest stall of each group",
+        StallTable.COLUMNS,
+        stalls().rows());
+  }
+
+  public StallTable stalls() {
+    return new StallTable(outages);
   }
 
   private Latencies.Lane lane(String name, boolean write) {

@@ -1,6 +1,7 @@
 package io.halcyon.chaos.run;
 
 import io.halcyon.chaos.cluster.ClusterDriver;
+import io.halcyon.chaos.cluster.rpc.AdminClient;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.rpc.Endpoints;
@@ -33,10 +34,11 @@ public final class ChaosRun {
   /// @throws IllegalStateException if the cluster does not become ready, or a fault cannot be done
   /// @throws HalcyonException if nobody answers at the begin
   public ChaosReport run(Judge judge) throws InterruptedException {
-    try (cluster) {
+    try (cluster;
+        AdminClient admin = new AdminClient(cluster)) {
       cluster.servers().forEach(cluster::start);
       awaitStart();
-      Chaos chaos = new Chaos(spec, cluster);
+      Chaos chaos = new Chaos(spec, cluster, admin);
       Verification verification;
       try (ClientDatabase database =
           new ClientDatabase(Endpoints.plain(cluster.routerAddresses()), PREFIX, spec.timeout())) {

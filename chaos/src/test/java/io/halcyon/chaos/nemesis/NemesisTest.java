@@ -8,6 +8,8 @@ import io.halcyon.chaos.cluster.ClusterDriver;
 import io.halcyon.chaos.cluster.Disks;
 import io.halcyon.chaos.cluster.Network;
 import io.halcyon.chaos.cluster.ServerId;
+import io.halcyon.chaos.nemesis.Fault.Silence.Means;
+import io.halcyon.chaos.nemesis.Fault.Silence.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,6 +98,31 @@ class NemesisTest {
         .containsExactlyInAnyOrder(
             new Network.Link(ServerId.node(1), ServerId.node(2)),
             new Network.Link(ServerId.node(2), ServerId.node(1)));
+  }
+
+  @Test
+  void aFaultForAFollowerSparesTheLeader() throws InterruptedException {
+    assertThat(deeds(new Fault.Silence(Role.FOLLOWER, Means.PAUSE, 0, BLINK)))
+        .containsExactly("ready", "pause n1", "resume n1");
+    assertThat(deeds(new Fault.Silence(Role.FOLLOWER, Means.KILL, 1, BLINK)))
+        .containsExactly("ready", "kill n1", "start n1");
+  }
+
+  @Test
+  void theSystemLeaderIsFoundBeforeItIsIsolated() {
+    Recording cluster =
+        new Recording(directory) {
+          @Override
+          public Map<Integer, ServerId> leaders() {
+            return Map.of(0, ServerId.node(2), 1, ServerId.node(1));
+          }
+        };
+
+    Fault aimed =
+        new Nemesis(cluster, Duration.ofMinutes(2))
+            .aim(new Fault.Silence(Role.SYSTEM_LEADER, Means.ISOLATE, 0, BLINK));
+
+    assertThat(aimed.describe()).startsWith("isolate n2");
   }
 
   @Test

@@ -6,10 +6,13 @@ import io.halcyon.checker.report.Fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class OutageTest {
   private static final Fault FAULT = new Fault("kill n1", at(10), at(20));
+  private static final ShardStalls.Group NONE = new ShardStalls.Group(List.of(), Optional.empty());
+  private static final ShardStalls STALLS = new ShardStalls(NONE, NONE);
 
   private static long at(long seconds) {
     return seconds * 1_000_000_000L;
@@ -29,7 +32,7 @@ class OutageTest {
             ok(0, false, 20, 21),
             ok(1, false, 20, 21));
 
-    Outage outage = Outage.of("kill-node", FAULT, samples, 2, at(25));
+    Outage outage = Outage.of("kill-node", FAULT, samples, 2, at(25), STALLS);
 
     assertThat(outage.writes()).contains(Duration.ofSeconds(5));
     assertThat(outage.reads()).contains(Duration.ofSeconds(1));
@@ -37,7 +40,7 @@ class OutageTest {
 
   @Test
   void aLaneThatNeverSucceedsAgainIsSaid() {
-    Outage outage = Outage.of("kill-node", FAULT, List.of(ok(0, true, 21, 22)), 2, at(80));
+    Outage outage = Outage.of("kill-node", FAULT, List.of(ok(0, true, 21, 22)), 2, at(80), STALLS);
 
     assertThat(outage.writes()).isEmpty();
     assertThat(outage.longestWriteGap()).isEqualTo(Duration.ofSeconds(70));
@@ -56,7 +59,7 @@ class OutageTest {
             new Sample(0, true, at(13), at(15), "Ambiguous"),
             new Sample(0, false, at(16), at(17), "DeadlineExceeded"));
 
-    Outage outage = Outage.of("kill-node", FAULT, samples, 2, at(22));
+    Outage outage = Outage.of("kill-node", FAULT, samples, 2, at(22), STALLS);
 
     assertThat(outage.longestWriteGap()).isEqualTo(Duration.ofSeconds(9));
     assertThat(outage.failures())

@@ -8,10 +8,13 @@ import io.halcyon.chaos.cluster.FileSystem;
 import io.halcyon.chaos.cluster.Launch;
 import io.halcyon.chaos.cluster.LocalCluster;
 import io.halcyon.chaos.cluster.LocalSpec;
+import io.halcyon.chaos.cluster.ServerId;
 import io.halcyon.chaos.nemesis.NemesisKind;
+import io.halcyon.chaos.probe.ShardStalls;
 import io.halcyon.chaos.run.ChaosReport;
 import io.halcyon.chaos.run.ChaosRun;
 import io.halcyon.chaos.run.ChaosSpec;
+import io.halcyon.chaos.run.StallTable;
 import io.halcyon.cli.output.OutputFormat;
 import io.halcyon.cli.output.Printer;
 import io.halcyon.cli.output.Row;
@@ -194,6 +197,12 @@ public final class ChaosCommand implements Callable<Integer> {
   private @Nullable Integer logEntries;
 
   @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "A node or router setting for all servers of that kind; repeatable.")
+  private List<String> settings = List.of();
+
+  @Option(
       names = "--image",
       paramLabel = "NAME",
       defaultValue = LocalSpec.IMAGE,
@@ -283,6 +292,7 @@ public final class ChaosCommand implements Callable<Integer> {
                 new LiveView(terminal, traffic.length()))
             .run(new Judge(Runtime.getRuntime().maxMemory() / 2));
     Path page = RunFiles.write(result.verification(), facts(chosen), result::addTo, directory);
+    Files.writeString(directory.resolve("stalls.csv"), result.stalls().csv());
     print(result, page, again(number, chosen), kinds);
     return Summary.exitCode(result.decision());
   }
@@ -290,6 +300,8 @@ public final class ChaosCommand implements Callable<Integer> {
   private void print(ChaosReport result, Path page, String again, List<NemesisKind> kinds) {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("ambiguous", String.format(Locale.ROOT, "%.2f %%", result.ambiguousPercent()));
+    facts.put("affected", result.stalls().summary(ShardStalls::affected));
+    facts.put("unaffected", result.stalls().summary(ShardStalls::unaffected));
     facts.put("replicas", result.replicas().summary());
     String found = result.replicas().equal() ? result.verification().decision().word() : "invalid";
     facts.put("result", result.problems().isEmpty() ? found : found + ", with problems");
@@ -303,19 +315,23 @@ public final class ChaosCommand implements Callable<Integer> {
     facts.put("report", page.toString());
     facts.put("again", again);
     if (format == OutputFormat.TABLE) {
-      Printer printer = new Printer(terminal, format);
-      for (ChaosReport.OfKind kind : result.byKind()) {
-        List<String> cells = kind.cells();
-        Row row = Row.of(ChaosReport.COLUMNS.getFirst(), cells.getFirst());
-        for (int i = 1; i < cells.size(); i++) {
-          row = row.with(ChaosReport.COLUMNS.get(i), cells.get(i));
-        }
-        printer.row(row);
-      }
-      printer.end();
-      terminal.out().println();
+      table(StallTable.COLUMNS, result.stalls().rows());
+      table(ChaosReport.COLUMNS, result.byKind().stream().map(ChaosReport.OfKind::cells).toList());
     }
     new Summary(terminal, format).print(result.verification(), facts);
+  }
+
+  private void table(List<String> columns, List<List<String>> rows) {
+    Printer printer = new Printer(terminal, format);
+    for (List<String> cells : rows) {
+      Row row = Row.of(columns.getFirst(), cells.getFirst());
+      for (int i = 1; i < cells.size(); i++) {
+        row = row.with(columns.get(i), cells.get(i));
+      }
+      printer.row(row);
+    }
+    printer.end();
+    terminal.out().println();
   }
 
   private Map<String, String> facts(Backend chosen) {
@@ -325,6 +341,9 @@ public final class ChaosCommand implements Callable<Integer> {
         "%d nodes, %d routers, %d shards, %s".formatted(nodes, routers, shards, chosen.title()));
     facts.put(
         "clients", "%d of each workload, at most %d operations a second".formatted(clients, rate));
+    if (!settings.isEmpty()) {
+      facts.put("settings", String.join(" ", settings));
+    }
     return facts;
   }
 
@@ -333,16 +352,20 @@ public final class ChaosCommand implements Callable<Integer> {
     StringBuilder line =
         new StringBuilder("halcyon chaos --seed " + number + " --backend " + chosen.title());
     for (OptionSpec given : spec.commandLine().getParseResult().matchedOptionsSet()) {
-      if (!Set.of("--seed", "--backend", "--report").contains(given.longestName())) {
+      if (!Set.of("--seed", "--backend", "--report", "--set").contains(given.longestName())) {
         line.append(' ').append(given.longestName());
         line.append(' ').append(String.join(",", given.originalStringValues()));
       }
     }
+    settings.forEach(setting -> line.append(" --set ").append(setting));
     return line.toString();
   }
 
   private LocalCluster cluster(Backend chosen, Path directory, List<NemesisKind> kinds) {
     try {
+      List<String> nodeFlags =
+          new ArrayList<>(logEntries == null ? List.of() : LocalSpec.shortLogs(logEntries));
+      nodeFlags.addAll(LocalSpec.flags(ServerId.Kind.NODE, settings));
       return new LocalCluster(
           new LocalSpec(
               chosen,
@@ -352,8 +375,8 @@ public final class ChaosCommand implements Callable<Integer> {
               directory,
               Launch.ofThisProcess(),
               image,
-              logEntries == null ? List.of() : LocalSpec.shortLogs(logEntries),
-              List.of(),
+              nodeFlags,
+              LocalSpec.flags(ServerId.Kind.ROUTER, settings),
               disks(kinds),
               defects()),
           commands);

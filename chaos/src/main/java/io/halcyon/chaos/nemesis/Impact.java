@@ -1,0 +1,116 @@
+package io.halcyon.chaos.nemesis;
+
+import io.halcyon.chaos.cluster.Network.Link;
+import io.halcyon.chaos.cluster.ServerId;
+import io.halcyon.chaos.cluster.Topology;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// What a fault hits directly, judged from the topology just before it. Anything else that stalls
+/// meanwhile shows a lack of isolation.
+///
+/// @param shards the affected ones: their leader is hit or cannot reach a quorum of healthy
+///   replicas, or they had no leader
+/// @param routers those that are hit, or cut off from the leader of an unaffected data shard
+public record Impact(Set<Integer> shards, Set<ServerId> routers) {
+  public Impact {
+    shards = Set.copyOf(shards);
+    routers = Set.copyOf(routers);
+  }
+
+  /// @param fault as {@link Nemesis#aim} returns it
+  /// @param servers all of the cluster
+  public static Impact of(Fault fault, Topology topology, List<ServerId> servers) {
+    Collection<ServerId> victims = victims(fault, topology, servers);
+    Set<Link> cut = cut(fault);
+    Set<Integer> shards =
+        topology.shards().stream()
+            .filter(
+                shard -> !keepsLeaderAndQuorum(shard, victims, cut) || isTransferred(shard, fault))
+            .map(Topology.Shard::id)
+            .collect(Collectors.toSet());
+    List<ServerId> unaffectedLeaders =
+        topology.dataShards().stream()
+            .filter(shard -> !shards.contains(shard.id()))
+            .flatMap(shard -> shard.leader().stream())
+            .toList();
+    Set<ServerId> routers =
+        servers.stream()
+            .filter(server -> !server.isNode())
+            .filter(router ->
+                victims.contains(router)
+                    || unaffectedLeaders.stream()
+                        .anyMatch(leader -> !connected(router, leader, cut)))
+            .collect(Collectors.toSet());
+    return new Impact(shards, routers);
+  }
+
+  private static boolean keepsLeaderAndQuorum(
+      Topology.Shard shard, Collection<ServerId> victims, Set<Link> cut) {
+    ServerId leader = shard.leader().orElse(null);
+    if (leader == null || victims.contains(leader)) {
+      return false;
+    }
+    long healthy =
+        shard.replicas().stream()
+            .filter(node -> !victims.contains(node) && connected(leader, node, cut))
+            .count();
+    return healthy > shard.replicas().size() / 2;
+  }
+
+  private static boolean connected(ServerId one, ServerId other, Set<Link> cut) {
+    return !cut.contains(new Link(one, other)) && !cut.contains(new Link(other, one));
+  }
+
+  private static boolean isTransferred(Topology.Shard shard, Fault fault) {
+    return fault instanceof Fault.Transfer(ServerId to)
+        && shard.id() != Topology.SYSTEM_SHARD
+        && shard.replicas().contains(to)
+        && !shard.isLedBy(to);
+  }
+
+  private static Set<Link> cut(Fault fault) {
+    return switch (fault) {
+      case Fault.Cut f -> f.partition().cut();
+      case Fault.ClockAndCut f -> f.partition().cut();
+      case Fault.Flap f -> f.partition().cut();
+      default -> Set.of();
+    };
+  }
+
+  private static Collection<ServerId> victims(Fault fault, Topology topology, List<ServerId> all) {
+    return switch (fault) {
+      case Fault.Kill f -> List.of(f.server());
+      case Fault.Wipe f -> List.of(f.server());
+      case Fault.Clock f -> List.of(f.server());
+      case Fault.ClockLeap f -> List.of(f.server());
+      case Fault.Strobe f -> List.of(f.server());
+      case Fault.SlowDisk f -> List.of(f.server());
+      case Fault.FullDisk f -> List.of(f.server());
+      case Fault.Memory f -> List.of(f.server());
+      case Fault.Damage f -> List.of(f.server());
+      case Fault.LogReadError f -> List.of(f.server());
+      case Fault.Pause f -> List.of(f.server());
+      case Fault.Restart f -> List.of(f.server());
+      case Fault.DrainedRestart f -> List.of(f.server());
+      case Fault.KillSome f -> f.servers();
+      case Fault.PowerCut f -> f.servers();
+      case Fault.TornTail f -> f.servers();
+      case Fault.Roll f -> f.servers();
+
+      case Fault.PauseAndKill f -> List.of(f.paused(), f.killed());
+      case Fault.ClockAndCut f -> List.of(f.fast());
+      case Fault.Loss f -> f.percent().keySet();
+      case Fault.Delay f -> f.nodes();
+      case Fault.ReadError f ->
+          topology.shards().get(f.choice() % topology.shards().size()).leader().stream().toList();
+      // A late entry kills every router, and resharding moves keys of every shard.
+      case Fault.KillAll _, Fault.LateEntry _, Fault.Reshard _ -> all;
+      case Fault.Cut _, Fault.Flap _, Fault.Transfer _, Fault.Backup _ -> List.of();
+      case Fault.KillLeader _, Fault.CutLeader _, Fault.CutAhead _, Fault.Silence _ ->
+          throw new IllegalArgumentException("not aimed: " + fault);
+    };
+  }
+}
