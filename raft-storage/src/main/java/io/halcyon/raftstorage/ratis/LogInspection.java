@@ -9,8 +9,11 @@ import io.halcyon.raftstorage.log.LogStatus.Role;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -124,6 +127,20 @@ final class LogInspection {
         .mapToLong(FollowerProgress::matchIndex)
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /// Returns the last entry that every member, present or not, is known to have committed.
+  /// Followers know it too, because the leader's appends carry the commit indices of all.
+  static long commonIndex(RaftServer.Division division) {
+    Map<RaftPeerId, Long> committed = new HashMap<>();
+    for (var info : division.getCommitInfos()) {
+      committed.put(RaftPeerId.valueOf(info.getServer().getId()), info.getCommitIndex());
+    }
+    return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+        .flatMap(role -> division.getRaftConf().getAllPeers(role).stream())
+        .mapToLong(member -> committed.getOrDefault(member.getId(), 0L))
+        .min()
+        .orElse(0);
   }
 
   /// Ratis gives names and indices in two lists of the same order; while the membership changes

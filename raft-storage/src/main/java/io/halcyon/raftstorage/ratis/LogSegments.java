@@ -31,6 +31,13 @@ final class LogSegments {
   private static final Pattern ANY = Pattern.compile("log_(inprogress_)?[0-9]+(-[0-9]+)?");
   private static final Pattern CLOSED = Pattern.compile("log_([0-9]+)-([0-9]+)");
 
+  /// The file that is being written to.
+  ///
+  /// @param bytes its length, preallocation included
+  record Open(long firstIndex, long bytes) {
+    static final Open NONE = new Open(-1, 0);
+  }
+
   private LogSegments() {}
 
   /// Returns what is wrong with the log in `current`, if anything: an end that a kill tore off is
@@ -213,6 +220,15 @@ final class LogSegments {
     }
     closed.sort(Comparator.comparingLong(LogRetention.Segment::firstIndex));
     return closed;
+  }
+
+  /// Returns the open file of a log that is in use.
+  static Open open(Path current) throws IOException {
+    return files(current).stream()
+        .filter(file -> file.getFileName().toString().startsWith(OPEN))
+        .map(file -> new Open(firstIndex(file), file.toFile().length()))
+        .findFirst()
+        .orElse(Open.NONE);
   }
 
   /// Returns the entries of a file, as far as they are right.

@@ -24,6 +24,8 @@ import java.time.Duration;
 /// @param logBytesMax a shard's log that is larger is purged to half of this, however few entries
 ///   it has; for a follower that is catching up it may grow to four times as much, or to the size
 ///   of the store if the disk has as much free
+/// @param idlePurgeAfter a log that has grown by less than 128 KiB for this long is purged of the
+///   entries that all replicas have; an absent replica is waited for 20 times as long; 0 for never
 public record RaftConfig(
     Duration electionTimeoutMin,
     Duration electionTimeoutMax,
@@ -38,7 +40,8 @@ public record RaftConfig(
     long cacheBytes,
     long flushEntries,
     long retainedEntries,
-    long logBytesMax) {
+    long logBytesMax,
+    Duration idlePurgeAfter) {
   private static final int MIB = 1024 * 1024;
 
   public static final RaftConfig DEFAULT =
@@ -73,6 +76,41 @@ public record RaftConfig(
     atLeast("flush-entries", flushEntries, 1);
     atLeast("retained-entries", retainedEntries, 0);
     atLeast("log-bytes-max", logBytesMax, 2 * segmentBytes);
+    atLeast("idle-purge-after", idlePurgeAfter.toMillis(), 0);
+  }
+
+  /// Creates settings with the default `idlePurgeAfter`.
+  public RaftConfig(
+      Duration electionTimeoutMin,
+      Duration electionTimeoutMax,
+      Duration stepDownWait,
+      Duration requestTimeout,
+      Duration pauseMax,
+      int entryBytesMax,
+      int pendingEntriesMax,
+      long pendingBytesMax,
+      long segmentBytes,
+      int cachedSegments,
+      long cacheBytes,
+      long flushEntries,
+      long retainedEntries,
+      long logBytesMax) {
+    this(
+        electionTimeoutMin,
+        electionTimeoutMax,
+        stepDownWait,
+        requestTimeout,
+        pauseMax,
+        entryBytesMax,
+        pendingEntriesMax,
+        pendingBytesMax,
+        segmentBytes,
+        cachedSegments,
+        cacheBytes,
+        flushEntries,
+        retainedEntries,
+        logBytesMax,
+        Duration.ofSeconds(30));
   }
 
   private static void atLeast(String key, long value, long least) {

@@ -164,7 +164,8 @@ public final class RatisHost implements AutoCloseable {
       }
       var events = new LogEvents(shard, listener, threads.news());
       var tasks =
-          new ReplicaTasks(threads, setup.checkpoints(), () -> setup.transport().fetched(group));
+          new ReplicaTasks(
+              config, threads, setup.checkpoints(), () -> setup.transport().fetched(group));
       var machine = new ShardStateMachine(shard, home, events, tasks);
       LogMetricRegistries.tellSyncs(member(group), events::synced);
       return add(shard, group, members, machine);
@@ -377,10 +378,9 @@ public final class RatisHost implements AutoCloseable {
               "the Raft server has closed itself; it does after a pause of the process of more than node.raft.pause-max, "
                   + DurationText.format(config.pauseMax())));
     }
-    LogRetention retention = LogRetention.of(config);
     for (RatisLog log : logs.values()) {
       log.machine().watch();
-      log.machine().trim(retention);
+      log.machine().trim(log::appendNoOp);
     }
   }
 

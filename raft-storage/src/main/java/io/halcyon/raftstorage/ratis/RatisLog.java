@@ -6,6 +6,7 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.ShardStore;
 import io.halcyon.raftstorage.entry.EntryReader;
+import io.halcyon.raftstorage.entry.EntryWriter;
 import io.halcyon.raftstorage.log.LogStatus;
 import io.halcyon.raftstorage.log.ReplicatedLog;
 import java.io.IOException;
@@ -51,7 +52,19 @@ final class RatisLog implements ReplicatedLog {
     if (entry.length > host.config().entryBytesMax() - RatisHost.ENTRY_OVERHEAD_BYTES) {
       return rejected(new Failure.Invalid("an entry of " + entry.length + " bytes is too large"));
     }
-    long term = new EntryReader(entry, 0, entry.length).evaluatedTerm();
+    return append(entry, new EntryReader(entry, 0, entry.length).evaluatedTerm());
+  }
+
+  /// Appends an entry that every replica skips, if this one leads and has committed its whole log.
+  /// The entry claims to be evaluated in term 0, which no leader has (S2).
+  void appendNoOp() {
+    var entries = division.getRaftLog();
+    if (ready() && entries.getLastCommittedIndex() == entries.getNextIndex() - 1) {
+      var _ = append(new EntryWriter().begin(0).finish(0, 0), division.getInfo().getCurrentTerm());
+    }
+  }
+
+  private CompletableFuture<Outcome> append(byte[] entry, long term) {
     var proposal = new Proposal(entry, term);
     if (term != division.getInfo().getCurrentTerm()) {
       return rejected(new Failure.NotLeader(shard, leaderHint()));

@@ -84,8 +84,7 @@ final class RatisProperties {
     Log.setForceSyncNum(properties, FORCE_SYNC_ENTRIES);
     Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
     Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(config.segmentBytes()));
-    Log.setPreallocatedSize(
-        properties, SizeInBytes.valueOf(Math.min(PREALLOCATED_BYTES, config.segmentBytes() / 2)));
+    Log.setPreallocatedSize(properties, SizeInBytes.valueOf(preallocatedBytes(config)));
     Log.setSegmentCacheNumMax(properties, config.cachedSegments());
     Log.setSegmentCacheSizeMax(
         properties, SizeInBytes.valueOf(Math.max(config.cacheBytes(), config.segmentBytes())));
@@ -96,6 +95,10 @@ final class RatisProperties {
     Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(config.entryBytesMax()));
     Log.Appender.setWaitTimeMin(properties, TimeDuration.ONE_MILLISECOND);
     Log.Appender.setInstallSnapshotEnabled(properties, false);
+  }
+
+  static long preallocatedBytes(RaftConfig config) {
+    return Math.min(PREALLOCATED_BYTES, config.segmentBytes() / 2);
   }
 
   private static void bounds(RaftProperties properties, RaftConfig config) {

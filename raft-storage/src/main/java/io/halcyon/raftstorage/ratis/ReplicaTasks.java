@@ -2,6 +2,7 @@ package io.halcyon.raftstorage.ratis;
 
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
+import io.halcyon.core.hlc.SystemClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.raftstorage.engine.AppliedPosition;
@@ -35,6 +36,8 @@ final class ReplicaTasks {
   private final HostThreads threads;
   private final CheckpointSource checkpoints;
   private final Runnable fetched;
+  private final LogRetention retention;
+  private final IdleLog idle;
   private final AtomicBoolean flushing = new AtomicBoolean();
   private final AtomicBoolean syncing = new AtomicBoolean();
 
@@ -42,7 +45,10 @@ final class ReplicaTasks {
   private volatile long trimmedAt = -1;
 
   /// @param fetched called when a checkpoint has been fetched, before it is used
-  ReplicaTasks(HostThreads threads, CheckpointSource checkpoints, Runnable fetched) {
+  ReplicaTasks(
+      RaftConfig config, HostThreads threads, CheckpointSource checkpoints, Runnable fetched) {
+    this.retention = LogRetention.of(config);
+    this.idle = new IdleLog(config);
     this.threads = threads;
     this.checkpoints = checkpoints;
     this.fetched = fetched;
@@ -69,15 +75,14 @@ final class ReplicaTasks {
   }
 
   /// Has the store flushed and the log purged in the background, if either is due.
-  void trim(
-      RaftServer.Division division, StoreHome home, MembersFile saved, LogRetention retention) {
+  void trim(RaftServer.Division division, StoreHome home, MembersFile saved, Runnable appendNoOp) {
     if (flushing.compareAndSet(false, true)) {
-      threads.disk().execute(() -> trimNow(division, home, saved, retention));
+      threads.disk().execute(() -> trimNow(division, home, saved, appendNoOp));
     }
   }
 
   private void trimNow(
-      RaftServer.Division division, StoreHome home, MembersFile saved, LogRetention retention) {
+      RaftServer.Division division, StoreHome home, MembersFile saved, Runnable appendNoOp) {
     try {
       ShardStore store = home.store();
       long applied = store.appliedIndex();
@@ -89,7 +94,13 @@ final class ReplicaTasks {
       List<LogRetention.Segment> closed = LogSegments.closed(files);
       // With as much log as the store has, a fetch ends if it is faster than clients write.
       long worth = Math.min(store.stats().sstBytes(), files.toFile().getUsableSpace());
-      long last = retention.purgeable(closed, applied, LogInspection.neededIndex(division), worth);
+      long needed = LogInspection.neededIndex(division);
+      idle.observe(LogSegments.open(files), SystemClock.INSTANCE.monotonicNanos());
+      long last =
+          Math.max(
+              retention.purgeable(closed, applied, needed, worth),
+              idle.purgeable(
+                  closed, Math.min(applied, needed), LogInspection.commonIndex(division)));
       if (store.durableIndex() < last
           || applied - store.durableIndex() >= retention.flushEntries()) {
         store.flush();
@@ -99,8 +110,15 @@ final class ReplicaTasks {
         saved.catchUp(members);
         // Ratis reports a failure itself.
         var _ = division.getRaftLog().purge(Math.min(last, store.durableIndex()));
+        idle.purged();
       }
-      trimmedAt = closed.isEmpty() ? applied : -1;
+      if (idle.shouldSeal()) {
+        SegmentSeal.sealOpenSegment(division);
+      }
+      if (idle.takeNoOp()) {
+        appendNoOp.run();
+      }
+      trimmedAt = closed.isEmpty() && !idle.hasPendingSteps() ? applied : -1;
     } catch (HalcyonException | IOException | IllegalStateException e) {
       // A store that is being swapped or closed is tried again; of a disk the next write tells
       // more.

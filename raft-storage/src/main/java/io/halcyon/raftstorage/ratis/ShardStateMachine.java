@@ -419,10 +419,10 @@ final class ShardStateMachine extends BaseStateMachine implements LogReadListene
   }
 
   /// Keeps the log within its bounds and its sync mark on disk; returns at once.
-  void trim(LogRetention retention) {
+  void trim(Runnable appendNoOp) {
     RaftServer.Division own = division();
     if (own != null && !closing && !failed.get()) {
-      tasks.trim(own, home, Objects.requireNonNull(membersFile), retention);
+      tasks.trim(own, home, Objects.requireNonNull(membersFile), appendNoOp);
       tasks.sync(Objects.requireNonNull(syncMark));
     }
   }

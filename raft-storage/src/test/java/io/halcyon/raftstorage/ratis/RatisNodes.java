@@ -59,6 +59,7 @@ final class RatisNodes implements AutoCloseable {
           64 * 1024);
 
   private final Path directory;
+  private final RaftConfig config;
   private final Map<NodeId, PeerTransport> transports = new ConcurrentHashMap<>();
   private final StorageEnvironment environment = StorageEnvironment.open(StorageConfig.DEFAULT);
   private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentHashMap<>();
@@ -68,6 +69,11 @@ final class RatisNodes implements AutoCloseable {
   private final AtomicInteger shards = new AtomicInteger();
 
   RatisNodes(Path directory) {
+    this(directory, SMALL);
+  }
+
+  RatisNodes(Path directory, RaftConfig config) {
+    this.config = config;
     this.directory = directory;
   }
 
@@ -120,7 +126,7 @@ final class RatisNodes implements AutoCloseable {
     }
     transports.put(node, transport);
     return RatisHost.start(
-        SMALL,
+        config,
         new RatisHost.Setup(
             "test",
             node,

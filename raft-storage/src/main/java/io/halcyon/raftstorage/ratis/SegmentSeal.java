@@ -1,0 +1,23 @@
+package io.halcyon.raftstorage.ratis;
+
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+
+/// Makes a log's next entry start a new segment (docs/internals/raft-and-ratis.md#workarounds).
+///
+/// Ratis rolls a segment only when it is full or the term changes, so this raises the size that
+/// Ratis has counted for it. No file changes before Ratis's own roll. A truncation restores the
+/// true size from the entries' offsets, and a restart from the file.
+final class SegmentSeal {
+  private SegmentSeal() {}
+
+  static void sealOpenSegment(RaftServer.Division division) {
+    RaftLogBase log = (RaftLogBase) division.getRaftLog();
+    try (var _ = log.writeLock()) {
+      Object open = Internals.get(Internals.get(log, "cache"), "openSegment");
+      if (open != null && (int) Internals.call(open, "numOfEntries") > 0) {
+        Internals.set(open, "totalFileSize", Internals.get(log, "segmentMaxSize"));
+      }
+    }
+  }
+}
