@@ -2,7 +2,9 @@ package io.halcyon.cli.cluster;
 
 import io.halcyon.certificates.LocalCertificates;
 import io.halcyon.certificates.Subject;
+import io.halcyon.cli.server.JvmDefaults;
 import io.halcyon.core.hlc.SystemClock;
+import io.halcyon.core.runtime.Machine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.HttpURLConnection;
@@ -40,22 +42,15 @@ final class MemberProcess {
     "-Xshare:auto",
     "-Xlog:cds=off",
     "-Xlog:cds+dynamic=off",
-    // The young generation grows only with a full collection. A router would keep one of 10 MiB,
-    // and spend a twentieth of its time collecting it.
-    "-Xms64m",
-    "-XX:NewSize=40m",
-    "-XX:MaxDirectMemorySize=128m",
     // Else loading classes costs several full collections.
     "-XX:MetaspaceSize=256m",
     // With a thread that died for lack of memory a server would go on and not serve.
     "-XX:+ExitOnOutOfMemoryError"
   };
 
-  /// What the launcher has chosen: the archive of parsed classes, the collector, huge pages.
+  /// What the launcher has chosen: the archive of parsed classes and huge pages.
   private static final Pattern INHERITED =
-      Pattern.compile("-XX:(SharedArchiveFile=.*|\\+Use\\w+GC|\\+UseTransparentHugePages)");
-
-  private static final String HEAP = "-Xmx256m";
+      Pattern.compile("-XX:(SharedArchiveFile=.*|\\+UseTransparentHugePages)");
 
   private MemberProcess() {}
 
@@ -71,7 +66,9 @@ final class MemberProcess {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(JVM_FLAGS));
     command.addAll(LESS_INLINING);
-    command.add(HEAP);
+    command.addAll(
+        new JvmDefaults(Machine.current(), System.getenv())
+            .ofLocalMember(cluster.members().size()));
 
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(INHERITED.asMatchPredicate())
