@@ -14,7 +14,8 @@ fullnameOverride: ""
 clusterDomain: cluster.local
 # Written by the processes as JSON, for log collectors; or text.
 logFormat: json
-# More options for the JVMs of nodes and routers, for instance "-XX:+UseZGC".
+# More options for the JVMs of nodes and routers, for instance "-XX:+UseZGC". By default the heap's size
+# selects the garbage collector.
 javaOptions: ""
 
 # What a new cluster begins with. Changing these later changes nothing: a cluster keeps its shards.

@@ -470,10 +470,6 @@ spec:
           value: "6"
         - name: HALCYON_NODE_MEMBERSHIP_REPLICATION
           value: "3"
-        - name: HALCYON_NODE_STORAGE_CACHE_BYTES
-          value: "429496729"
-        - name: HALCYON_NODE_STORAGE_WRITE_BUFFER_BYTES_MAX
-          value: "107374182"
         - name: HALCYON_NODE_TLS_CA
           value: /tls/ca.crt
         - name: HALCYON_NODE_TLS_CERT

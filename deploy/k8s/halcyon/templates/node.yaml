@@ -1,5 +1,4 @@
 {{- $full := include "halcyon.fullname" . -}}
-{{- $bytes := mul .Values.node.memoryMiB 1048576 -}}
 {{- if lt (int .Values.node.count) (int .Values.cluster.replication) -}}
 {{- fail (printf "node.count (%d) is less than cluster.replication (%d): a shard needs a node for each of its replicas" (int .Values.node.count) (int .Values.cluster.replication)) -}}
 {{- end -}}
@@ -45,7 +44,6 @@ spec:
             storage: {{ .Values.node.storage.size }}
 {{- define "halcyon.nodeTemplate" -}}
 {{- $full := include "halcyon.fullname" . -}}
-{{- $bytes := mul .Values.node.memoryMiB 1048576 -}}
 metadata:
   labels:
     {{- include "halcyon.labels" . | nindent 4 }}
@@ -164,10 +162,6 @@ spec:
           value: {{ .Values.cluster.shards | quote }}
         - name: HALCYON_NODE_MEMBERSHIP_REPLICATION
           value: {{ .Values.cluster.replication | quote }}
-        - name: HALCYON_NODE_STORAGE_CACHE_BYTES
-          value: {{ div $bytes 5 | quote }}
-        - name: HALCYON_NODE_STORAGE_WRITE_BUFFER_BYTES_MAX
-          value: {{ div $bytes 20 | quote }}
         {{- include "halcyon.tlsSettings" (dict "root" . "part" "node") | nindent 8 }}
         {{- include "halcyon.settings" .Values.node.settings | nindent 8 }}
       ports:

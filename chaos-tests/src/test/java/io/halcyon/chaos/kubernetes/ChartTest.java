@@ -273,9 +273,11 @@ class ChartTest {
     long limit = 4096L << 20;
     long heap = option(node, "-Xmx(\\d+)m") << 20;
     long direct = option(node, "MaxDirectMemorySize=(\\d+)m") << 20;
-    long cache = Long.parseLong(environment(node, "HALCYON_NODE_STORAGE_CACHE_BYTES"));
     assertThat(heap).isEqualTo(limit / 2);
-    assertThat(heap + direct + cache).isLessThan(limit * 9 / 10);
+    assertThat(direct).isEqualTo(limit / 8);
+    assertThat(node.getEnv())
+        .as("the node derives its caches from heap and limit")
+        .noneMatch(variable -> variable.getName().startsWith("HALCYON_NODE_STORAGE_"));
   }
 
   private static long option(Container container, String pattern) {

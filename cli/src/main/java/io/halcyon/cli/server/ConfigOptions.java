@@ -5,6 +5,7 @@ import io.halcyon.cli.input.TextInput;
 import io.halcyon.core.config.ConfigException;
 import io.halcyon.core.config.ConfigLoader;
 import io.halcyon.core.config.Configured;
+import io.halcyon.core.runtime.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,8 @@ final class ConfigOptions {
     if (text != null) {
       loader.file(file, text);
     }
-    return loader.environment(environment, OTHER_VARIABLES).flags(flags).load();
+    loader.environment(environment, OTHER_VARIABLES).flags(flags);
+    return MachineDefaults.apply(loader, Machine.current()).load();
   }
 
   private static String read(Path path) throws IOException {

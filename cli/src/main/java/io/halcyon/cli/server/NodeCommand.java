@@ -66,6 +66,9 @@ public final class NodeCommand implements Callable<Integer> {
     ServerProcess.forgetNamesSoon();
     ServerProcess.traceNoBuffers();
     ServerProcess.logSettings(config, "node");
+    if (withRouter) {
+      ServerProcess.logSettings(config, "router");
+    }
     Node node = Node.start(config.value().node());
     Optional<Router> router =
         withRouter

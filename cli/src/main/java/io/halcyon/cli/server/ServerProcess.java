@@ -2,10 +2,14 @@ package io.halcyon.cli.server;
 
 import io.halcyon.core.config.Configured;
 import io.halcyon.core.config.Setting;
+import io.halcyon.core.runtime.Machine;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.security.Security;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,15 +45,32 @@ final class ServerProcess {
             .log("a task has failed unexpectedly"));
   }
 
-  /// Logs the settings that are not defaults, and where they come from.
+  /// Logs the machine, the defaults derived from it, and the explicit settings with their origins.
   static void logSettings(Configured<?> config, String prefix) {
-    List<String> changed =
-        config.settings().stream()
-            .filter(setting -> setting.layer() != Setting.Layer.DEFAULT)
-            .filter(setting -> setting.key().startsWith(prefix + "."))
-            .map(Setting::toString)
-            .toList();
-    log.atInfo().addKeyValue("settings", changed).log("configuration, as far as it is not default");
+    Machine machine = Machine.current();
+    log.atInfo()
+        .addKeyValue("cores", machine.cores())
+        .addKeyValue("memoryMiB", machine.memoryBytes() >> 20)
+        .addKeyValue("heapMiB", machine.heapBytes() >> 20)
+        .addKeyValue(
+            "collectors",
+            ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .map(GarbageCollectorMXBean::getName)
+                .toList())
+        .addKeyValue("settings", settings(config, prefix, s -> s.source().equals(Setting.MACHINE)))
+        .log("defaults derived from the machine");
+    log.atInfo()
+        .addKeyValue("settings", settings(config, prefix, s -> s.layer() != Setting.Layer.DEFAULT))
+        .log("configuration, as far as it is not default");
+  }
+
+  private static List<String> settings(
+      Configured<?> config, String prefix, Predicate<Setting> wanted) {
+    return config.settings().stream()
+        .filter(wanted)
+        .filter(setting -> setting.key().startsWith(prefix + "."))
+        .map(Setting::toString)
+        .toList();
   }
 
   /// Serves until the end.

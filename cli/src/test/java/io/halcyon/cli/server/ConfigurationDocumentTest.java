@@ -3,6 +3,8 @@ package io.halcyon.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.halcyon.core.config.ConfigDocument;
+import io.halcyon.core.config.Setting;
+import io.halcyon.core.runtime.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,12 +24,16 @@ class ConfigurationDocumentTest {
       `halcyon config node` and `halcyon config router` print the effective settings and where each
       comes from. Durations are written like `500ms`, `9s`, `10m`.
 
+      A default marked "or more" is that of the smallest machine; it [grows with cores and memory](../operate/sizing.md#derived-defaults).
+
       """;
 
   @Test
   void theReferenceIsFresh() throws IOException {
     String expected =
-        HEAD + ConfigDocument.markdown("", ServerConfig.DEFAULT, new ParameterComments(root()));
+        HEAD
+            + markDerived(
+                ConfigDocument.markdown("", ServerConfig.DEFAULT, new ParameterComments(root())));
     assertThat(expected.lines())
         .as("keys without a description")
         .noneMatch(l -> l.endsWith("|  |"));
@@ -37,6 +43,18 @@ class ConfigurationDocumentTest {
       Files.writeString(file, expected);
     }
     assertThat(file).content().as("run the command at its top").isEqualTo(expected);
+  }
+
+  private static String markDerived(String tables) {
+    String marked = tables;
+    for (Setting setting : MachineDefaultsTest.load(Machine.SMALL).settings()) {
+      if (setting.source().equals(Setting.MACHINE)) {
+        String row = "| `%s` | integer | `%s`".formatted(setting.key(), setting.value());
+        assertThat(marked).contains(row);
+        marked = marked.replace(row, row + " or more");
+      }
+    }
+    return marked;
   }
 
   static Path root() {

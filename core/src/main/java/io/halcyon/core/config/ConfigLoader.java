@@ -131,6 +131,33 @@ public final class ConfigLoader<T extends Record> {
     return this;
   }
 
+  /// Returns the value of an integer key in the layers added so far, or else its default. A
+  /// malformed value counts as absent here, and {@link #load} reports it.
+  public long integer(String name) {
+    ConfigKey key = known.get(name);
+    if (key == null || !(key.defaultValue() instanceof Number fallback)) {
+      throw new IllegalArgumentException("not an integer key: " + name);
+    }
+    Given winner = given.get(name);
+    try {
+      return (winner != null && key.read(winner.value()) instanceof Number read ? read : fallback)
+          .longValue();
+    } catch (IllegalArgumentException malformed) {
+      return fallback.longValue();
+    }
+  }
+
+  /// Replaces the default of an integer key by one derived from the machine; every layer wins over
+  /// it.
+  ///
+  /// @return the key's {@link #integer effective value}, from which other defaults can be derived
+  public long derive(String name, long value) {
+    given.putIfAbsent(
+        name,
+        new Given(new RawValue.Text(Long.toString(value)), Setting.Layer.DEFAULT, Setting.MACHINE));
+    return integer(name);
+  }
+
   /// Applies the types and builds the record.
   ///
   /// @throws ConfigException with every problem of every layer

@@ -6,6 +6,9 @@ package io.halcyon.core.config;
 /// @param layer which layer won
 /// @param source where in that layer: `halcyon.yaml:12`, the environment variable, or the flag
 public record Setting(String key, String value, Layer layer, String source) {
+  /// The source of a default that was derived from the machine.
+  public static final String MACHINE = "machine";
+
   /// Where values come from, weakest first.
   public enum Layer {
     DEFAULT,

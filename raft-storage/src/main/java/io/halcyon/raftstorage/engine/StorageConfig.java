@@ -1,21 +1,22 @@
 package io.halcyon.raftstorage.engine;
 
-/// Settings of what all stores of a process share, prefix `node.storage`. The defaults suit a node
-/// of less than 512 MiB.
+/// Settings of what all stores of a process share, prefix `node.storage`. `DEFAULT` suits a node of
+/// less than 512 MiB.
 ///
 /// @param cacheBytes block cache, index and filter blocks included; memtables are charged to it, so
 ///   it bounds most of what RocksDB holds
 /// @param writeBufferBytesMax memtables of all stores together; at three quarters of it the store
 ///   with the largest is flushed
 /// @param shardWriteBufferBytes memtable of one column family before it is flushed, at most; each
-///   replica takes up to a third less, so that those of a shard do not flush at the same time
+///   replica takes up to a third less, so that those of a shard do not flush at the same time. SST
+///   files have twice this size, from 16 to 64 MiB
 /// @param recentRowsBytes heap for the row cache, shared by all stores; a power of two of at least
 ///   64 KiB, or 0 for none
 /// @param scanCacheBytes heap for the scan cache, which holds columns of long SQL range scans,
 ///   shared by all stores; 0 for none
 /// @param compactionBytesPerSecond limit of flush and compaction writes; 0 for none
 /// @param backgroundJobs maximum concurrent flushes and compactions
-/// @param openFilesMax files that one store keeps open, each of 4 to 16 MiB; a read of another
+/// @param openFilesMax files that one store keeps open, each of 4 to 64 MiB; a read of another
 ///   costs several times as much. The process's limit of open files must suffice for all stores
 /// @param statistics whether RocksDB counts cache hits, stalls and the like
 public record StorageConfig(

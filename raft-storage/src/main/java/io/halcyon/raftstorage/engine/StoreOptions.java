@@ -31,7 +31,8 @@ final class StoreOptions implements AutoCloseable {
   /// Share of a memtable that its bloom filter has: about 12 bits for a record of 75 bytes.
   private static final double MEMTABLE_FILTER_SHARE = 0.02;
 
-  /// A file is compacted when 3/8 of any 8,192 consecutive records are deletions: queue tables.
+  /// A file is compacted when 3/8 of any 8,192 consecutive records are deletions: queue tables and
+  /// resolved intents.
   private static final long DELETION_WINDOW = 8192;
 
   private static final long DELETION_TRIGGER = 3072;
@@ -63,6 +64,7 @@ final class StoreOptions implements AutoCloseable {
         .setParanoidChecks(true)
         .setMaxOpenFiles(config.openFilesMax())
         .setMaxBackgroundJobs(config.backgroundJobs())
+        .setMaxSubcompactions(Math.max(1, config.backgroundJobs() / 4))
         .setBytesPerSync(MIB)
         .setMaxManifestFileSize(4 * MIB)
         .setManifestPreallocationSize(64 * KIB)
@@ -98,6 +100,7 @@ final class StoreOptions implements AutoCloseable {
   private ColumnFamilyOptions familyOptions(
       ColumnFamily family, long writeBuffer, StorageEnvironment environment) {
     boolean small = family.access() == ColumnFamily.Access.SMALL;
+    long memtableBytes = environment.config().shardWriteBufferBytes();
     ColumnFamilyOptions options =
         family == ColumnFamily.OUTCOMES ? insertedInOrder() : compactedOnDeletion(family);
     options
@@ -105,8 +108,8 @@ final class StoreOptions implements AutoCloseable {
         // Small arena blocks: eight families of several shards share one memtable budget.
         .setArenaBlockSize(small ? 32 * KIB : 128 * KIB)
         .setMaxWriteBufferNumber(3)
-        .setTargetFileSizeBase(16 * MIB)
-        .setMaxBytesForLevelBase(64 * MIB)
+        .setTargetFileSizeBase(Math.clamp(2 * memtableBytes, 16 * MIB, 64 * MIB))
+        .setMaxBytesForLevelBase(Math.max(8 * memtableBytes, 64 * MIB))
         .setLevelCompactionDynamicLevelBytes(true)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(table(family, environment));
@@ -153,7 +156,9 @@ final class StoreOptions implements AutoCloseable {
 
   /// The factory can be set on {@link Options} only, from which family options are copied.
   private ColumnFamilyOptions compactedOnDeletion(ColumnFamily family) {
-    if (family != ColumnFamily.NEWEST && family != ColumnFamily.EXPIRY) {
+    if (family != ColumnFamily.NEWEST
+        && family != ColumnFamily.EXPIRY
+        && family != ColumnFamily.INTENTS) {
       return new ColumnFamilyOptions();
     }
     TablePropertiesCollectorFactory factory =
