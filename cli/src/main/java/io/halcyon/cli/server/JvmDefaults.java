@@ -49,7 +49,8 @@ public final class JvmDefaults {
 
   private JvmDefaults(Machine machine, List<String> given) {
     this.machine = machine;
-    this.given = given;
+    // The JVM's own variables may quote their options.
+    this.given = given.stream().map(option -> option.replaceAll("[\"']", "")).toList();
   }
 
   /// Prints the options to put before the user's, which are the arguments.

@@ -62,6 +62,13 @@ class JvmDefaultsTest {
   }
 
   @Test
+  void quotedOptionsCount() {
+    var environment = Map.of("JDK_JAVA_OPTIONS", "\"-XX:+UseSerialGC\" '-Xmx256m'");
+
+    assertThat(new JvmDefaults(MachineDefaultsTest.LARGE, environment).ofServer(false)).isEmpty();
+  }
+
+  @Test
   void localMembersShareTheMachine() {
     assertThat(on(2, 24576, "").ofLocalMember(4))
         .containsExactlyInAnyOrder(
