@@ -8,10 +8,11 @@ import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.node.floor.ClockRelay;
 import io.halcyon.node.floor.FloorKeeper;
-import io.halcyon.node.floor.HeadStart;
+import io.halcyon.node.floor.TimestampLeases;
 import io.halcyon.node.identity.NodeIdentity;
 import io.halcyon.node.liveness.LeaseKeeper;
 import io.halcyon.node.liveness.Pace;
+import io.halcyon.node.liveness.ServingLease;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.membership.Farewell;
 import io.halcyon.node.membership.Joining;
@@ -33,6 +34,7 @@ import io.halcyon.raftstorage.ratis.RatisHost;
 import io.halcyon.raftstorage.ratis.rpc.HalcyonTransport;
 import io.halcyon.raftstorage.transport.PeerIdentity;
 import io.halcyon.raftstorage.transport.PeerListener;
+import io.halcyon.raftstorage.transport.PeerMessage;
 import io.halcyon.raftstorage.transport.PeerTransport;
 import io.halcyon.txn.floor.Floor;
 import io.halcyon.txn.member.MemberTable;
@@ -61,7 +63,7 @@ final class ActiveNode implements AutoCloseable {
   private final NodeResources resources;
   private final HlcClock clock;
   private final FloorKeeper floor;
-  private final HeadStart headStart;
+  private final TimestampLeases timestampLeases;
   private final Members members;
   private final PeerTransport peers;
   private final RatisHost raft;
@@ -90,13 +92,20 @@ final class ActiveNode implements AutoCloseable {
     Incarnation self = identity.self();
     Floor floorSet = new Floor(self);
     this.floor = new FloorKeeper(floorSet, clock, new News());
-    this.headStart = new HeadStart(clock, () -> replicas.all().stream().anyMatch(Replica::leading));
+    this.timestampLeases =
+        new TimestampLeases(
+            self.node(), clock, floor, resources.config().liveness(), this::leadsData);
     ClusterView view = resources.view();
     this.systemLeaderCalls =
         new SystemLeaderCalls(resources.peers(), view, resources.config().membership().join());
     this.lease =
         new LeaseKeeper(
-            clock, headStart, systemLeaderCalls, view, this::reading, this::declaredDown);
+            clock,
+            timestampLeases::acknowledgedEpoch,
+            systemLeaderCalls,
+            view,
+            this::reading,
+            this::declaredDown);
     this.members = new Members(self, clock, floor, new MemberTable(self, floorSet), lease::lost);
     this.peers =
         PeerTransport.start(
@@ -148,9 +157,7 @@ final class ActiveNode implements AutoCloseable {
   /// Starts an incarnation: opens its replicas and begins to join, in the background.
   static ActiveNode start(NodeIdentity identity, NodeResources resources) throws IOException {
     ActiveNode node = new ActiveNode(identity, resources);
-    if (identity.incarnation() > 1) {
-      node.headStart.started(); // founders are all alike
-    }
+
     node.holdings.open(resources.view().current());
     node.duties.start();
     node.scrubber.start();
@@ -161,7 +168,7 @@ final class ActiveNode implements AutoCloseable {
 
   private void learn(ClusterState state) {
     members.learn(state);
-    headStart.learn(state, identity.node());
+    timestampLeases.adopt(state.getGrantors());
     resources.background().execute(() -> adapt(state));
     state.getNodesList().stream()
         .map(node -> new NodeId(node.getId()))
@@ -183,7 +190,10 @@ final class ActiveNode implements AutoCloseable {
         new Joining(
             self,
             this::registration,
-            () -> lease.registered(self),
+            () -> {
+              timestampLeases.start(peers, resources.view().current());
+              lease.registered(self);
+            },
             clock,
             floor,
             members,
@@ -275,8 +285,19 @@ final class ActiveNode implements AutoCloseable {
     return floor;
   }
 
-  HeadStart headStart() {
-    return headStart;
+  TimestampLeases timestampLeases() {
+    return timestampLeases;
+  }
+
+  Serving.Lease servingLease() {
+    return new ServingLease(lease, timestampLeases);
+  }
+
+  /// The system shard's timestamps order nothing that clients see, so its leader needs no timestamp
+  /// lease.
+  private boolean leadsData() {
+    return replicas.all().stream()
+        .anyMatch(replica -> replica.leaderTerm() != 0 && !replica.shard().equals(ShardId.SYSTEM));
   }
 
   Members members() {
@@ -354,16 +375,14 @@ final class ActiveNode implements AutoCloseable {
   void leave() throws InterruptedException {
     closed = true;
     lease.close();
+    timestampLeases.close();
     Farewell.say(identity.self(), systemLeaderCalls, clock);
   }
 
-  /// Asks for the clocks that answers wait for, and tells of its own if that has a head start.
+  /// Asks for the clocks that answers wait for.
   void exchangeClocks() {
     floor.remind();
     relay.askAround();
-    if (headStart.renew()) {
-      peers.peers().forEach(peer -> peers.askClock(peer, Long.MAX_VALUE));
-    }
   }
 
   @Override
@@ -385,8 +404,8 @@ final class ActiveNode implements AutoCloseable {
   /// What peers tell about their clocks.
   private final class News implements PeerListener, FloorKeeper.News {
     @Override
-    public void ask(Set<Incarnation> lagging, long timestamp) {
-      lagging.forEach(member -> peers.askClock(member.node(), timestamp));
+    public void ask(Set<NodeId> lagging, long timestamp) {
+      lagging.forEach(member -> peers.askClock(member, timestamp));
     }
 
     @Override
@@ -400,13 +419,13 @@ final class ActiveNode implements AutoCloseable {
     }
 
     @Override
-    public boolean hasHeadStart() {
-      return headStart.taken();
+    public @Nullable PeerMessage clockReport() {
+      return timestampLeases.report();
     }
 
     @Override
-    public void heardAhead(Incarnation from, long hlc) {
-      floor.heardAhead(from.node(), hlc);
+    public boolean reported(Incarnation from, long hlc, byte[] report) {
+      return timestampLeases.reported(from.node(), hlc, report);
     }
   }
 
@@ -416,7 +435,7 @@ final class ActiveNode implements AutoCloseable {
 
     @Override
     public Serving serving() {
-      return new Serving(clock, floor, lease, held);
+      return new Serving(clock, floor, servingLease(), held);
     }
 
     @Override
@@ -474,6 +493,7 @@ final class ActiveNode implements AutoCloseable {
           systemLeader().gained();
           systemShard().orElseThrow().seed(resources.view().current());
         } else {
+          timestampLeases.tick();
           duties.leadership().installOwnership(shard);
         }
       } catch (HalcyonException e) {
@@ -490,6 +510,8 @@ final class ActiveNode implements AutoCloseable {
         // The lease may have run out while nobody granted it.
         systemLeaderCalls.ledBy(leader);
         resources.background().execute(lease::renew);
+      } else if (leader.equals(identity.node())) {
+        timestampLeases.elected();
       }
     }
 

@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcTimestamp;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.liveness.Stalls;
 import io.halcyon.node.movement.LoadBalancer;
 import io.halcyon.node.movement.TokenMover;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class Duties implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Duties.class);
 
-  /// For a question that was lost with its connection, and for a head start, which is longer.
+  /// For a question that was lost with its connection.
   private static final Duration REMIND = Duration.ofMillis(100);
 
   private static final int REMINDERS_PER_LOOK = 5;
@@ -116,6 +117,9 @@ final class Duties implements AutoCloseable {
           node.exchangeClocks();
           declaring.run();
         });
+    Duration tenth = resources.config().liveness().effectiveTimestampLease().dividedBy(10);
+    each(Collections.min(List.of(REMIND, tenth)), node.timestampLeases()::tick);
+    alone(REMIND, this::grantorsNeedAChange, () -> node.systemLeader().advanceGrantors());
     Expirer expirer = new Expirer(resources.clock().physical(), resources.background());
     alone(
         EXPIRE,
@@ -196,6 +200,12 @@ final class Duties implements AutoCloseable {
   /// Beside leases that run out, there are new members and the pace of all to be looked at.
   private boolean leasesNeedALook() {
     return ++reminders % REMINDERS_PER_LOOK == 0 || node.leaseOverdue();
+  }
+
+  private boolean grantorsNeedAChange() {
+    return leadsSystem()
+        && node.lease().valid()
+        && !GrantorRecords.settled(resources.view().current());
   }
 
   private void declareDown() {

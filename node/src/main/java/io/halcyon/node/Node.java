@@ -158,7 +158,7 @@ public final class Node implements AutoCloseable {
                 services.membership(),
                 services.admin(),
                 metrics.operations(physical),
-                this::readingToFollow,
+                clock::tick,
                 Room.ofHeap(physical, pools.timer()),
                 changes),
             () -> {
@@ -210,11 +210,6 @@ public final class Node implements AutoCloseable {
     node.watches.driveBy(node.pools.timer());
     node.pools.background().execute(node::takePart);
     return node;
-  }
-
-  private long readingToFollow() {
-    ActiveNode node = current;
-    return node == null ? clock.tick() : node.headStart().readingToFollow();
   }
 
   private void extendBound() {

@@ -147,9 +147,16 @@ final class NodeMetrics implements AutoCloseable {
               ActiveNode active = n.get();
               return active == null ? 0 : active.floor().waiting();
             })
-        .description(
-            "Responses delayed until clock gossip from every member has passed their "
-                + "timestamp (C2)")
+        .description("Responses delayed until every leader's clock has passed their timestamp (C2)")
+        .register(registry);
+    Gauge.builder(
+            "halcyon.floor.holders",
+            node,
+            n -> {
+              ActiveNode active = n.get();
+              return active == null ? 0 : active.timestampLeases().holderCount();
+            })
+        .description("Nodes that hold a timestamp lease granted by this node (C4)")
         .register(registry);
     Gauge.builder(
             "halcyon.liveness.lease.valid",

@@ -151,7 +151,7 @@ final class NodeServices {
         Replica replica, WatchedKeys watched, long afterTimestamp, WatchSink sink) {
       ActiveNode active = current();
       return node.watches()
-          .watch(replica, active.lease(), active.floor(), watched, afterTimestamp, sink);
+          .watch(replica, active.servingLease(), active.floor(), watched, afterTimestamp, sink);
     }
 
     @Override

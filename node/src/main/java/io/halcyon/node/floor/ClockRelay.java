@@ -11,14 +11,15 @@ import io.halcyon.raftstorage.transport.PeerTransport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// Gets the clock of a member that this node does not hear, by way of one that does
-/// (docs/internals/clocks-and-leases.md#slow-members).
+/// (docs/internals/clocks-and-leases.md#partial-partitions).
 ///
-/// Two nodes that are cut off from each other, but not from the system shard's leader, both stay
-/// members; each would hold back its answers for the other (C2) for as long as that lasts. A
-/// reading is a lower bound of a clock whoever passes it on.
+/// Two leaders that are cut off from each other, but not from the grantors, both keep their leases;
+/// each would hold back its answers for the other (C2) for as long as that lasts. A reading is a
+/// lower bound of a clock whoever passes it on.
 ///
 /// A request is a node's id, the answer a reading of that node's clock; 8 bytes each. The asker's
 /// own clock gets there with the frames. Thread-safe; never blocks.
@@ -43,7 +44,7 @@ public final class ClockRelay implements PeerService {
   /// Asks about each member that answers wait for in vain. Called periodically, which is also the
   /// only cure for a question that fails.
   public synchronized void askAround() {
-    List<NodeId> silent = floor.silent().stream().map(Incarnation::node).toList();
+    Set<NodeId> silent = floor.silent();
     if (silent.isEmpty()) {
       return;
     }
@@ -62,7 +63,7 @@ public final class ClockRelay implements PeerService {
                   SERVICE,
                   message(member.value()),
                   PATIENCE)
-              .thenAccept(reading -> floor.heardAhead(member, ByteBuffer.wrap(reading).getLong()));
+              .thenAccept(reading -> floor.heard(member, ByteBuffer.wrap(reading).getLong()));
     }
   }
 

@@ -5,9 +5,10 @@ import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.txn.floor.Floor;
+import io.halcyon.txn.floor.Grantors;
+import io.halcyon.txn.floor.QuorumFloor;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -16,6 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Holds answers back until the floor has passed what they show (rule C2), and sees to it that it
 /// does.
 ///
+/// The floor is the {@link QuorumFloor}. Below cluster version 12 it is the member {@link Floor},
+/// and during the upgrade the lower of the two.
+///
 /// Thread-safe. Tasks run on the thread that brings the news, or on the caller's.
 public final class FloorKeeper {
   /// Asks members for their HLC; the answers arrive as {@link #heard}.
@@ -23,7 +27,7 @@ public final class FloorKeeper {
     /// Must not block, and costs nothing for a member to which a message is under way anyway.
     ///
     /// @param timestamp those need not be asked who have been since the clock reached it
-    void ask(Set<Incarnation> members, long timestamp);
+    void ask(Set<NodeId> members, long timestamp);
 
     /// Returns whether a new entry of the shard brings news of the node by itself.
     default boolean comesWithEntries(ShardId shard, NodeId node) {
@@ -35,6 +39,7 @@ public final class FloorKeeper {
 
   // Replaced when the node joins again as a new incarnation.
   private volatile Floor floor;
+  private final QuorumFloor quorum;
   private final HlcClock clock;
   private final News news;
   // Guarded by itself.
@@ -45,29 +50,48 @@ public final class FloorKeeper {
 
   public FloorKeeper(Floor floor, HlcClock clock, News news) {
     this.floor = floor;
+    this.quorum = new QuorumFloor(floor.self().node());
     this.clock = clock;
     this.news = news;
   }
 
   /// Returns the greatest timestamp that may be shown now.
   public long floor() {
-    return floor.floor();
+    Grantors grantors = quorum.grantors();
+    return Math.min(
+        grantors.needsMemberFloor() ? floor.floor() : Long.MAX_VALUE,
+        grantors.enabled() ? quorum.floor(clock.peek()) : Long.MAX_VALUE);
+  }
+
+  QuorumFloor quorum() {
+    return quorum;
   }
 
   /// Returns whether something at `timestamp` may be shown now.
   public boolean passed(long timestamp) {
-    return floor.passed(timestamp, clock.peek());
+    long own = clock.peek();
+    Grantors grantors = quorum.grantors();
+    return (!grantors.needsMemberFloor() || floor.passed(timestamp, own))
+        && (!grantors.enabled() || quorum.passed(timestamp, own));
+  }
+
+  private Set<NodeId> lagging(long timestamp) {
+    Set<NodeId> lagging = quorum.lagging(timestamp, clock.peek());
+    if (quorum.grantors().needsMemberFloor()) {
+      floor.lagging(timestamp).forEach(member -> lagging.add(member.node()));
+    }
+    return lagging;
   }
 
   /// Tells the members that `timestamp` was assigned to the next entry of `shard`, so that the
   /// floor is normally past it before the entry is committed.
   public void assigned(ShardId shard, long timestamp) {
-    Set<Incarnation> others = new HashSet<>(floor.lagging(timestamp));
-    others.removeIf(member -> news.comesWithEntries(shard, member.node()));
+    Set<NodeId> others = lagging(timestamp);
+    others.removeIf(member -> news.comesWithEntries(shard, member));
     ask(others, timestamp);
   }
 
-  private void ask(Set<Incarnation> members, long timestamp) {
+  private void ask(Set<NodeId> members, long timestamp) {
     if (!members.isEmpty()) {
       news.ask(members, timestamp);
     }
@@ -86,7 +110,7 @@ public final class FloorKeeper {
     // The news may have come between the check and the registration.
     wake();
     if (!passed(timestamp)) {
-      ask(floor.lagging(timestamp), timestamp);
+      ask(lagging(timestamp), timestamp);
     }
   }
 
@@ -104,14 +128,10 @@ public final class FloorKeeper {
     if (!clock.merge(hlc)) {
       return false;
     }
-    heardAhead(node, hlc);
-    return true;
-  }
-
-  /// Takes in the HLC of a node without following it: it has, or may have, a {@link HeadStart}.
-  public void heardAhead(NodeId node, long hlc) {
     floor.heardOf(node, hlc);
+    quorum.heard(node, hlc);
     wake();
+    return true;
   }
 
   /// Lets go what the floor no longer holds back; called when a member has left its set.
@@ -128,15 +148,15 @@ public final class FloorKeeper {
   public void remind() {
     long waiting = earliest;
     if (waiting != Long.MAX_VALUE && !passed(waiting)) {
-      ask(floor.lagging(waiting), clock.peek());
+      ask(lagging(waiting), Long.MAX_VALUE);
     }
   }
 
   /// Returns the members that an answer has been waiting for since the last call, at least.
-  public Set<Incarnation> silent() {
+  public Set<NodeId> silent() {
     long waiting = earliest;
     boolean stuck = earliestBefore.getAndSet(waiting) == waiting && waiting != Long.MAX_VALUE;
-    return stuck ? floor.lagging(waiting) : Set.of();
+    return stuck ? lagging(waiting) : Set.of();
   }
 
   /// Returns whether a member's clock is known to have reached a timestamp.
@@ -151,7 +171,7 @@ public final class FloorKeeper {
     }
   }
 
-  private void wake() {
+  void wake() {
     if (earliest == Long.MAX_VALUE || !passed(earliest)) {
       return;
     }
@@ -159,7 +179,7 @@ public final class FloorKeeper {
     synchronized (waiters) {
       // The own clock first: see Floor.passed.
       long own = clock.peek();
-      long now = Math.min(own, floor.floor());
+      long now = Math.min(own, floor());
       while (!waiters.isEmpty() && waiters.element().timestamp() <= now) {
         woken.add(waiters.remove().task());
       }

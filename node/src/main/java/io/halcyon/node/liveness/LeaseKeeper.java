@@ -3,7 +3,6 @@ package io.halcyon.node.liveness;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
-import io.halcyon.node.floor.HeadStart;
 import io.halcyon.node.membership.ClusterView;
 import io.halcyon.node.membership.SystemLeaderCalls;
 import io.halcyon.node.replica.Serving;
@@ -12,6 +11,7 @@ import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.txn.liveness.LeaseHolder;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +25,7 @@ public final class LeaseKeeper implements Serving.Lease {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
   private final HlcClock clock;
-  private final HeadStart headStart;
+  private final LongSupplier grantorsEpoch;
   private final SystemLeaderCalls systemLeader;
   private final ClusterView view;
   private final Supplier<Pace.Reading> pace;
@@ -43,13 +43,13 @@ public final class LeaseKeeper implements Serving.Lease {
   ///   node must join again
   public LeaseKeeper(
       HlcClock clock,
-      HeadStart headStart,
+      LongSupplier grantorsEpoch,
       SystemLeaderCalls systemLeader,
       ClusterView view,
       Supplier<Pace.Reading> pace,
       Consumer<Incarnation> declaredDown) {
     this.clock = clock;
-    this.headStart = headStart;
+    this.grantorsEpoch = grantorsEpoch;
     this.systemLeader = systemLeader;
     this.view = view;
     this.pace = pace;
@@ -82,7 +82,9 @@ public final class LeaseKeeper implements Serving.Lease {
               RenewLeaseRequest.newBuilder()
                   .setNodeId(self.node().value())
                   .setIncarnation(self.number())
-                  .setHlc(headStart.readingToFollow())
+                  // The epoch before the clock: see GrantorChange.
+                  .setGrantorsEpoch(grantorsEpoch.getAsLong())
+                  .setHlc(clock.tick())
                   .setWallMillis(clock.physical().millis())
                   .setLogSyncMicros(reading.syncMicros())
                   .setPeerMicros(reading.peerMicros())

@@ -3,6 +3,7 @@ package io.halcyon.node.membership;
 import io.halcyon.core.config.ClusterSettings;
 import io.halcyon.core.id.ShardId;
 import io.halcyon.core.ring.Ring;
+import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.replica.Rings;
 import io.halcyon.proto.internal.v1.HelloResponse;
 import io.halcyon.proto.v1.ClusterState;
@@ -52,6 +53,6 @@ final class InitialState {
       }
     }
     state.putSettings(ClusterSettings.REPLICATION, Integer.toString(replication));
-    return state.setRing(Rings.record(Ring.initial(vnodes))).build();
+    return GrantorRecords.reset(state.setRing(Rings.record(Ring.initial(vnodes))).build());
   }
 }

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.PhysicalClock;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.repair.ReplicaSteps;
 import io.halcyon.proto.internal.v1.ReplaceReplicaRequest.Step;
 import io.halcyon.proto.v1.ClusterState;
@@ -170,6 +171,9 @@ public final class Placer {
   private void lose(ShardRecord shard, boolean listed) {
     ShardId id = new ShardId(shard.getId());
     ReplicaMove move = shard.getMove();
+    if (id.equals(ShardId.SYSTEM) && !GrantorRecords.settled(records.current())) {
+      return; // the node may be stopped once it holds nothing, so it must not be a grantor by then
+    }
     if (!listed || steps.done(id, new NodeId(move.getFrom()), Step.REMOVE, true)) {
       records.change(state -> MoveRecords.ended(state, shard.getId(), move));
       if (listed) {

@@ -4,6 +4,7 @@ import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.id.NodeId;
 import io.halcyon.core.id.ShardId;
+import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.proto.v1.ReplicaRecord;
@@ -138,7 +139,7 @@ public record RecoveryPlan(
             .addReplicas(ReplicaRecord.newBuilder().setNode(node).setGeneration(1));
       }
     }
-    return after.build();
+    return GrantorRecords.reset(after.build());
   }
 
   static HalcyonException refused(String why) {

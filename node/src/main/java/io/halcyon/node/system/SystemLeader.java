@@ -5,6 +5,7 @@ import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.hlc.HlcClock;
 import io.halcyon.core.id.Incarnation;
 import io.halcyon.core.id.NodeId;
+import io.halcyon.node.floor.GrantorRecords;
 import io.halcyon.node.liveness.LivenessConfig;
 import io.halcyon.proto.internal.v1.ActivateRequest;
 import io.halcyon.proto.internal.v1.ActivateResponse;
@@ -17,6 +18,8 @@ import io.halcyon.proto.internal.v1.RenewLeaseResponse;
 import io.halcyon.proto.v1.ClusterState;
 import io.halcyon.proto.v1.NodeRecord;
 import io.halcyon.rpc.release.Levels;
+import io.halcyon.txn.floor.GrantorChange;
+import io.halcyon.txn.floor.Grantors;
 import io.halcyon.txn.liveness.LeaseAuthority;
 import io.halcyon.txn.liveness.Vitality;
 import java.time.Duration;
@@ -41,6 +44,7 @@ public final class SystemLeader {
   private final Duration lease;
   private final LeaseAuthority authority;
   private final SlowNodes slowNodes;
+  private final GrantorChange grantorChange = new GrantorChange();
 
   public SystemLeader(SystemShard shard, HlcClock clock, LivenessConfig config) {
     this.shard = shard;
@@ -100,6 +104,25 @@ public final class SystemLeader {
                   .filter(node -> !node.getSlow().isEmpty())
                   .collect(Collectors.toMap(NodeRecord::getId, NodeRecord::getSlow)))
           .log("slow nodes lead no shard");
+    }
+  }
+
+  /// Takes the next step in moving the grantors to the system shard's replicas. Called
+  /// periodically, while this node holds its liveness lease.
+  public void advanceGrantors() {
+    UnaryOperator<ClusterState> step =
+        state ->
+            GrantorRecords.advance(
+                state,
+                members(state).stream().map(Incarnation::node).toList(),
+                grantorChange,
+                clock::tick);
+    if (shard.applied().filter(state -> !step.apply(state).equals(state)).isPresent()) {
+      Grantors grantors = GrantorRecords.parse(shard.update(step).getGrantors());
+      log.atInfo()
+          .addKeyValue("current", grantors.current())
+          .addKeyValue("next", grantors.next())
+          .log("grantors changed");
     }
   }
 
@@ -272,6 +295,7 @@ public final class SystemLeader {
     mergeClock(request.getHlc());
     requireClock(request.getWallMillis());
     Incarnation member = new Incarnation(new NodeId(request.getNodeId()), request.getIncarnation());
+    grantorChange.acknowledged(member.node(), request.getGrantorsEpoch());
     if (!authority.leading()) {
       // Elected but not in office yet, or no longer: that says nothing about the member.
       shard.confirm();

@@ -24,7 +24,7 @@ class FloorKeeperTest {
 
   private final HlcClock clock = new HlcClock(new FakeClock(), ClockConfig.DEFAULT, HlcBound.NONE);
   private final Floor floor = new Floor(SELF);
-  private final List<Set<Incarnation>> asked = new ArrayList<>();
+  private final List<Set<NodeId>> asked = new ArrayList<>();
   private final List<String> answers = new ArrayList<>();
   private final FloorKeeper keeper =
       new FloorKeeper(floor, clock, (members, _) -> asked.add(members));
@@ -47,7 +47,7 @@ class FloorKeeperTest {
     join(SECOND, THIRD);
     long ts = clock.now();
     keeper.whenPassed(ts, () -> answers.add("a"));
-    assertThat(asked).containsExactly(Set.of(SECOND, THIRD));
+    assertThat(asked).containsExactly(Set.of(SECOND.node(), THIRD.node()));
     assertThat(keeper.heard(SECOND.node(), ts)).isTrue();
     assertThat(keeper.heard(THIRD.node(), ts - 1)).isTrue();
     assertThat(answers).isEmpty();
@@ -148,7 +148,7 @@ class FloorKeeperTest {
     keeper.heard(SECOND.node(), ts);
     asked.clear();
     keeper.remind();
-    assertThat(asked).containsExactly(Set.of(THIRD));
+    assertThat(asked).containsExactly(Set.of(THIRD.node()));
     keeper.heard(THIRD.node(), ts);
     asked.clear();
     keeper.remind();
@@ -183,7 +183,7 @@ class FloorKeeperTest {
             clock,
             new FloorKeeper.News() {
               @Override
-              public void ask(Set<Incarnation> members, long timestamp) {
+              public void ask(Set<NodeId> members, long timestamp) {
                 asked.add(members);
               }
 
@@ -196,7 +196,7 @@ class FloorKeeperTest {
     thrifty.assigned(new ShardId(1), ts);
     thrifty.heard(THIRD.node(), ts);
     thrifty.whenPassed(ts, () -> answers.add("a"));
-    assertThat(asked).containsExactly(Set.of(THIRD), Set.of(SECOND));
+    assertThat(asked).containsExactly(Set.of(THIRD.node()), Set.of(SECOND.node()));
     assertThat(answers).isEmpty();
   }
 }

@@ -121,9 +121,9 @@ public final class TestNode implements AutoCloseable {
     }
   }
 
-  private void ask(Set<Incarnation> members) {
-    for (Incarnation member : members) {
-      TestNode other = shard.node(member.node());
+  private void ask(Set<NodeId> members) {
+    for (NodeId member : members) {
+      TestNode other = shard.node(member);
       if (!other.mute && other.clock.merge(clock.peek())) {
         floor.heard(other.id, other.clock.tick());
       }

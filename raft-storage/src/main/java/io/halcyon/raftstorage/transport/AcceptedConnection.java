@@ -66,7 +66,7 @@ final class AcceptedConnection implements FrameSink {
       return false;
     }
     lastReceivedNanos = context.clock.monotonicNanos();
-    return context.heard(channel, peer, hlc, flags);
+    return context.heard(channel, peer, hlc);
   }
 
   @Override
@@ -76,6 +76,7 @@ final class AcceptedConnection implements FrameSink {
       case HELLO -> peer == null && greet(body);
       case REQUEST -> peer != null && request(peer, service, id, body);
       case ONE_WAY -> peer != null && oneWay(peer, service, body);
+      case CLOCK_REPORT -> peer != null && context.listener.reported(peer, id, body);
       case WELCOME, REFUSAL, REPLY, FAILURE -> false;
     };
   }

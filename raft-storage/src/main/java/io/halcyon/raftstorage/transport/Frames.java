@@ -21,12 +21,8 @@ final class Frames {
 
   static final int MESSAGE_HEADER_BYTES = 1 + 1 + 8 + 4;
 
-  /// The receiver shall send its clock reading back.
+  /// The receiver shall send its clock reading back. Flag 2 is reserved: older releases set it.
   static final byte FLAG_ANSWER_CLOCK = 1;
-
-  /// The sender's clock is ahead on purpose: the receiver notes the reading, and keeps its own
-  /// time.
-  static final byte FLAG_HEAD_START = 2;
 
   private static final int CRC_OFFSET = LENGTH_BYTES;
   private static final int FLAGS_OFFSET = CRC_OFFSET + 4;

@@ -10,7 +10,9 @@ enum MessageKind {
   REQUEST(4),
   REPLY(5),
   FAILURE(6),
-  ONE_WAY(7);
+  ONE_WAY(7),
+  /// See {@link PeerListener#clockReport}; its id is the frame's clock reading.
+  CLOCK_REPORT(8);
 
   private static final MessageKind[] VALUES = values();
   final byte code;

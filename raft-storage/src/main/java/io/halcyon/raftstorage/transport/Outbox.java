@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Outbox {
   private static final Logger log = LoggerFactory.getLogger(Outbox.class);
   private static final int FRAMES_PER_TURN = 8;
-  private static final int FRAME_BYTES_MIN = 64;
+  private static final int FRAME_BYTES_MIN = 128;
   private static final int CLOCK_SEND = 1;
   private static final int CLOCK_ASK = 2;
 
@@ -173,8 +173,9 @@ final class Outbox {
     Frames.begin(frame);
     fill(frame);
     long hlc = context.hlc.getAsLong();
-    int headStart = context.listener.hasHeadStart() ? Frames.FLAG_HEAD_START : 0;
-    Frames.finish(frame, (byte) (headStart | (asks ? Frames.FLAG_ANSWER_CLOCK : 0)), hlc);
+    boolean clockOnly = frame.readableBytes() == Frames.LENGTH_BYTES + Frames.HEADER_BYTES;
+    appendReport(frame, hlc);
+    Frames.finish(frame, asks ? Frames.FLAG_ANSWER_CLOCK : 0, hlc);
     clockSent = hlc;
     if (asks) {
       clockAsked = hlc;
@@ -184,7 +185,7 @@ final class Outbox {
     PeerCounters counters = context.counters;
     counters.framesSent.increment();
     counters.bytesSent.add(frame.readableBytes());
-    if (frame.readableBytes() == Frames.LENGTH_BYTES + Frames.HEADER_BYTES) {
+    if (clockOnly) {
       counters.clockFramesSent.increment();
     }
     if (!context.passes(context.self(), receiver)) {
@@ -200,6 +201,24 @@ final class Outbox {
           schedule();
         }
       });
+    }
+  }
+
+  private void appendReport(ByteBuf frame, long hlc) {
+    PeerMessage body = context.listener.clockReport();
+    if (body == null) {
+      return;
+    }
+    Outgoing report = Outgoing.plain(MessageKind.CLOCK_REPORT, 0, hlc, body);
+    if (frame.writerIndex() + Frames.MESSAGE_HEADER_BYTES + report.size()
+        > context.config.frameBytesMax()) {
+      return; // the next frame carries one
+    }
+    try {
+      Frames.append(frame, report);
+    } catch (IOException e) {
+      frame.release();
+      throw new IllegalStateException(e);
     }
   }
 

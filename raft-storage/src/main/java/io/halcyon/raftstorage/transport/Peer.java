@@ -372,7 +372,7 @@ final class Peer {
         return true;
       }
       lastReceivedNanos = context.clock.monotonicNanos();
-      return context.heard(from, peer, reading, flags);
+      return context.heard(from, peer, reading);
     }
 
     @Override
@@ -389,6 +389,10 @@ final class Peer {
             connected != null
                 && reply(
                     id, body, new PeerFailure.Refused(new String(body, StandardCharsets.UTF_8)));
+        case CLOCK_REPORT -> {
+          Incarnation peer = connected;
+          yield peer != null && context.listener.reported(peer, id, body);
+        }
         case HELLO, REQUEST, ONE_WAY -> false;
       };
     }

@@ -80,15 +80,6 @@ final class PeerContext {
     return filter.get().passes(from, to);
   }
 
-  /// Hands the reading of a frame with these flags on.
-  boolean heard(Channel channel, Incarnation from, long reading, byte flags) {
-    if ((flags & Frames.FLAG_HEAD_START) == 0) {
-      return heard(channel, from, reading);
-    }
-    listener.heardAhead(from, reading);
-    return true;
-  }
-
   /// Hands a clock reading on; a refused one closes the connection.
   boolean heard(Channel channel, Incarnation from, long reading) {
     if (listener.heard(from, reading)) {

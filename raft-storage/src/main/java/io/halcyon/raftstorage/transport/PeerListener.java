@@ -1,6 +1,7 @@
 package io.halcyon.raftstorage.transport;
 
 import io.halcyon.core.id.Incarnation;
+import org.jspecify.annotations.Nullable;
 
 /// Hears what the transport learns about peers. Called on event loops: must not block.
 public interface PeerListener extends ConnectionWatcher {
@@ -15,12 +16,16 @@ public interface PeerListener extends ConnectionWatcher {
   ///   closed
   boolean heard(Incarnation from, long hlc);
 
-  /// Returns whether this node's clock has a head start that its peers are not to follow; asked for
-  /// each frame.
-  default boolean hasHeadStart() {
-    return false;
+  /// Returns what accompanies a frame's clock reading, or nothing; called after the clock was read.
+  /// Peers below cluster version 12 cannot read a report.
+  default @Nullable PeerMessage clockReport() {
+    return null;
   }
 
-  /// Takes the reading of a clock with a head start, in place of {@link #heard}.
-  default void heardAhead(Incarnation from, long hlc) {}
+  /// Takes a peer's {@link #clockReport}, with the reading that preceded it.
+  ///
+  /// @return false if it is malformed, which closes the connection
+  default boolean reported(Incarnation from, long hlc, byte[] report) {
+    return true;
+  }
 }

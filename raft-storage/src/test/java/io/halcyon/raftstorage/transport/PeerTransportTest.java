@@ -111,15 +111,19 @@ class PeerTransportTest {
   }
 
   @Test
-  void aClockWithAHeadStartIsHeardAndNotFollowed() throws Exception {
+  void aReportArrivesWithItsClockReadingInBothDirections() throws Exception {
     PeerTransport a = peers.start(1, 1, one);
     serveEcho(peers.start(2, 1, two));
     a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
-    two.headStart = true;
-    two.clock.set(5_000);
-    a.request(TWO, ECHO, text("x"), SHORT).get(10, TimeUnit.SECONDS);
-    assertThat(one.heardFrom(2)).isEqualTo(5_000);
-    assertThat(one.clock).hasValue(1);
+    assertThat(one.reports).isEmpty();
+    one.clock.set(5_000);
+    one.report = PeerMessage.of(new byte[] {1});
+    two.report = PeerMessage.of(new byte[] {2});
+    a.askClock(TWO, 5_000);
+    TestPeers.await(
+        "reports", () -> one.reports.containsKey(5_000L) && two.reports.containsKey(5_000L));
+    assertThat(one.reports.get(5_000L)).containsExactly(2);
+    assertThat(two.reports.get(5_000L)).containsExactly(1);
   }
 
   @Test

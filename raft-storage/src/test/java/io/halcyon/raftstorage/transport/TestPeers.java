@@ -78,16 +78,18 @@ final class TestPeers implements AutoCloseable {
     final Map<Incarnation, Long> heard = new ConcurrentHashMap<>();
     final AtomicLong limit = new AtomicLong(Long.MAX_VALUE);
     volatile @Nullable Incarnation lastConnected;
-    volatile boolean headStart;
+    volatile @Nullable PeerMessage report;
+    final Map<Long, byte[]> reports = new ConcurrentHashMap<>();
 
     @Override
-    public boolean hasHeadStart() {
-      return headStart;
+    public @Nullable PeerMessage clockReport() {
+      return report;
     }
 
     @Override
-    public void heardAhead(Incarnation from, long hlc) {
-      heard.merge(from, hlc, Math::max);
+    public boolean reported(Incarnation from, long hlc, byte[] body) {
+      reports.put(hlc, body);
+      return true;
     }
 
     @Override

@@ -1,0 +1,332 @@
+package io.halcyon.node.floor;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.halcyon.core.hlc.HlcClock;
+import io.halcyon.core.id.Incarnation;
+import io.halcyon.core.id.NodeId;
+import io.halcyon.node.liveness.LivenessConfig;
+import io.halcyon.proto.internal.v1.GrantorReport;
+import io.halcyon.proto.internal.v1.TimestampLeaseRequest;
+import io.halcyon.proto.internal.v1.TimestampLeaseResponse;
+import io.halcyon.proto.v1.ClusterState;
+import io.halcyon.proto.v1.GrantorsRecord;
+import io.halcyon.raftstorage.transport.Answer;
+import io.halcyon.raftstorage.transport.PeerMessage;
+import io.halcyon.raftstorage.transport.PeerService;
+import io.halcyon.raftstorage.transport.PeerTransport;
+import io.halcyon.txn.floor.Grantors;
+import io.halcyon.txn.floor.LeaseGrantor;
+import io.halcyon.txn.floor.TimestampLease;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs rule C4 over the peer transport (docs/internals/clocks-and-leases.md#timestamp-leases):
+/// holds a lease while this node leads a data shard, grants leases, and exchanges reports.
+///
+/// The transport reads a frame's clock after its messages are queued and merges it before they are
+/// handled. That gives the orders which {@link LeaseGrantor} requires.
+///
+/// Thread-safe; never blocks. Waiters of the floor are woken outside this object's lock.
+public final class TimestampLeases implements PeerService {
+  private static final Logger log = LoggerFactory.getLogger(TimestampLeases.class);
+
+  /// Apart from the numbers of Raft's messages.
+  private static final int SERVICE = 202;
+
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
+  /// How long a node keeps the lease between winning an election and leading.
+  private static final long ELECTED_NANOS = Duration.ofMillis(500).toNanos();
+
+  /// A peer's last report; it rarely changes, so it is parsed once.
+  private static final class ParsedReport {
+    private final byte[] bytes;
+    private final List<NodeId> holders;
+
+    ParsedReport(byte[] bytes, List<NodeId> holders) {
+      this.bytes = bytes;
+      this.holders = holders;
+    }
+  }
+
+  private final NodeId self;
+  private final HlcClock clock;
+  private final FloorKeeper floor;
+  private final LivenessConfig config;
+  private final BooleanSupplier leads;
+  private final long startNanos;
+  private final long startHlc;
+  private final Map<NodeId, ParsedReport> peerReports = new ConcurrentHashMap<>();
+  private final Set<NodeId> listedBy = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable PeerMessage report;
+
+  // Changed under this object's lock.
+  private final TimestampLease lease = new TimestampLease();
+  private final LeaseGrantor grantor;
+  private volatile Grantors grantors = Grantors.NONE;
+  private volatile long unleasedSinceNanos;
+  private @Nullable PeerTransport peers;
+  private volatile List<NodeId> holders = List.of();
+  private boolean requested;
+  private long requestedNanos;
+  private long electedUntilNanos;
+  private boolean closed;
+
+  /// @param leads whether this node leads a data shard; must take no lock
+  public TimestampLeases(
+      NodeId self,
+      HlcClock clock,
+      FloorKeeper floor,
+      LivenessConfig config,
+      BooleanSupplier leads) {
+    this.self = self;
+    this.clock = clock;
+    this.floor = floor;
+    this.config = config;
+    this.leads = leads;
+    this.grantor = new LeaseGrantor(config.lease().toNanos());
+    this.startNanos = clock.physical().monotonicNanos();
+    this.startHlc = clock.peek();
+    this.electedUntilNanos = startNanos;
+    this.unleasedSinceNanos = startNanos;
+  }
+
+  /// Begins to hold and grant leases; later calls do nothing.
+  ///
+  /// @param state at least as new as this process's registration, so that it includes every
+  ///   configuration and holder that an earlier process knew
+  public synchronized void start(PeerTransport transport, ClusterState state) {
+    if (peers != null) {
+      return;
+    }
+    adopt(state.getGrantors());
+    if (transport.self().number() > 1) {
+      grantor.restarted(
+          state.getNodesList().stream()
+              .map(node -> new NodeId(node.getId()))
+              .filter(node -> !node.equals(self))
+              .toList(),
+          startHlc,
+          startNanos);
+    }
+    peers = transport;
+    publish();
+    transport.serve(SERVICE, this);
+    maintain();
+  }
+
+  /// Adopts a configuration if it is newer.
+  public synchronized void adopt(GrantorsRecord record) {
+    if (record.getEpoch() > grantors.epoch()) {
+      Grantors newer = GrantorRecords.parse(record);
+      lease.adopt(newer, nowNanos());
+      floor.quorum().adopt(newer);
+      grantors = newer;
+      publish();
+      maintain();
+    }
+  }
+
+  public Grantors grantors() {
+    return grantors;
+  }
+
+  /// Returns how many nodes hold a grant of this node.
+  public int holderCount() {
+    return holders.size();
+  }
+
+  /// Returns whether this node may assign timestamps.
+  public boolean valid() {
+    return lease.valid(nowNanos(), clock.peek());
+  }
+
+  /// Returns roughly how long this node has been asking for a lease without holding one.
+  public Duration unleasedFor() {
+    return Duration.ofNanos(nowNanos() - unleasedSinceNanos);
+  }
+
+  /// Returns the epoch to acknowledge to the system shard (see {@link GrantorChange}), or 0.
+  public synchronized long acknowledgedEpoch() {
+    return peers != null && grantor.holdersAdopted(grantors.epoch()) ? grantors.epoch() : 0;
+  }
+
+  /// Asks for the lease ahead of leading, so that the round trip overlaps the term's first entry.
+  public synchronized void elected() {
+    electedUntilNanos = nowNanos() + ELECTED_NANOS;
+    maintain();
+  }
+
+  /// Expires grants, and renews or releases the own lease. Called periodically and when leadership
+  /// changes.
+  public void tick() {
+    synchronized (this) {
+      grantor.expire(nowNanos());
+      publishIfChanged();
+      maintain();
+    }
+    floor.wake();
+  }
+
+  /// Releases the lease for good; the node goes on granting.
+  public synchronized void close() {
+    closed = true;
+    maintain();
+  }
+
+  private void maintain() {
+    PeerTransport transport = peers;
+    long now = nowNanos();
+    if (!requested || valid()) {
+      unleasedSinceNanos = now;
+    }
+    if (transport == null || !grantors.enabled()) {
+      return;
+    }
+    if (!closed && (leads.getAsBoolean() || now - electedUntilNanos < 0)) {
+      if (!valid() || now - requestedNanos >= config.timestampRenewal().toNanos()) {
+        requested = true;
+        requestedNanos = now;
+        send(transport, grantors.all(), clock.now(), config.effectiveTimestampLease().toNanos());
+      }
+    } else if (requested || !listedBy.isEmpty()) {
+      // A grantor also lists this node after a restart of either, or if a release was lost.
+      Set<NodeId> targets = new HashSet<>(listedBy);
+      listedBy.removeAll(targets);
+      targets.addAll(grantors.all());
+      requested = false;
+      long sequence = clock.now();
+      lease.release(sequence);
+      send(transport, targets, sequence, 0);
+    }
+  }
+
+  private void send(
+      PeerTransport transport, Collection<NodeId> targets, long sequence, long leaseNanos) {
+    long sentNanos = nowNanos();
+    var request =
+        TimestampLeaseRequest.newBuilder()
+            .setSequence(sequence)
+            .setEpoch(grantors.epoch())
+            .setLeaseNanos(leaseNanos)
+            .build();
+    for (NodeId target : targets) {
+      if (target.equals(self)) {
+        granted(self, sequence, sentNanos, grant(self, request));
+      } else if (transport.connected(target).isPresent()) {
+        // After a failure the next tick asks again.
+        var _ =
+            transport
+                .request(target, SERVICE, PeerMessage.of(request.toByteArray()), REQUEST_TIMEOUT)
+                .thenAccept(body -> responded(target, sequence, sentNanos, body));
+      }
+    }
+  }
+
+  private void responded(NodeId from, long sequence, long sentNanos, byte[] body) {
+    try {
+      granted(from, sequence, sentNanos, TimestampLeaseResponse.parseFrom(body));
+    } catch (InvalidProtocolBufferException e) {
+      log.atWarn().addKeyValue("node", from).setCause(e).log("malformed timestamp lease response");
+    }
+  }
+
+  private synchronized void granted(
+      NodeId from, long sequence, long sentNanos, TimestampLeaseResponse response) {
+    adopt(response.getGrantors());
+    lease.granted(from, sequence, sentNanos, response.getLeaseNanos());
+  }
+
+  @Override
+  public void request(Incarnation from, byte[] body, Answer answer) {
+    try {
+      answer.ok(
+          PeerMessage.of(grant(from.node(), TimestampLeaseRequest.parseFrom(body)).toByteArray()));
+    } catch (InvalidProtocolBufferException e) {
+      answer.fail("malformed timestamp lease request: " + e.getMessage());
+    }
+    floor.wake();
+  }
+
+  private synchronized TimestampLeaseResponse grant(NodeId holder, TimestampLeaseRequest request) {
+    var response = TimestampLeaseResponse.newBuilder().setGrantors(GrantorRecords.record(grantors));
+    if (request.getLeaseNanos() > 0) {
+      response.setLeaseNanos(
+          grantor.grant(
+              holder,
+              request.getSequence(),
+              request.getEpoch(),
+              request.getLeaseNanos(),
+              nowNanos()));
+    } else {
+      grantor.release(holder, request.getSequence());
+    }
+    publishIfChanged();
+    return response.build();
+  }
+
+  private void publishIfChanged() {
+    if (!holders.equals(grantor.holders())) {
+      publish();
+    }
+  }
+
+  /// Replaces the report and sends it to all peers, whose responses may wait for a former holder.
+  private void publish() {
+    PeerTransport transport = peers;
+    if (transport == null || !grantors.enabled()) {
+      return;
+    }
+    holders = grantor.holders();
+    floor.quorum().ownHolders(holders);
+    report =
+        PeerMessage.of(
+            GrantorReport.newBuilder()
+                .addAllHolders(GrantorRecords.ids(holders))
+                .setGrantors(GrantorRecords.record(grantors))
+                .build()
+                .toByteArray());
+    transport.peers().forEach(peer -> transport.askClock(peer, Long.MAX_VALUE));
+  }
+
+  /// Returns the report for a frame whose clock has been read; null if there is none yet.
+  public @Nullable PeerMessage report() {
+    return report;
+  }
+
+  /// Takes in a peer's report; returns false if it is malformed.
+  public boolean reported(NodeId from, long hlc, byte[] bytes) {
+    ParsedReport known = peerReports.get(from);
+    if (known == null || !Arrays.equals(known.bytes, bytes)) {
+      try {
+        GrantorReport parsed = GrantorReport.parseFrom(bytes);
+        adopt(parsed.getGrantors());
+        known = new ParsedReport(bytes, GrantorRecords.nodes(parsed.getHoldersList()));
+      } catch (InvalidProtocolBufferException e) {
+        log.atWarn().addKeyValue("node", from).setCause(e).log("malformed grantor report");
+        return false;
+      }
+      peerReports.put(from, known);
+    }
+    if (known.holders.contains(self)) {
+      listedBy.add(from);
+    }
+    floor.quorum().reported(from, hlc, known.holders);
+    floor.wake();
+    return true;
+  }
+
+  private long nowNanos() {
+    return clock.physical().monotonicNanos();
+  }
+}
