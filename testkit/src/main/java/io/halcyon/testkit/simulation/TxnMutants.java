@@ -179,7 +179,7 @@ final class TxnMutants {
           Request.Unlock _,
           Request.Touch _,
           Request.Status _ ->
-          null;
+          TxnSpill.answeredWithoutAsking(scene, driver, request);
     };
   }
 

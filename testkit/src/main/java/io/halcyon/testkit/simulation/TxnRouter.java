@@ -143,6 +143,9 @@ final class TxnRouter {
     if (statement != null) {
       driver.routing().statement();
       driver.asks();
+      if (scene.spilling() && world.scheduler().chance(0.6)) {
+        var _ = driver.coordinator().spill(new TxnSpill(), TxnSpill.CONFIG);
+      }
       input(id, driver, new Input.Said(statement));
     }
   }

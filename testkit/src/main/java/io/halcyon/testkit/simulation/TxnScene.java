@@ -27,6 +27,7 @@ final class TxnScene {
   private final double dawdling;
   private boolean moving;
   private boolean impatient;
+  private boolean spilling;
   private boolean inserting;
   private boolean locking;
   private long participantsMade;
@@ -100,6 +101,15 @@ final class TxnScene {
   /// From now on sessions give up at any moment, and transactions have little time.
   void losePatience() {
     impatient = true;
+  }
+
+  /// From now on routers spill writes between any two statements.
+  void spill() {
+    spilling = true;
+  }
+
+  boolean spilling() {
+    return spilling;
   }
 
   /// From now on keys come and go, and many are written without being read.

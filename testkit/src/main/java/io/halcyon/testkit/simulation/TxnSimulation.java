@@ -119,6 +119,25 @@ public final class TxnSimulation {
     return run(seed, weakenings, seed % 3 == 0, TxnScene::losePatience, tracing);
   }
 
+  /// Runs one seed in which writes are spilled, and committed in batches of one. Some seeds add
+  /// lock modes and savepoints, moving keys, impatient sessions or unread keys.
+  public static Result runSpilling(long seed, Set<TxnWeakening> weakenings, boolean tracing) {
+    Consumer<TxnScene> manner =
+        scene -> {
+          scene.spill();
+          if (seed % 2 == 0) {
+            scene.lock();
+          }
+          if (seed % 5 == 0) {
+            scene.losePatience();
+          }
+          if (seed % 7 == 0) {
+            scene.insert();
+          }
+        };
+    return run(seed, weakenings, seed % 3 == 0, manner, tracing);
+  }
+
   /// Runs one seed in which keys are inserted, patched and deleted; with every third they move,
   /// with every fourth sessions are impatient.
   public static Result runInserting(long seed, Set<TxnWeakening> weakenings, boolean tracing) {

@@ -65,6 +65,10 @@ public enum TxnWeakening {
   WAIT_FOR_THE_DEAD,
   /// Coordinators do not tell whom they wait for.
   DEADLOCKS_UNSEEN,
+  /// A commit of spilled writes is decided when its first batch is prepared.
+  DECIDE_AFTER_FIRST_BATCH,
+  /// Its record is removed when its first batch is resolved.
+  FORGET_AFTER_FIRST_BATCH,
   /// A key that was presumed vacant is written although it is there.
   INSERT_OVERWRITES,
   /// A patch is written as it is, whatever is there.
@@ -95,6 +99,11 @@ public enum TxnWeakening {
   MOVE_WITHOUT_SESSIONS,
   /// Ranges are read in parts though keys have moved between the parts.
   READ_ACROSS_MOVES;
+
+  /// Returns whether it concerns the commit of spilled writes.
+  public boolean ofSpilling() {
+    return this == DECIDE_AFTER_FIRST_BATCH || this == FORGET_AFTER_FIRST_BATCH;
+  }
 
   /// Returns whether it concerns keys that are inserted or patched without being read.
   public boolean ofUnreadKeys() {

@@ -94,6 +94,15 @@ class TxnSimulationTest {
   }
 
   @Test
+  void spilledWritesCommitAtomicallyInBatches() {
+    for (long seed : seeds(IMPATIENT, FRESH / 5)) {
+      assertThat(TxnSimulation.runSpilling(seed, Set.of(), false).violation())
+          .as(() -> "seed " + seed + "\n" + end(TxnSimulation.runSpilling(seed, Set.of(), true)))
+          .isEmpty();
+    }
+  }
+
+  @Test
   void keysThatWereNotReadAreAtTheCommitAsTheyWerePresumed() {
     for (long seed : seeds(IMPATIENT, FRESH / 5)) {
       assertThat(TxnSimulation.runInserting(seed, Set.of(), false).violation())

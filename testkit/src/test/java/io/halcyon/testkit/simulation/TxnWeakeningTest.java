@@ -43,6 +43,9 @@ class TxnWeakeningTest {
     if (weakening.ofLockModes()) {
       return TxnSimulation.runLocking(seed, weakenings, false);
     }
+    if (weakening.ofSpilling()) {
+      return TxnSimulation.runSpilling(seed, weakenings, false);
+    }
     return weakening.ofUnreadKeys()
         ? TxnSimulation.runInserting(seed, weakenings, false)
         : TxnSimulation.run(seed, weakenings, false);

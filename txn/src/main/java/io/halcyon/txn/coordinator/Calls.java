@@ -82,6 +82,7 @@ final class Calls {
     boolean piece =
         request instanceof Request.Prepare
             || request instanceof Request.Resolve
+            || request instanceof Request.Refresh
             || request instanceof Request.Lock;
     return piece
         && outstanding.size() >= piecesAheadMax

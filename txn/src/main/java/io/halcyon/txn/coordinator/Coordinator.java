@@ -233,6 +233,7 @@ public final class Coordinator {
   /// call may wait for the disk. If the store fails, its exception is passed on and nothing is
   /// lost.
   ///
+  /// @param store may deliver a `Tick` between two appends
   /// @return the bytes of memory that all spilled writes still need
   public long spill(SpillStore store, SpillConfig config) {
     return committing != null || desk.over() ? 0 : desk.attempt().writes().spill(store, config);

@@ -30,7 +30,13 @@ import java.util.function.Supplier;
 final class Pusher {
   private static final int CHASE_MAX = 64;
 
+  /// A transaction that is met with so many intents will be met again on the next page.
+  private static final int MANY_INTENTS = 16;
+
+  private static final int REMEMBERED_MAX = 8;
+
   private final Desk desk;
+  private final List<Verdict.Above> remembered = new ArrayList<>();
 
   Pusher(Desk desk) {
     this.desk = desk;
@@ -65,13 +71,31 @@ final class Pusher {
                   clean(next, owner, keys, ended.outcome());
                   verdicts.add(verdict(owner.id(), ended.outcome()));
                 } else {
-                  verdicts.add(new Verdict.Above(owner.id(), blocked.readAt()));
+                  Verdict.Above above = new Verdict.Above(owner.id(), blocked.readAt());
+                  verdicts.add(above);
+                  if (obstacles.size() >= MANY_INTENTS) {
+                    remember(above);
+                  }
                 }
                 if (verdicts.size() == expected) {
                   then.go(next, verdicts);
                 }
               });
         });
+  }
+
+  private void remember(Verdict.Above above) {
+    remembered.removeIf(earlier -> earlier.txn().equals(above.txn()));
+    remembered.add(above);
+    if (remembered.size() > REMEMBERED_MAX) {
+      remembered.removeFirst();
+    }
+  }
+
+  /// Returns the large transactions that were pushed before. A shard disregards a push that is
+  /// below what it is to read.
+  List<Verdict> pushed() {
+    return List.copyOf(remembered);
   }
 
   private static Verdict verdict(TxnId owner, TxnOutcome outcome) {

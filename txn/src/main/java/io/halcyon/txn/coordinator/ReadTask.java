@@ -383,12 +383,12 @@ final class ReadTask {
     }
     if (desk.attempt().readAt() == 0) {
       if (open == 0) {
-        send(turn, unsent.remove(), List.of(), then);
+        send(turn, unsent.remove(), pusher.pushed(), then);
       }
       return;
     }
     while (!unsent.isEmpty()) {
-      send(turn, unsent.remove(), List.of(), then);
+      send(turn, unsent.remove(), pusher.pushed(), then);
     }
   }
 

@@ -22,6 +22,9 @@ final class Refresher {
     void changed(Turn turn, Conflict conflict);
   }
 
+  /// Of one message.
+  private static final int CHECKS_MAX = 4_096;
+
   private final Desk desk;
   private final Pusher pusher;
 
@@ -55,7 +58,7 @@ final class Refresher {
     int count = 0;
     for (Map.Entry<ShardId, List<Check>> ofShard : checks.entrySet()) {
       List<List<Check>> split =
-          Pieces.of(ofShard.getValue(), Pieces::size, desk.config().pieceBytesMax());
+          Pieces.of(ofShard.getValue(), Pieces::size, desk.config().pieceBytesMax(), CHECKS_MAX);
       pieces.put(ofShard.getKey(), split);
       count += split.size();
     }

@@ -10,6 +10,8 @@ import java.util.List;
 final class WriteBatches {
   private final Iterator<BufferedWrite> writes;
   private final SpillConfig config;
+  // Set while it reads. A failed read has lost writes, so nothing may take the rest for all.
+  private boolean incomplete;
 
   WriteBatches(Iterator<BufferedWrite> writes, SpillConfig config) {
     this.writes = writes;
@@ -17,16 +19,21 @@ final class WriteBatches {
   }
 
   boolean hasNext() {
+    if (incomplete) {
+      throw new IllegalStateException("spilled writes could not be read");
+    }
     return writes.hasNext();
   }
 
   List<BufferedWrite> next() {
     List<BufferedWrite> batch = new ArrayList<>();
     long bytes = 0;
+    incomplete = true;
     while (batch.size() < config.batchKeys() && bytes < config.batchBytes() && writes.hasNext()) {
       batch.add(writes.next());
       bytes += batch.getLast().bytes();
     }
+    incomplete = false;
     return batch;
   }
 }

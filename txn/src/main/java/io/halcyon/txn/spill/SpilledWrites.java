@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The writes that a transaction has moved to disk: a log-structured merge tree of two tiers.
 ///
-/// Merged runs are not merged again. That bounds the work of one call, during which the transaction
-/// sends no heartbeat. A rollback to a savepoint reads and writes nothing: it deletes whole runs,
-/// and hides the later generations in the others.
+/// Merged runs are not merged again, which bounds the work of one call. A rollback to a savepoint
+/// reads and writes nothing: it deletes whole runs, and hides the later generations in the others.
 ///
 /// Owned by the coordinator's thread.
 public final class SpilledWrites {

@@ -111,6 +111,9 @@ class RangesTest {
     }
     Session txn = cluster.begin(Isolation.SNAPSHOT);
     for (int i = random.nextInt(10); i > 0; i--) {
+      if (random.nextInt(3) == 0) {
+        txn.spill();
+      }
       Key key = Key.of(key(random));
       txn.say(random.nextBoolean() ? put(key.toString(), "own") : new Statement.Put(key, null));
     }

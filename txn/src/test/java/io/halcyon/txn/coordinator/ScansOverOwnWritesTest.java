@@ -69,6 +69,9 @@ class ScansOverOwnWritesTest {
     int rows = random.nextInt(1, 400);
     Session txn = afterLoading(rows);
     for (int runs = random.nextInt(6); runs > 0; runs--) {
+      if (random.nextInt(3) == 0) {
+        txn.spill();
+      }
       int kind = random.nextInt(4);
       int end = random.nextInt(rows + 1);
       for (int row = random.nextInt(rows); row < end; row += random.nextInt(1, 3)) {

@@ -17,6 +17,7 @@ import io.halcyon.txn.participant.Response;
 import io.halcyon.txn.record.Key;
 import io.halcyon.txn.record.Span;
 import io.halcyon.txn.record.Value;
+import io.halcyon.txn.spill.SpillConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +37,7 @@ public final class FakeCluster implements Routing {
     private final Map<Class<?>, Integer> sent = new LinkedHashMap<>();
     private int sendsLeft = Integer.MAX_VALUE;
     private int rowsReceived;
+    private final MemorySpillStore files = new MemorySpillStore();
     private @Nullable Class<?> fatal;
     private boolean dead;
 
@@ -54,6 +56,15 @@ public final class FakeCluster implements Routing {
     /// Says something that must get an answer of that `kind` without time, and returns it.
     public <A extends Answer> A say(Statement statement, Class<A> kind) {
       return kind.cast(Objects.requireNonNull(say(statement), "no answer"));
+    }
+
+    /// Spills its writes, in small blocks and for batches of 100.
+    public void spill() {
+      var _ = coordinator.spill(files, new SpillConfig(256, 3, 100, 1 << 20));
+    }
+
+    public MemorySpillStore files() {
+      return files;
     }
 
     /// Stops waiting for its commit.

@@ -12,6 +12,7 @@ import java.util.Objects;
 public final class MemorySpillStore implements SpillStore {
   private int open;
   private int reads;
+  private int corruptedRead;
   private int appendsLeft = Integer.MAX_VALUE;
 
   public int openFiles() {
@@ -20,6 +21,11 @@ public final class MemorySpillStore implements SpillStore {
 
   public int reads() {
     return reads;
+  }
+
+  /// Damages what one later read returns; 1 is the next.
+  public void corruptRead(int number) {
+    corruptedRead = reads + number;
   }
 
   public void failAfter(int appends) {
@@ -45,7 +51,11 @@ public final class MemorySpillStore implements SpillStore {
       @Override
       public byte[] read(long offset, int length) {
         reads++;
-        return Arrays.copyOf(Objects.requireNonNull(blocks.get(offset)), length);
+        byte[] bytes = Arrays.copyOf(Objects.requireNonNull(blocks.get(offset)), length);
+        if (reads == corruptedRead) {
+          bytes[length - 1] ^= 1;
+        }
+        return bytes;
       }
 
       @Override

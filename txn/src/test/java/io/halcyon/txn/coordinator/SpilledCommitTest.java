@@ -1,0 +1,176 @@
+package io.halcyon.txn.coordinator;
+
+import static io.halcyon.txn.coordinator.Said.put;
+import static io.halcyon.txn.coordinator.Said.rows;
+import static io.halcyon.txn.fake.FakeCluster.commit;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.halcyon.txn.fake.FakeCluster;
+import io.halcyon.txn.fake.FakeCluster.Session;
+import io.halcyon.txn.lock.LockMode;
+import io.halcyon.txn.participant.Request;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Row;
+import io.halcyon.txn.record.Span;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A transaction of 900 spilled writes, which are prepared and resolved in batches of 100.
+class SpilledCommitTest {
+  private static final int KEYS = 900;
+  private static final Span ALL = new Span(Key.of("a"), Key.of("d"));
+
+  private final FakeCluster cluster = new FakeCluster();
+
+  private static String key(int row) {
+    return "%c%03d".formatted('a' + row * 3 / KEYS, row);
+  }
+
+  private Session large(String value) {
+    Session txn = cluster.begin(Isolation.READ_COMMITTED);
+    txn.say(new Statement.NewSnapshot());
+    txn.say(Said.get("a"));
+    for (int i = 0; i < KEYS; i++) {
+      txn.say(put(key(i * 7 % KEYS), value));
+      if (i % 200 == 0) {
+        txn.spill();
+      }
+    }
+    return txn;
+  }
+
+  private Session locking(int row) {
+    Session holder = cluster.begin(Isolation.SERIALIZABLE);
+    holder.say(
+        new Statement.Lock(List.of(Key.of(key(row))), LockMode.EXCLUSIVE, Request.WaitPolicy.WAIT),
+        Answer.Locked.class);
+    return holder;
+  }
+
+  private List<String> stored() {
+    Session reader = cluster.begin(Isolation.SNAPSHOT);
+    reader.say(new Statement.Scan(ALL, 2 * KEYS, false));
+    cluster.pass(200);
+    return rows(reader.last());
+  }
+
+  @Test
+  void eachWriteIsPreparedAndResolvedOnce() {
+    Session txn = large("x");
+
+    txn.say(commit(), Answer.Committed.class);
+
+    assertThat(txn.sent(Request.Prepare.class)).isEqualTo(9);
+    assertThat(txn.sent(Request.Resolve.class)).isEqualTo(9);
+    assertThat(txn.coordinator().finished()).isTrue();
+    assertThat(cluster.intentCount()).isZero();
+    assertThat(cluster.recordCount()).isZero();
+    assertThat(stored()).hasSize(KEYS);
+  }
+
+  @Test
+  void aConflictEndsItAtThatBatchAndOnlyWhatWasSentIsRemoved() {
+    Session txn = large("x");
+    cluster.put(key(250), "other");
+
+    txn.say(commit(), Answer.MustRestart.class);
+    txn.say(new Statement.Rollback(), Answer.RolledBack.class);
+
+    assertThat(txn.sent(Request.Prepare.class)).isEqualTo(3);
+    assertThat(txn.sent(Request.Resolve.class)).isEqualTo(3);
+    assertThat(cluster.intentCount()).isZero();
+    assertThat(stored()).containsExactly("a250=other");
+  }
+
+  @Test
+  void aBatchThatWaitsHoldsBackTheRest() {
+    Session holder = locking(450);
+    Session txn = large("x");
+
+    assertThat(txn.say(commit())).isNull();
+    cluster.pass(200);
+    assertThat(cluster.intentCount()).isEqualTo(400);
+    holder.say(new Statement.Rollback());
+    cluster.pass(200);
+
+    assertThat(txn.last()).isInstanceOf(Answer.Committed.class);
+    assertThat(stored()).hasSize(KEYS);
+  }
+
+  @Test
+  void aReaderPushesItOnceForAllPages() {
+    var _ = locking(450);
+    assertThat(large("x").say(commit())).isNull();
+    cluster.pass(100);
+    Session reader = cluster.begin(Isolation.SNAPSHOT);
+
+    for (int row = 0; row < 250; row += 50) {
+      reader.say(new Statement.Scan(new Span(Key.of(key(row)), Key.of(key(row + 50))), 50, false));
+      cluster.pass(50);
+      assertThat(rows(reader.last())).isEmpty();
+    }
+
+    assertThat(reader.sent(Request.Push.class)).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5, 9, 10, 12, 18})
+  void aRouterThatDiesLeavesAllOrNothing(int sends) {
+    Session txn = large("x");
+    txn.dieAfter(sends);
+
+    txn.say(commit());
+    cluster.pass(6_000);
+
+    assertThat(txn.dead()).isTrue();
+    assertThat(stored()).hasSize(sends > 9 ? KEYS : 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void ownWritesAreReadBackInBoundedAnswers(boolean reverse) {
+    Session txn = large("x".repeat(4_000));
+    List<Row> all = new ArrayList<>();
+
+    for (List<Span> left = List.of(ALL); !left.isEmpty(); ) {
+      Answer.Rows page =
+          txn.say(
+              new Statement.Ranges(left, 100, Integer.MAX_VALUE, reverse, false),
+              Answer.Rows.class);
+      assertThat(page.rows()).hasSizeBetween(1, 300);
+      all.addAll(page.rows());
+      left = page.rest();
+    }
+    Answer.Rows scan = txn.say(new Statement.Scan(ALL, KEYS, reverse, 10_000), Answer.Rows.class);
+
+    assertThat((reverse ? all.reversed() : all).stream().map(Row::key))
+        .hasSize(KEYS)
+        .isSorted()
+        .doesNotHaveDuplicates();
+    assertThat(scan.rows()).isEqualTo(all.subList(0, 2));
+    assertThat(scan.cut()).isTrue();
+  }
+
+  /// Each pass over the files takes about 70 reads.
+  @ParameterizedTest
+  @ValueSource(ints = {30, 110})
+  void aDamagedFileNeitherCommitsAPartNorLosesTheRecord(int read) {
+    boolean decided = read > 70;
+    Session txn = large("x");
+    txn.files().corruptRead(read);
+
+    assertThatThrownBy(() -> txn.say(commit())).hasMessageContaining("corrupted");
+    // A router drops the coordinator here. This one gets the answers that are under way.
+    Throwable later = catchThrowable(() -> cluster.pass(100));
+
+    assertThat(later == null || later instanceof IllegalStateException).isTrue();
+    assertThat(txn.sent(Request.Commit.class)).isEqualTo(decided ? 1 : 0);
+    assertThat(txn.sent(Request.Forget.class)).isZero();
+    assertThat(stored()).hasSize(decided ? KEYS : 0);
+  }
+}
