@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -134,13 +135,19 @@ public final class BulkAccess {
   /// Has the shards of a range evaluate a fragment.
   ///
   /// @param shares tells the scan's thread what holds the room for the page that it looks at next
+  ///
+  /// @param pusher reads keys in the transaction, which pushes or resolves the intents on them
   public RunningScan scan(
-      Range range, byte[] fragment, TrafficMeter meter, Supplier<@Nullable Share> shares) {
+      Range range,
+      byte[] fragment,
+      TrafficMeter meter,
+      Supplier<@Nullable Share> shares,
+      Consumer<List<byte[]>> pusher) {
     ShardMap map = calls.map();
     byte[] part = range.part();
     List<Integer> shards =
         part == null ? map.ringShards() : List.of(map.ownerOf(Tokens.of(part, 0, part.length)));
-    return new RunningScan(calls, map, shards, range, fragment, meter, pagesAhead, shares);
+    return new RunningScan(calls, map, shards, range, fragment, meter, pagesAhead, shares, pusher);
   }
 
   /// Removes all keys of a range on all shards.

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.halcyon.core.failure.Failure;
 import io.halcyon.core.failure.HalcyonException;
 import io.halcyon.core.ring.TokenSet;
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.core.wire.OpKind;
 import io.halcyon.proto.internal.v1.Call;
 import io.halcyon.proto.internal.v1.CallResult;
@@ -29,6 +30,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class RunningScan implements ShardScan {
   private static final Duration PAUSE_MIN = Duration.ofMillis(1);
   private static final Duration PAUSE_MAX = Duration.ofMillis(50);
-  private static final Duration RESOLVED_WITHIN = Duration.ofSeconds(30);
 
   /// So often a shard may refuse a part before a newer ring says who has it.
   private static final int REFUSALS_MAX = 50;
@@ -55,6 +56,7 @@ public final class RunningScan implements ShardScan {
   private final TrafficMeter meter;
   private final BlockingQueue<Answered> answers = new LinkedBlockingQueue<>();
   private final Semaphore pagesAhead;
+  private final Consumer<List<byte[]>> pusher;
   private final Supplier<@Nullable Share> shares;
   private final Deque<Part> unasked = new ArrayDeque<>();
   private final List<Part> parts = new ArrayList<>();
@@ -77,7 +79,7 @@ public final class RunningScan implements ShardScan {
 
     ByteString start;
     int refusals;
-    Duration waited = Duration.ZERO;
+
     Duration pause = PAUSE_MIN;
     @Nullable CompletableFuture<CallResult> asked;
 
@@ -97,7 +99,9 @@ public final class RunningScan implements ShardScan {
       byte[] fragment,
       TrafficMeter meter,
       Semaphore pagesAhead,
-      Supplier<@Nullable Share> shares) {
+      Supplier<@Nullable Share> shares,
+      Consumer<List<byte[]>> pusher) {
+    this.pusher = pusher;
     this.shares = shares;
     this.pagesAhead = pagesAhead;
     this.meter = meter;
@@ -228,6 +232,7 @@ public final class RunningScan implements ShardScan {
     if (part.tokens != null && !page.getOfTokens()) {
       throw moved();
     }
+    part.pause = PAUSE_MIN;
     int bytes = page.getOutput().size();
     meter.received(bytes);
     if (share != null && bytes > Room.SMALL_BYTES) {
@@ -283,18 +288,12 @@ public final class RunningScan implements ShardScan {
     return failure.getHint().isEmpty() ? error : error.withHint(failure.getHint());
   }
 
-  /// Sees to it that those are decided who have laid intents in the range, and gives them time to
-  /// be resolved.
+  /// Pushes the transactions that have intents in the range, and gives them time. A large commit
+  /// takes minutes, so this wait, like one for a lock, ends only with the statement or transaction.
   private void unblock(Part part, ShardFragmentResponse page) {
-    if (part.waited.compareTo(RESOLVED_WITHIN) > 0) {
-      throw new HalcyonException(
-          new Failure.DeadlineExceeded(
-              "s%d has had transactions open in the range for more than %d s"
-                  .formatted(part.shard, RESOLVED_WITHIN.toSeconds())));
-    }
-    calls.decide(page.getBlockingList(), readAt, part.shard, part.map.epoch());
+    pusher.accept(Lists.map(page.getBlockingList(), ByteString::toByteArray));
     ShardCalls.pause(part.pause);
-    part.waited = part.waited.plus(part.pause);
+
     Duration longer = part.pause.multipliedBy(2);
     part.pause = longer.compareTo(PAUSE_MAX) < 0 ? longer : PAUSE_MAX;
   }

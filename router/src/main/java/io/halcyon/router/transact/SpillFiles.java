@@ -28,7 +28,12 @@ final class SpillFiles implements SpillStore, AutoCloseable {
 
   @Override
   public SpillStore.File create() {
-    OpenFile file = new OpenFile(space.open());
+    return create(() -> {});
+  }
+
+  /// @param progress is run after each append
+  SpillStore.File create(Runnable progress) {
+    OpenFile file = new OpenFile(space.open(), progress);
     open.add(file);
     if (closed) {
       file.close();
@@ -48,16 +53,23 @@ final class SpillFiles implements SpillStore, AutoCloseable {
 
   private final class OpenFile implements SpillStore.File {
     private final FileChannel channel;
+    private final Runnable progress;
 
     @GuardedBy("this")
     private long size;
 
-    OpenFile(FileChannel channel) {
+    OpenFile(FileChannel channel, Runnable progress) {
+      this.progress = progress;
       this.channel = channel;
     }
 
     @Override
-    public synchronized void append(byte[] bytes) {
+    public void append(byte[] bytes) {
+      write(bytes);
+      progress.run();
+    }
+
+    private synchronized void write(byte[] bytes) {
       space.take(bytes.length);
       try {
         for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) {

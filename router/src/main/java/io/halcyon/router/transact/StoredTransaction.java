@@ -15,6 +15,7 @@ import io.halcyon.rpc.release.Levels;
 import io.halcyon.rpc.room.Share;
 import io.halcyon.sql.error.SqlError;
 import io.halcyon.sql.error.SqlState;
+import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.ShardScan;
 import io.halcyon.sql.storage.StorageTransaction;
@@ -59,6 +60,7 @@ final class StoredTransaction implements StorageTransaction {
   private final Asker asker;
   private final Supplier<@Nullable Share> shares;
   private final Coordinator coordinator;
+  private final TransactionsConfig config;
   private final long spillBytes;
   private long unspilledBytes;
   private long readTimestamp;
@@ -76,6 +78,7 @@ final class StoredTransaction implements StorageTransaction {
     this.shares = shares;
     this.clock = transactions.clock();
     this.bulk = bulk;
+    this.config = transactions.config();
     this.spillBytes = transactions.spillBytes();
     this.driver = driver;
     this.asker = new Asker(driver, shares);
@@ -222,7 +225,7 @@ final class StoredTransaction implements StorageTransaction {
     readTimestamp = rows.readAt();
     BulkAccess.Range range = new BulkAccess.Range(start, end, part, readTimestamp);
     RunningScan scan =
-        bulk.scan(range, fragment, meter == null ? new TrafficMeter() : meter, shares);
+        bulk.scan(range, fragment, meter == null ? new TrafficMeter() : meter, shares, this::peek);
     atShards = scan;
     return scan;
   }
@@ -435,6 +438,24 @@ final class StoredTransaction implements StorageTransaction {
       asker.runOnStrand(driver::spill);
     }
     unspilledBytes = 0;
+  }
+
+  @Override
+  public void requireWritable(long keys) {
+    if (keys > config.writesMax()) {
+      throw new HalcyonException(
+          new Failure.TxnTooLarge(config.ofSession(0).describeWriteLimits()));
+    }
+  }
+
+  @Override
+  public long spillBytes() {
+    return spillBytes;
+  }
+
+  @Override
+  public DiskMap diskMap() {
+    return new RunDiskMap(files().orElseThrow(() -> new HalcyonException(Asker.rolledBack())));
   }
 
   private Optional<SpillFiles> files() {

@@ -210,8 +210,13 @@ final class TransactionDriver {
   ///
   /// @throws io.halcyon.sql.error.SqlError if the disk fails or is full; the writes stay then
   void spill() {
-    if (files != null && !gone && !coordinator.over()) {
-      long needed = coordinator.spill(files, SpillConfig.DEFAULT);
+    SpillFiles store = files;
+    if (store == null || gone || coordinator.over()) {
+      return;
+    }
+    // A spill occupies the strand, and a slow disk must not stop the heartbeats.
+    long needed = coordinator.spill(() -> store.create(this::tick), SpillConfig.DEFAULT);
+    if (!gone) {
       transactions.free(bufferedBytes - needed);
       bufferedBytes = needed;
     }

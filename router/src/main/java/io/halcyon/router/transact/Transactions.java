@@ -114,9 +114,13 @@ public final class Transactions {
     return large;
   }
 
-  /// Returns how many bytes of writes an SQL transaction buffers before it spills them.
+  /// Returns how many bytes of writes an SQL transaction buffers before it spills them;
+  /// `Long.MAX_VALUE` if it cannot.
   long spillBytes() {
-    return Math.min(SPILL_BYTES_MAX, bufferedBytesMax / SPILL_PART);
+    LargeTransactions resources = large;
+    return resources != null && resources.space().exists()
+        ? Math.min(SPILL_BYTES_MAX, bufferedBytesMax / SPILL_PART)
+        : Long.MAX_VALUE;
   }
 
   /// Opens a session.

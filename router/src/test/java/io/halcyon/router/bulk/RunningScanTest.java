@@ -26,7 +26,8 @@ class RunningScanTest {
               new BulkAccess.Range(start, end, null, harness.cluster.now()),
               new byte[0],
               new TrafficMeter(),
-              () -> null)) {
+              () -> null,
+              _ -> {})) {
         assertThatThrownBy(scan::next)
             .asInstanceOf(InstanceOfAssertFactories.type(SqlError.class))
             .extracting(SqlError::sqlState)

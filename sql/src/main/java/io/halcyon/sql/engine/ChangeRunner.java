@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.ast.Position;
 import io.halcyon.sql.bind.BoundChange;
@@ -16,21 +17,19 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
 import io.halcyon.sql.memory.Footprint;
+import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.Generated;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.Triggers;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +40,16 @@ final class ChangeRunner {
   private final EngineTransaction transaction;
   private final Executor executor;
   private final EvaluationContext context;
-  private final List<Batch> returned = new ArrayList<>();
+  private final Consumer<Batch> returned;
   private long count;
 
-  ChangeRunner(EngineTransaction transaction, Executor executor, EvaluationContext context) {
+  /// @param returned takes the rows of `RETURNING`
+  ChangeRunner(
+      EngineTransaction transaction,
+      Executor executor,
+      EvaluationContext context,
+      Consumer<Batch> returned) {
+    this.returned = returned;
     this.transaction = transaction;
     this.executor = executor;
     this.context = context;
@@ -57,7 +62,8 @@ final class ChangeRunner {
     switch (change) {
       case BoundChange _ when change.target().isView() -> {
         InsteadRunner triggers = new InsteadRunner(change, transaction, context);
-        executor.all(change.source(), context).forEach(rows -> done(change, triggers.run(rows)));
+        SpooledRows.of(change.source(), executor, context, _ -> {})
+            .drain(rows -> done(change, triggers.run(rows)));
       }
       case BoundChange.Insert insert -> insert(insert);
       case BoundChange.Update update -> update(update);
@@ -75,11 +81,6 @@ final class ChangeRunner {
 
   static String insertTag(long rows) {
     return "INSERT 0 " + rows;
-  }
-
-  /// Returns what the change returns.
-  List<Batch> returned() {
-    return returned;
   }
 
   private TableLayout layout(BoundChange change) {
@@ -127,8 +128,12 @@ final class ChangeRunner {
             ? executor.openInRowOrder(withDefaults(insert), context)
             : executor.open(insert.source(), context);
     UnaryOperator<Batch> complete = rows -> inTurn ? rows : rows(layout, values, rows);
-    gatherOrLoad(insert, source, rows -> Generated.fill(layout, complete.apply(rows), context))
-        .forEach(rows -> write.accept(complete.apply(rows)));
+    SpooledRows gathered =
+        new SpooledRows(
+            inTurn ? insert.target().relation().outputs() : insert.source().columns(), executor);
+    gatherOrLoad(
+        insert, source, gathered, rows -> Generated.fill(layout, complete.apply(rows), context));
+    gathered.drain(rows -> write.accept(complete.apply(rows)));
   }
 
   /// Returns the query of an insert's new rows, without their generated columns.
@@ -143,14 +148,40 @@ final class ChangeRunner {
     return new BoundQuery.Project(insert.source(), columns, values);
   }
 
-  /// Hands out the rows of a change's source: in the batches that are given, unless they must come
-  /// one by one.
-  private void forEach(BoundChange change, Supplier<List<Batch>> batches, Consumer<Batch> taker) {
+  /// Hands out the rows of a change's source: in batches, unless they must come one by one.
+  private void forEach(BoundChange change, Consumer<Batch> taker) {
     RowByRow single = new RowByRow(transaction.snapshot(), executor, context);
     if (single.isNeededBy(change)) {
       single.forEach(change, taker);
     } else {
-      batches.get().forEach(taker);
+      SpooledRows.of(change.source(), executor, context, rows -> requireWritable(change, rows))
+          .drain(taker);
+    }
+  }
+
+  /// Refuses a change as soon as its source has more rows than a transaction could write.
+  private void requireWritable(BoundChange change, long rows) {
+    if (rows < Batch.ROWS) {
+      return;
+    }
+    TableDescriptor table = layout(change).table();
+    boolean writesEach =
+        change instanceof BoundChange.Insert insert
+            ? insert.conflict() == null
+            : change.source().columns().size() == table.columns().size() + 1;
+    if (writesEach
+        && !table.temporary()
+        && !Lists.any(table.triggers(), each -> each.before() && each.eachRow())) {
+      long entries =
+          change instanceof BoundChange.Update
+              ? 1
+              : table.indexes().stream()
+                  .filter(each ->
+                      each.predicate() == null
+                          && !each.inverted()
+                          && each.state() != IndexDescriptor.State.DELETE_ONLY)
+                  .count();
+      transaction.changes().requireWritable(rows * entries);
     }
   }
 
@@ -174,28 +205,31 @@ final class ChangeRunner {
     return new Batch(source.size(), columns);
   }
 
-  /// Returns all rows of an insert's source; none if they are so many that they were loaded as they
+  /// Gathers all rows of an insert's source; none if they are so many that they were loaded as they
   /// came (docs/internals/catalog-and-ddl.md#bulk-loads).
-  private List<Batch> gatherOrLoad(
-      BoundChange.Insert insert, BatchSource source, UnaryOperator<Batch> making) {
-    List<Batch> gathered = new ArrayList<>();
+  private void gatherOrLoad(
+      BoundChange.Insert insert,
+      BatchSource source,
+      SpooledRows gathered,
+      UnaryOperator<Batch> making) {
     long rows = 0;
     long bytes = 0;
     try (source) {
       for (Batch batch = source.next(); batch != null; batch = source.next()) {
         boolean wereFew = !RowLoad.areMany(rows, bytes);
-        executor.keep(batch);
         gathered.add(batch);
         rows += batch.size();
         bytes += Footprint.of(batch);
         RowLoad load = wereFew && RowLoad.areMany(rows, bytes) ? loadOf(insert) : null;
         if (load != null) {
           load(load, gathered, source, making);
-          return List.of();
+          return;
+        }
+        if (!wereFew) {
+          requireWritable(insert, rows);
         }
       }
     }
-    return gathered;
   }
 
   private @Nullable RowLoad loadOf(BoundChange.Insert insert) {
@@ -214,12 +248,12 @@ final class ChangeRunner {
   }
 
   private void load(
-      RowLoad load, List<Batch> first, BatchSource rest, UnaryOperator<Batch> making) {
+      RowLoad load, SpooledRows first, BatchSource rest, UnaryOperator<Batch> making) {
     try (load) {
-      for (Batch batch : first) {
+      first.drain(batch -> {
         load.add(making.apply(batch));
         count += batch.size();
-      }
+      });
       for (Batch batch = rest.next(); batch != null; batch = rest.next()) {
         load.add(making.apply(batch));
         count += batch.size();
@@ -243,13 +277,12 @@ final class ChangeRunner {
     }
     int width = table.columns().size();
     int sourceWidth = update.source().columns().size();
-    Set<Bytes> seen = new HashSet<>();
+    SpillingMap seen = transaction.changes().keySet();
     Set<Integer> assigned = update.assignments().keySet();
     PolicyChecks admission = new PolicyChecks(update.target().checks().updated(), context);
     triggers().statement(table, Event.UPDATE, assigned);
     forEach(
         update,
-        () -> executor.all(update.source(), context),
         all -> {
           Batch source = firstOfEach(table, all, sourceWidth > width + 1, seen);
           if (source.size() == 0) {
@@ -277,11 +310,10 @@ final class ChangeRunner {
     }
     int width = table.columns().size();
     boolean joined = delete.source().columns().size() > width + 1;
-    Set<Bytes> seen = new HashSet<>();
+    SpillingMap seen = transaction.changes().keySet();
     triggers().statement(table, Event.DELETE, Set.of());
     forEach(
         delete,
-        () -> executor.all(delete.source(), context),
         all -> {
           Batch source = firstOfEach(table, all, joined, seen);
           Batch own = new Batch(source.size(), source.columns().subList(0, width + 1));
@@ -291,7 +323,7 @@ final class ChangeRunner {
 
   /// Of the rows of a join that are for the same row of the table the first, and none for a row
   /// that another part of the statement has changed.
-  private Batch firstOfEach(TableDescriptor table, Batch rows, boolean joined, Set<Bytes> seen) {
+  private Batch firstOfEach(TableDescriptor table, Batch rows, boolean joined, SpillingMap seen) {
     Changes changes = transaction.changes();
     if (!joined && !changes.ofParts()) {
       return rows;
@@ -302,8 +334,7 @@ final class ChangeRunner {
     int size = 0;
     for (int row = 0; row < rows.size(); row++) {
       byte[] key = keys.get(row);
-      boolean free = key != null && !changes.changedByStatement(key);
-      if (free && (!joined || seen.add(new Bytes(key)))) {
+      if (key != null && !changes.changedByStatement(key) && (!joined || seen.add(key))) {
         kept[size++] = row;
       }
     }
@@ -325,8 +356,6 @@ final class ChangeRunner {
     for (BoundExpression expression : change.returning().expressions()) {
       columns.add(compiled(expression, rows.columns().size()).evaluate(rows, context));
     }
-    Batch batch = new Batch(rows.size(), columns);
-    executor.keep(batch);
-    returned.add(batch);
+    returned.accept(new Batch(rows.size(), columns));
   }
 }

@@ -26,7 +26,7 @@ final class ChangingStatement implements Executor.ChangedRows {
   private final EvaluationContext context;
   private final List<BoundQuery.Changed> beside;
   private final BiConsumer<BoundQuery.Changed, Runnable> watch;
-  private final IdentityHashMap<BoundQuery.Changed, List<Batch>> made = Maps.fewByIdentity();
+  private final IdentityHashMap<BoundQuery.Changed, SpooledRows> made = Maps.fewByIdentity();
 
   /// @param beside what its `WITH` changes, in the order of the text
   ChangingStatement(
@@ -54,9 +54,10 @@ final class ChangingStatement implements Executor.ChangedRows {
   /// Runs a statement that changes rows itself.
   Rows run(BoundChange change) {
     begin(mustHoldWrites(change));
-    ChangeRunner runner = new ChangeRunner(transaction, executor, context);
+    SpooledRows returned = new SpooledRows(change.returning().columns(), executor);
+    ChangeRunner runner = new ChangeRunner(transaction, executor, context, returned::add);
     String tag = transaction.confirmation().after(() -> toItsEnd(() -> runner.run(change)));
-    return Outcome.of(tag, change.returning().columns(), runner.returned());
+    return new Outcome(tag, change.returning().columns(), returned.read());
   }
 
   /// Runs a query whose `WITH` changes rows.
@@ -122,21 +123,20 @@ final class ChangingStatement implements Executor.ChangedRows {
 
   private void end() {
     for (BoundQuery.Changed changed : beside.reversed()) {
-      var _ = rows(changed);
+      rows(changed).close();
     }
     transaction.changes().statementEnded(transaction.callers()::settled);
   }
 
   @Override
-  public List<Batch> rows(BoundQuery.Changed changed) {
-    List<Batch> known = made.get(changed);
-    if (known != null) {
-      return known;
+  public BatchSource rows(BoundQuery.Changed changed) {
+    SpooledRows rows = made.get(changed);
+    if (rows == null) {
+      rows = new SpooledRows(changed.change().returning().columns(), executor);
+      ChangeRunner runner = new ChangeRunner(transaction, executor, context, rows::add);
+      watch.accept(changed, () -> runner.run(changed.change()));
+      made.put(changed, rows);
     }
-    ChangeRunner runner = new ChangeRunner(transaction, executor, context);
-    watch.accept(changed, () -> runner.run(changed.change()));
-    List<Batch> rows = List.copyOf(runner.returned());
-    made.put(changed, rows);
-    return rows;
+    return rows.read();
   }
 }

@@ -1,5 +1,6 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.storage.DiskMap;
 import io.halcyon.sql.storage.KeyRange;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.Traffic;
@@ -131,5 +132,20 @@ abstract class ForwardingTransaction implements StorageTransaction {
   @Override
   public void upgradeLocks(List<byte[]> keys) {
     inner.upgradeLocks(keys);
+  }
+
+  @Override
+  public void requireWritable(long keys) {
+    inner.requireWritable(keys);
+  }
+
+  @Override
+  public long spillBytes() {
+    return inner.spillBytes();
+  }
+
+  @Override
+  public DiskMap diskMap() {
+    return inner.diskMap();
   }
 }

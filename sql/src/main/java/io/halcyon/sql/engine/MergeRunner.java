@@ -12,12 +12,12 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.execute.Executor;
+import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.Changes;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.Triggers;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.BooleanVector;
-import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,7 +37,7 @@ final class MergeRunner {
   private final TableLayout layout;
   private final int width;
   private final List<When> whens = new ArrayList<>();
-  private final Set<Bytes> seen = new HashSet<>();
+  private final SpillingMap seen;
   private long count;
 
   /// A clause, compiled.
@@ -53,6 +53,7 @@ final class MergeRunner {
       EvaluationContext context,
       BoundChange.Merge merge) {
     this.transaction = transaction;
+    this.seen = transaction.changes().keySet();
     this.executor = executor;
     this.context = context;
     this.merge = merge;
@@ -234,7 +235,7 @@ final class MergeRunner {
     Changes changes = transaction.changes();
     Batch plain = new Batch(own.size(), own.columns().subList(0, table().columns().size()));
     for (byte[] key : changes.keys(table(), IndexDescriptor.PRIMARY, plain)) {
-      if (key != null && (changes.changedByStatement(key) || !seen.add(new Bytes(key)))) {
+      if (key != null && (changes.changedByStatement(key) || !seen.add(key))) {
         throw new SqlError(
                 SqlState.CARDINALITY_VIOLATION, "MERGE command cannot affect row a second time")
             .withHint("Ensure that not more than one source row matches any one target row.");

@@ -1,9 +1,8 @@
 package io.halcyon.sql.engine;
 
+import io.halcyon.sql.access.BatchSource;
 import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.value.Batch;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,21 +10,21 @@ import org.jspecify.annotations.Nullable;
 public final class Outcome implements Rows {
   private final String tag;
   private final List<OutputColumn> columns;
-  private final Deque<Batch> batches;
+  private final BatchSource batches;
 
-  private Outcome(String tag, List<OutputColumn> columns, List<Batch> batches) {
+  Outcome(String tag, List<OutputColumn> columns, BatchSource batches) {
     this.tag = tag;
     this.columns = columns;
-    this.batches = new ArrayDeque<>(batches);
+    this.batches = batches;
   }
 
   /// Returns the outcome of a statement without rows.
   public static Outcome of(String tag) {
-    return new Outcome(tag, List.of(), List.of());
+    return of(tag, List.of(), List.of());
   }
 
   static Outcome of(String tag, List<OutputColumn> columns, List<Batch> batches) {
-    return new Outcome(tag, columns, batches);
+    return new Outcome(tag, columns, BatchSource.ofAll(() -> batches));
   }
 
   @Override
@@ -35,7 +34,7 @@ public final class Outcome implements Rows {
 
   @Override
   public @Nullable Batch next() {
-    return batches.poll();
+    return batches.next();
   }
 
   @Override
@@ -45,7 +44,7 @@ public final class Outcome implements Rows {
 
   @Override
   public void close() {
-    batches.clear();
+    batches.close();
   }
 
   /// Returns that of a query whose rows are all there.

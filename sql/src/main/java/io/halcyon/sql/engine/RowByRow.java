@@ -127,9 +127,7 @@ record RowByRow(CatalogSnapshot catalog, Executor executor, EvaluationContext co
   }
 
   private void forEach(BoundQuery query, Consumer<Batch> taker) {
-    for (Batch rows : executor.all(query, context)) {
-      rows.forEachRow(taker);
-    }
+    SpooledRows.of(query, executor, context, _ -> {}).drain(rows -> rows.forEachRow(taker));
   }
 
   private Batch evaluated(List<BoundExpression> values, Batch row) {

@@ -12,21 +12,19 @@ import io.halcyon.sql.error.SqlState;
 import io.halcyon.sql.evaluate.Batches;
 import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
+import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.table.TableLayout;
 import io.halcyon.sql.table.Triggers;
 import io.halcyon.sql.value.Batch;
-import io.halcyon.sql.value.Bytes;
 import io.halcyon.sql.value.Vector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -43,7 +41,7 @@ final class Upsert {
   private final EvaluationContext context;
   private final List<IndexDescriptor> arbiters;
   private final List<IndexDescriptor> exclusions;
-  private final Set<Bytes> seen = new HashSet<>();
+  private final SpillingMap seen;
 
   Upsert(
       EngineTransaction transaction,
@@ -53,6 +51,7 @@ final class Upsert {
       EvaluationContext context) {
     this.checks = checks;
     this.transaction = transaction;
+    this.seen = transaction.changes().keySet();
     this.layout = layout;
     this.table = layout.table();
     this.update = conflict.update();
@@ -235,7 +234,7 @@ final class Upsert {
     for (int row = 0; row < rows.size(); row++) {
       for (byte[] key : keys.get(row)) {
         boolean stored = found.next() != null;
-        boolean taken = seen.contains(new Bytes(key));
+        boolean taken = seen.contains(key);
         if (update != null
             && (taken || (stored && transaction.changes().changedByStatement(key)))) {
           throw again();
@@ -246,7 +245,7 @@ final class Upsert {
         }
       }
       if (update != null || !conflicts[row]) {
-        keys.get(row).forEach(key -> seen.add(new Bytes(key)));
+        keys.get(row).forEach(seen::add);
       }
     }
   }

@@ -53,7 +53,7 @@ public final class Executor implements EvaluationContext.Subqueries {
   /// Makes the changes within a statement's `WITH`.
   public interface ChangedRows {
     /// Returns what a change returns; makes it if it was not made yet.
-    List<Batch> rows(BoundQuery.Changed changed);
+    BatchSource rows(BoundQuery.Changed changed);
   }
 
   public Executor(Tables tables, MemoryBudget budget) {
@@ -141,6 +141,11 @@ public final class Executor implements EvaluationContext.Subqueries {
   /// Reserves room for rows that are kept.
   public void keep(Batch rows) {
     budget.reserve(rows);
+  }
+
+  /// Returns room for rows that a change keeps, and that can go to disk.
+  public OperatorMemory room() {
+    return budget.operator(_ -> {});
   }
 
   public LockRows locks() {
@@ -255,7 +260,7 @@ public final class Executor implements EvaluationContext.Subqueries {
       case BoundQuery.Working rows -> filtered(withQueries.open(rows), query, request, context);
       case BoundQuery.Given given -> filtered(Sources.of(given.rows()), query, request, context);
       case BoundQuery.Changed rows ->
-          filtered(Sources.lazily(() -> Sources.of(changes.rows(rows))), query, request, context);
+          filtered(Sources.lazily(() -> changes.rows(rows)), query, request, context);
     };
   }
 

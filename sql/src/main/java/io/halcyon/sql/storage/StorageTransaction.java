@@ -148,6 +148,20 @@ public interface StorageTransaction {
     }
   }
 
+  /// Fails as the writes would, if so many keys are more than any transaction may write.
+  default void requireWritable(long keys) {}
+
+  /// Returns from how many bytes on per-row state should go to a [#diskMap]; `Long.MAX_VALUE` if
+  /// there is no disk for it, and then the writes are bounded by memory, too.
+  default long spillBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  /// Creates an empty map, if [#spillBytes] says that there is a disk.
+  default DiskMap diskMap() {
+    throw new IllegalStateException("this storage has no temporary files");
+  }
+
   void savepoint(String name);
 
   /// Undoes the writes since a savepoint, and releases the locks that were taken since.

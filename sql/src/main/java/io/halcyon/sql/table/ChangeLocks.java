@@ -2,6 +2,7 @@ package io.halcyon.sql.table;
 
 import io.halcyon.sql.access.TableAccess.RowLock;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,10 @@ public final class ChangeLocks {
   /// More keys than this at once are not locked.
   private static final int NAMED_MAX = 1_000;
 
+  /// A statement that has changed so many rows locks no more: locks are in a leader's memory.
+  private static final int CHANGED_MAX = 100_000;
+
+  private LongSupplier changedRows = () -> 0;
   private boolean named;
   private boolean found;
   private boolean all;
@@ -23,6 +28,15 @@ public final class ChangeLocks {
   public void ofTransaction(boolean isExplicit, boolean isReadCommitted) {
     explicit = isExplicit;
     readCommitted = isReadCommitted;
+  }
+
+  /// Sets what tells how many rows the statement under way has changed.
+  void changedRows(LongSupplier count) {
+    changedRows = count;
+  }
+
+  private boolean isLarge() {
+    return changedRows.getAsLong() > CHANGED_MAX;
   }
 
   boolean readCommitted() {
@@ -58,7 +72,7 @@ public final class ChangeLocks {
   /// each time: all as they are when locked, or all as they are in the snapshot.
   public void alike(int rows, Runnable work) {
     int before = rowsAlike;
-    rowsAlike = rows;
+    rowsAlike = isLarge() ? Integer.MAX_VALUE : rows;
     try {
       work.run();
     } finally {
@@ -68,9 +82,8 @@ public final class ChangeLocks {
 
   /// Returns how keys are locked that are looked for in a unique index; null if they are not.
   @Nullable RowLock ofKeys(int count) {
-    return all || (found && (rowsAlike > 0 ? rowsAlike : count) <= NAMED_MAX)
-        ? RowLock.CHANGE
-        : null;
+    boolean few = rowsAlike > 0 ? rowsAlike <= NAMED_MAX : count <= NAMED_MAX && !isLarge();
+    return all || (found && few) ? RowLock.CHANGE : null;
   }
 
   /// Returns whether rows that are named by their keys can be locked and read in one step. Not
@@ -82,7 +95,9 @@ public final class ChangeLocks {
   /// Returns how points are locked when they are read; null if they are not.
   @Nullable RowLock ofPoints(@Nullable RowLock lock, int points) {
     boolean locked =
-        lock != null && locksOnRead(lock) && (!lock.namedOnly() || (named && points <= NAMED_MAX));
+        lock != null
+            && locksOnRead(lock)
+            && (!lock.namedOnly() || (named && points <= NAMED_MAX && !isLarge()));
     return locked ? lock : null;
   }
 
@@ -94,7 +109,7 @@ public final class ChangeLocks {
     if (all) {
       return new RowLock(lock.strength(), lock.policy(), false);
     }
-    return found || explicit ? lock : null;
+    return (found || explicit) && !isLarge() ? lock : null;
   }
 
   /// Returns whether a lock has to wait until joins and conditions have left its row. An autocommit

@@ -1,8 +1,10 @@
 package io.halcyon.sql.table;
 
+import io.halcyon.core.runtime.Lists;
 import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundChange;
 import io.halcyon.sql.bind.BoundExpression;
+import io.halcyon.sql.bind.BoundQuery.OutputColumn;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.CatalogSnapshot;
 import io.halcyon.sql.catalog.ForeignKeyDescriptor;
@@ -17,6 +19,7 @@ import io.halcyon.sql.evaluate.CompiledExpression;
 import io.halcyon.sql.evaluate.EvaluationContext;
 import io.halcyon.sql.role.ReplicationRole;
 import io.halcyon.sql.storage.KeyRange;
+import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.table.EntrySource.Manner;
 import io.halcyon.sql.value.Batch;
@@ -82,7 +85,41 @@ public final class Changes {
     this.tables = tables;
     this.isolation = isolation;
     this.deferrals = deferrals;
-    this.displaced = new DisplacedEntries(writes, due -> now.displaced.add(due), this::moving);
+    this.displaced = new DisplacedEntries(writes, this::displaced, this::moving);
+    tables.locks().changedRows(() -> now.rows);
+  }
+
+  private void displaced(Deferrals.Due check) {
+    retained().inMemory(Deferrals.DUE_BYTES + check.bytes());
+    now.displaced.add(check);
+  }
+
+  RetainedRows retained() {
+    if (now.retained == null) {
+      now.retained = new RetainedRows(transaction, deferrals);
+    }
+    return now.retained;
+  }
+
+  /// Keeps rows of a table, with or without their stored values, until the statement has ended.
+  Supplier<Batch> retain(TableDescriptor table, Batch rows) {
+    return retained()
+        .retain(
+            rows,
+            () ->
+                Lists.map(
+                    stored(table).outputs().subList(0, rows.columns().size()), OutputColumn::type));
+  }
+
+  /// Returns an empty set for keys of any number of rows, until the statement has ended.
+  public SpillingMap keySet() {
+    now.keySets.add(new SpillingMap(transaction));
+    return now.keySets.getLast();
+  }
+
+  /// Fails if so many keys are more than a transaction may write.
+  public void requireWritable(long keys) {
+    transaction.requireWritable(keys);
   }
 
   /// Says whether the transaction may have more statements than one.
@@ -101,6 +138,7 @@ public final class Changes {
     context = newContext;
     writers.clear();
     writes.forget();
+    now.release();
     now = new StatementChanges();
     foreignKeys.forgetStatement();
   }
@@ -147,6 +185,7 @@ public final class Changes {
     settled.run();
     StatementChanges.drain(now.afterRows);
     StatementChanges.drain(now.afterStatement);
+    now.release();
   }
 
   /// Has statements make their changes in the midst of the one under way, as those of a function
@@ -166,6 +205,7 @@ public final class Changes {
     try {
       return statements.get();
     } finally {
+      now.release();
       now = interrupted.pop();
       context = outerContext;
       writers.clear();
@@ -182,7 +222,7 @@ public final class Changes {
     if (writes.holding()) {
       now.held.add(table.id());
     }
-    if (interrupted.isEmpty() && now.overtaken.isEmpty()) {
+    if (interrupted.isEmpty() && now.overtaken == null) {
       return;
     }
     List<Bytes> keys = new ArrayList<>();
@@ -192,7 +232,7 @@ public final class Changes {
       }
     }
     for (int row = 0; before != null && row < keys.size(); row++) {
-      if (now.overtaken.contains(keys.get(row))) {
+      if (now.overtaken != null && now.overtaken.contains(keys.get(row).array())) {
         byte[] stored = writes.get(List.of(keys.get(row).array())).getFirst();
         if (stored == null || !new Bytes(stored).equals(before.columns().getLast().get(row))) {
           throw new SqlError(
@@ -212,7 +252,13 @@ public final class Changes {
             .withHint("Use an AFTER trigger instead.");
       }
       outer.beforeWrite.accept(table.id());
-      outer.overtaken.addAll(keys);
+      for (Bytes key : keys) {
+        if (outer.overtaken == null) {
+          outer.overtaken = new SpillingMap(transaction);
+          outer.keySets.add(outer.overtaken);
+        }
+        var _ = outer.overtaken.add(key.array());
+      }
     }
   }
 
@@ -276,6 +322,7 @@ public final class Changes {
   }
 
   private void count(TableDescriptor table, Batch rows) {
+    now.rows += rows.size();
     touched.merge(table.id(), (long) rows.size(), Long::sum);
   }
 
@@ -384,7 +431,11 @@ public final class Changes {
       return;
     }
     // Not at once: the statement may have read rows that this changes, and be yet to write them.
-    now.consequences.add(() -> now.cascade(() -> foreignKeys.parentsWent(table, before, after)));
+    Supplier<Batch> old = retain(table, before);
+    Supplier<Batch> changed = after == null ? null : retain(table, after);
+    now.consequences.add(() ->
+        now.cascade(() ->
+            foreignKeys.parentsWent(table, old.get(), changed == null ? null : changed.get())));
   }
 
   /// Removes rows.

@@ -6,6 +6,7 @@ import io.halcyon.sql.access.TableAccess;
 import io.halcyon.sql.bind.BoundExpression;
 import io.halcyon.sql.bind.RelationDescriptor;
 import io.halcyon.sql.catalog.TableDescriptor;
+import io.halcyon.sql.memory.Footprint;
 import io.halcyon.sql.table.ForeignKeys.Check;
 import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.type.Types;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Finds the rows that refer to parents. Owned by the session's thread.
 final class Children {
@@ -68,12 +71,30 @@ final class Children {
   /// Returns the rows that refer to parents, with their stored values.
   ///
   /// @param checks as of {@link #together}
-  List<Batch> of(List<Check> checks) {
+  List<Supplier<Batch>> of(List<Check> checks) {
     RelationDescriptor relation = changes.stored(checks.getFirst().child());
     TableAccess all = TableAccess.whole(relation, referring(checks, relation), Long.MAX_VALUE);
     // Else a later snapshot could show entries that others have made for a child which is gone.
     TableAccess.RowLock lock = TableAccess.RowLock.CHANGE;
-    return read(new TableAccess(relation, all.columns(), all.conditions(), all.rowsMax(), lock));
+    return read(
+        new TableAccess(relation, all.columns(), all.conditions(), all.rowsMax(), lock),
+        rows -> retain(checks.getFirst().child(), rows));
+  }
+
+  private List<Supplier<Batch>> retain(TableDescriptor child, BatchSource source) {
+    List<Supplier<Batch>> all = new ArrayList<>();
+    long bytes = 0;
+    for (Batch rows = source.next(); rows != null; rows = source.next()) {
+      bytes += Footprint.of(rows);
+      if (bytes > changes.transaction().spillBytes()) {
+        all.add(changes.retain(child, rows));
+      } else {
+        changes.context().room().holding(bytes);
+        Batch kept = rows;
+        all.add(() -> kept);
+      }
+    }
+    return all;
   }
 
   /// Returns whether any rows refer to parents.
@@ -82,17 +103,17 @@ final class Children {
   boolean any(List<Check> checks) {
     RelationDescriptor relation = changes.stored(checks.getFirst().child());
     List<BoundExpression> referring = referring(checks, relation);
-    return !read(new TableAccess(relation, List.of(), referring, 1, null)).isEmpty();
+    return read(
+        new TableAccess(relation, List.of(), referring, 1, null), rows -> rows.next() != null);
   }
 
   /// Reads children. That no others come before the commit is validated whatever the isolation: one
   /// may be younger than the snapshot, and who inserts one does not always lock its parent.
-  private List<Batch> read(TableAccess access) {
+  private <R> R read(TableAccess access, Function<BatchSource, R> reader) {
     AccessPath path = changes.tables().paths(access).getFirst().inAnyOrder();
     boolean validated = changes.transaction().validateReads(true);
-    try {
-      BatchSource rows = changes.tables().open(access, path, changes.context());
-      return Gathered.from(rows, access.rowsMax(), changes.context().room());
+    try (BatchSource rows = changes.tables().open(access, path, changes.context())) {
+      return reader.apply(rows);
     } finally {
       var _ = changes.transaction().validateReads(validated);
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// the session's thread.
 public final class Deferrals implements AutoCloseable {
   /// What it takes to remember anything.
-  private static final int DUE_BYTES = 192;
+  static final int DUE_BYTES = 192;
 
   private final Supplier<MemoryBudget> budgets;
   private final Savepoints<State> savepoints = new Savepoints<>();
@@ -85,12 +85,17 @@ public final class Deferrals implements AutoCloseable {
       due.work().run();
       return;
     }
+    memory().requireGoing();
+    var _ = memory().reserve(DUE_BYTES + due.bytes());
+    keep(due);
+  }
+
+  /// Returns the transaction's budget for work that waits.
+  MemoryBudget memory() {
     if (memory == null) {
       memory = budgets.get();
     }
-    memory.requireGoing();
-    var _ = memory.reserve(DUE_BYTES + due.bytes());
-    keep(due);
+    return memory;
   }
 
   private void keep(Due due) {

@@ -45,12 +45,14 @@ public final class Exclusions {
   void rowsCame(TableDescriptor table, @Nullable Batch before, Batch rows) {
     for (IndexDescriptor index : table.indexes()) {
       if (index.excludes()) {
+        List<byte[]> keys = moved(table, index, before, rows);
+        changes.retained().inMemory(keys.stream().mapToLong(key -> KEY_BYTES + key.length).sum());
         changes
             .now()
             .unchecked
             .computeIfAbsent(index.id(), _ -> new Unchecked(table, index, new ArrayList<>()))
             .keys()
-            .addAll(moved(table, index, before, rows));
+            .addAll(keys);
       }
     }
   }

@@ -15,6 +15,7 @@ import io.halcyon.sql.role.Authority;
 import io.halcyon.sql.storage.StorageTransaction;
 import io.halcyon.sql.storage.StorageTransaction.LockStrength;
 import io.halcyon.sql.storage.StorageTransaction.LockWait;
+import io.halcyon.sql.type.SqlType;
 import io.halcyon.sql.value.Batch;
 import io.halcyon.sql.value.Bytes;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Foreign keys in one transaction: what has to be there, what must not be referred to any more,
@@ -44,11 +46,16 @@ final class ForeignKeys {
   /// them: locks are in a leader's memory.
   private static final int LOCKED_MAX = 10_000;
 
+  /// The same at other isolation levels, where a failed validation is less expected.
+  private static final int LOCKED_MAX_OF_OTHERS = 250_000;
+
   private final Changes changes;
   private final Children children;
   private final Violations violations;
-  private List<Check> ofStatement = new ArrayList<>();
-  private final List<Check> ofTransaction = new ArrayList<>();
+  private PendingChecks ofStatement;
+  private final PendingChecks ofTransaction;
+  // The parents that the statement under way has locked.
+  private final Set<Bytes> locked = new HashSet<>();
   // The parents that were only looked at so far, with the constraints.
   private final Set<List<Object>> unheld = new HashSet<>();
   // Whether the statement under way checks rows that were there before.
@@ -58,12 +65,19 @@ final class ForeignKeys {
   ///
   /// @param child the table that refers
   /// @param values of the key's columns, in its order
+  /// @param types of the values
   /// @param parentSide whether the parent went, rather than that a child came
   record Check(
-      TableDescriptor child, ForeignKeyDescriptor key, Object[] values, boolean parentSide) {}
+      TableDescriptor child,
+      ForeignKeyDescriptor key,
+      Object[] values,
+      List<SqlType> types,
+      boolean parentSide) {}
 
   ForeignKeys(Changes changes) {
     this.changes = changes;
+    this.ofStatement = new PendingChecks(changes);
+    this.ofTransaction = new PendingChecks(changes);
     this.children = new Children(changes);
     this.violations = new Violations(changes);
   }
@@ -115,11 +129,12 @@ final class ForeignKeys {
   private List<Check> checks(
       TableDescriptor child, ForeignKeyDescriptor key, @Nullable Batch before, Batch rows) {
     List<Integer> ordinals = ordinals(child, key.columns());
+    List<SqlType> types = types(child, ordinals);
     List<Check> checks = new ArrayList<>();
     for (int row = 0; row < rows.size(); row++) {
       Object[] values = values(rows, row, ordinals, child, key);
       if (values != null && (before == null || changed(child, before, rows, row, ordinals))) {
-        checks.add(new Check(child, key, values, false));
+        checks.add(new Check(child, key, values, types, false));
       }
     }
     return checks;
@@ -127,6 +142,10 @@ final class ForeignKeys {
 
   static List<Integer> ordinals(TableDescriptor table, List<Integer> columns) {
     return columns.stream().map(table::ordinal).toList();
+  }
+
+  private static List<SqlType> types(TableDescriptor table, List<Integer> ordinals) {
+    return Lists.map(ordinals, ordinal -> table.columns().get(ordinal).sqlType());
   }
 
   /// As in PostgreSQL, 1.5 changes if it becomes 1.50.
@@ -193,6 +212,7 @@ final class ForeignKeys {
       @Nullable Batch after) {
     List<Integer> ordinals = ordinals(parent, key.referenced());
     ActionKind action = after == null ? key.onDelete() : key.onUpdate();
+    List<SqlType> types = types(parent, ordinals);
     Map<Integer, Check> byRow = new LinkedHashMap<>();
     for (int row = 0; row < before.size(); row++) {
       if (after != null && !changed(parent, before, after, row, ordinals)) {
@@ -208,7 +228,7 @@ final class ForeignKeys {
       if (!complete) {
         continue;
       }
-      byRow.put(row, new Check(child, key, values, true));
+      byRow.put(row, new Check(child, key, values, types, true));
     }
     if (after != null && action == ActionKind.CASCADE) {
       carryAlong(parent, key, before, after, byRow);
@@ -227,7 +247,7 @@ final class ForeignKeys {
     }
     if (action == ActionKind.SET_DEFAULT) {
       // The default may be the very parent that went.
-      ofStatement.addAll(went);
+      went.forEach(ofStatement::add);
     }
   }
 
@@ -241,18 +261,20 @@ final class ForeignKeys {
       Batch before,
       Batch after,
       Map<Integer, Check> byRow) {
-    Map<Integer, List<Batch>> early = new HashMap<>();
+    Map<Integer, List<Supplier<Batch>>> early = new HashMap<>();
     if (byRow.size() > 1) {
       Set<Bytes> taken = new HashSet<>();
       changes
           .keys(parent, key.index(), after)
           .forEach(now -> taken.add(new Bytes(Objects.requireNonNull(now))));
       List<byte @Nullable []> old = changes.keys(parent, key.index(), before);
+
       long bytes = 0;
       for (Map.Entry<Integer, Check> each : byRow.entrySet()) {
         if (taken.contains(new Bytes(Objects.requireNonNull(old.get(each.getKey()))))) {
-          List<Batch> found = children.of(List.of(each.getValue()));
-          bytes += found.stream().mapToLong(Footprint::of).sum();
+          List<Supplier<Batch>> found = children.of(List.of(each.getValue()));
+          long size = found.stream().mapToLong(rows -> Footprint.of(rows.get())).sum();
+          bytes += Math.min(size, changes.transaction().spillBytes());
           changes.context().room().holding(bytes);
           early.put(each.getKey(), found);
         }
@@ -275,7 +297,7 @@ final class ForeignKeys {
   /// @param replacement the parent's new values, if it has any and they are to be taken over
   private void act(
       List<Check> checks,
-      List<Batch> found,
+      List<Supplier<Batch>> found,
       ActionKind action,
       List<Integer> chosen,
       @Nullable Object @Nullable [] replacement) {
@@ -287,9 +309,10 @@ final class ForeignKeys {
         .require(deletes ? Privilege.DELETE : Privilege.UPDATE, child.id());
     if (!child.triggers().isEmpty()) {
       // One of them may keep a row as it is.
-      ofStatement.addAll(checks);
+      checks.forEach(ofStatement::add);
     }
-    for (Batch rows : found) {
+    for (Supplier<Batch> retained : found) {
+      Batch rows = retained.get();
       if (deletes) {
         changes.triggered().statement(child, Event.DELETE, Set.of());
         var _ = changes.triggered().delete(child, rows);
@@ -315,9 +338,7 @@ final class ForeignKeys {
 
   /// Makes the checks of the statement that has ended.
   void statementEnded() {
-    List<Check> due = List.copyOf(ofStatement);
-    ofStatement.clear();
-    make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due);
+    ofStatement.drain(due -> make(changes.holdsParentsLate() ? withoutThoseSeen(due) : due));
     validating = false;
   }
 
@@ -347,10 +368,8 @@ final class ForeignKeys {
   /// Makes those checks that were deferred and do not wait any more. They are made once more at the
   /// commit, for a rollback to a savepoint may undo what has satisfied them.
   void modesChanged() {
-    make(
-        ofTransaction.stream()
-            .filter(check -> !changes.deferrals().deferred(check.key()))
-            .toList());
+    ofTransaction.forEachChunk(
+        checks -> make(Lists.filter(checks, check -> !changes.deferrals().deferred(check.key()))));
   }
 
   boolean anyDeferred() {
@@ -359,20 +378,22 @@ final class ForeignKeys {
 
   /// Makes all checks that were deferred.
   void committing() {
-    List<Check> due = List.copyOf(ofTransaction);
-    ofTransaction.clear();
-    make(due);
+    ofTransaction.drain(this::make);
   }
 
   /// Leaves the checks of the statement under way alone until the result is run.
   Runnable setAside() {
-    List<Check> outer = ofStatement;
-    ofStatement = new ArrayList<>();
-    return () -> ofStatement = outer;
+    PendingChecks outer = ofStatement;
+    ofStatement = new PendingChecks(changes);
+    return () -> {
+      ofStatement.clear();
+      ofStatement = outer;
+    };
   }
 
   /// Forgets what a statement that has failed would have had checked.
   void forgetStatement() {
+    locked.clear();
     validating = false;
     ofStatement.clear();
   }
@@ -424,7 +445,7 @@ final class ForeignKeys {
     }
     for (ForeignKeyDescriptor key : child.foreignKeys()) {
       if (key.id() == check.key().id()) {
-        return new Check(child, key, check.values(), check.parentSide());
+        return new Check(child, key, check.values(), check.types(), check.parentSide());
       }
     }
     return null;
@@ -447,13 +468,20 @@ final class ForeignKeys {
     Set<Bytes> present = new HashSet<>();
     byIndex.forEach((index, distinct) -> {
       List<byte[]> wanted = distinct.stream().map(Bytes::array).toList();
+      long lockedThen =
+          locked.size() + distinct.stream().filter(key -> !locked.contains(key)).count();
       // The key of a parent that went is among the transaction's own writes.
       boolean reads =
           checks.getFirst().parentSide()
-              || (serializable
-                  && (bulk || wanted.size() > LOCKED_MAX || !transaction.hasLockModes()));
+              || (serializable && (bulk || lockedThen > LOCKED_MAX || !transaction.hasLockModes()));
       if (!reads && transaction.hasLockModes()) {
-        present.addAll(new ParentLocks(changes, index.getFirst(), index.getLast()).lock(wanted));
+        ParentLocks parents = new ParentLocks(changes, index.getFirst(), index.getLast());
+        if (lockedThen > LOCKED_MAX_OF_OTHERS) {
+          present.addAll(parents.validate(wanted));
+        } else {
+          locked.addAll(distinct);
+          present.addAll(parents.lock(wanted));
+        }
         return;
       }
       List<byte @Nullable []> values =

@@ -2,14 +2,11 @@ package io.halcyon.sql.table;
 
 import io.halcyon.core.key.StoredKey;
 import io.halcyon.sql.memory.ValueRoom;
+import io.halcyon.sql.storage.SpillingMap;
 import io.halcyon.sql.storage.StorageTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The writes of a statement of several parts that all must see what was there before it: held back
@@ -19,12 +16,38 @@ final class HeldWrites implements EntryWrites {
   private final StorageTransaction transaction;
   private final StoredTables tables;
   private final Presumed presumed;
-  private @Nullable NavigableMap<byte[], Held> held;
+  private @Nullable SpillingMap held;
   private ValueRoom room = ValueRoom.ANY;
-  private long heldBytes;
 
   /// @param value null for a removal
-  private record Held(byte @Nullable [] value, boolean derived, boolean keepsKeys) {}
+  private record Held(byte @Nullable [] value, boolean derived, boolean keepsKeys) {
+    private static final int REMOVED = 1;
+    private static final int DERIVED = 2;
+    private static final int KEEPS_KEYS = 4;
+
+    /// Returns `value | flags (1 B)`.
+    byte[] encode() {
+      byte[] bytes = value == null ? new byte[1] : Arrays.copyOf(value, value.length + 1);
+      bytes[bytes.length - 1] =
+          (byte)
+              ((value == null ? REMOVED : 0)
+                  | (derived ? DERIVED : 0)
+                  | (keepsKeys ? KEEPS_KEYS : 0));
+      return bytes;
+    }
+
+    static Held decode(byte[] bytes) {
+      int flags = bytes[bytes.length - 1];
+      return new Held(
+          (flags & REMOVED) != 0 ? null : Arrays.copyOf(bytes, bytes.length - 1),
+          (flags & DERIVED) != 0,
+          (flags & KEEPS_KEYS) != 0);
+    }
+
+    Held after(Held before) {
+      return new Held(value, derived && before.derived, keepsKeys && before.keepsKeys);
+    }
+  }
 
   HeldWrites(StorageTransaction transaction, StoredTables tables) {
     this.transaction = transaction;
@@ -41,8 +64,8 @@ final class HeldWrites implements EntryWrites {
   /// @param statement answers for their memory
   void hold(ValueRoom statement) {
     room = statement;
-    heldBytes = 0;
-    held = new TreeMap<>(Arrays::compareUnsigned);
+
+    held = new SpillingMap(transaction);
   }
 
   boolean holding() {
@@ -51,24 +74,21 @@ final class HeldWrites implements EntryWrites {
 
   /// Lets the transaction have what was held back, and is to have any more at once.
   void release() {
-    NavigableMap<byte[], Held> writes = held;
+    SpillingMap writes = held;
     held = null;
     if (writes != null) {
-      writes.forEach(this::write);
+      try (writes) {
+        writes.forEach((key, write) -> write(key, Held.decode(write)));
+      }
     }
   }
 
   private void write(byte[] key, Held write) {
     byte[] value = write.value();
     if (held != null) {
-      heldBytes += key.length + (value == null ? 0 : value.length);
-      room.holding(heldBytes);
-      held.merge(
-          key,
-          write,
-          (before, now) ->
-              new Held(
-                  value, before.derived() && now.derived(), before.keepsKeys() && now.keepsKeys()));
+      byte[] before = held.get(key);
+      held.put(key, (before == null ? write : write.after(Held.decode(before))).encode());
+      room.holding(held.memoryBytes());
     } else if (write.derived()) {
       transaction.derive(key, value);
     } else if (value == null) {
@@ -82,38 +102,43 @@ final class HeldWrites implements EntryWrites {
 
   /// Holds nothing back until the result is run, and then as before.
   Runnable setAside() {
-    NavigableMap<byte[], Held> outer = held;
+    SpillingMap outer = held;
     ValueRoom outerRoom = room;
-    long outerBytes = heldBytes;
+
     held = null;
     return () -> {
       held = outer;
       room = outerRoom;
-      heldBytes = outerBytes;
     };
   }
 
   /// Forgets what was held back.
   void forget() {
+    if (held != null) {
+      held.close();
+    }
     held = null;
   }
 
   /// Returns the keys with a prefix for which a value is held back, or else a removal.
   List<byte[]> heldIn(byte[] prefix, boolean removed) {
-    return held == null
-        ? List.of()
-        : held
-            .subMap(prefix, Objects.requireNonNull(StoredKey.prefixEnd(prefix)))
-            .entrySet()
-            .stream()
-            .filter(write -> (write.getValue().value() == null) == removed)
-            .map(Map.Entry::getKey)
-            .toList();
+    List<byte[]> keys = new ArrayList<>();
+    if (held != null) {
+      held.forEach(
+          prefix,
+          StoredKey.prefixEnd(prefix),
+          (key, write) -> {
+            if ((Held.decode(write).value() == null) == removed) {
+              keys.add(key);
+            }
+          });
+    }
+    return keys;
   }
 
   /// Returns whether something was written to a key and held back.
   boolean has(byte[] key) {
-    return held != null && held.containsKey(key);
+    return held != null && held.contains(key);
   }
 
   @Override
@@ -142,9 +167,9 @@ final class HeldWrites implements EntryWrites {
         new ArrayList<>(EntrySource.read(transaction, keys, tables.locks().ofKeys(keys.size())));
     if (held != null) {
       for (int i = 0; i < keys.size(); i++) {
-        Held write = held.get(keys.get(i));
+        byte[] write = held.get(keys.get(i));
         if (write != null) {
-          found.set(i, write.value());
+          found.set(i, Held.decode(write).value());
         }
       }
     }

@@ -63,6 +63,18 @@ final class ParentLocks {
     return present;
   }
 
+  /// As [#lock], but rows that the snapshot has are not locked: the commit fails if they have
+  /// changed.
+  Set<Bytes> validate(List<byte[]> keys) {
+    boolean before = transaction.validateReads(true);
+    try {
+      existing(keys).forEach(key -> present.add(new Bytes(key)));
+    } finally {
+      var _ = transaction.validateReads(before);
+    }
+    return lock(absent(keys));
+  }
+
   private List<byte[]> absent(List<byte[]> keys) {
     return Lists.filter(keys, key -> !present.contains(new Bytes(key)));
   }

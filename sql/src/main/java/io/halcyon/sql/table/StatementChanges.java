@@ -1,7 +1,7 @@
 package io.halcyon.sql.table;
 
 import io.halcyon.sql.session.Firing;
-import io.halcyon.sql.value.Bytes;
+import io.halcyon.sql.storage.SpillingMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// What is left to do about the changes of one statement, and what functions that it has called
 /// have done to its rows meanwhile. Owned by the session's thread.
@@ -39,14 +40,32 @@ final class StatementChanges {
   /// The tables of which it holds writes back.
   final Set<Integer> held = new HashSet<>();
 
-  /// The primary keys of rows that statements within it have changed or removed.
-  final Set<Bytes> overtaken = new HashSet<>();
+  /// The primary keys of rows that statements within it have changed or removed; null for none.
+  @Nullable SpillingMap overtaken;
 
   /// While a function runs: is told each table before that writes to it.
   IntConsumer beforeWrite = _ -> {};
 
   /// Whether a foreign key is changing rows at the moment.
   boolean cascading;
+
+  /// How many rows it has changed.
+  long rows;
+
+  /// The rows that foreign keys and triggers still need; null until there are any.
+  @Nullable RetainedRows retained;
+
+  /// The sets of keys that its parts have asked for.
+  final List<SpillingMap> keySets = new ArrayList<>(0);
+
+  /// Gives back its temporary files and memory.
+  void release() {
+    rows = 0;
+    keySets.forEach(SpillingMap::close);
+    if (retained != null) {
+      retained.close();
+    }
+  }
 
   /// Has a foreign key change rows. The triggers before that run as their table's owner, as the
   /// statement's user need neither have rights on that table nor trust it.

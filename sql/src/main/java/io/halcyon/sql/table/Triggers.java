@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -262,24 +262,38 @@ public final class Triggers {
           trigger.condition() == null
               || holds(trigger, table, row(old, i / count), row(now, i / count)));
     }
-    IntConsumer fire =
-        i ->
-            afterRow(
-                triggers.get(i % count), event, table, row(old, i / count), row(now, i / count));
-    if (!due.isEmpty()) {
-      changes.now().afterRows.add(() -> due.stream().forEach(fire));
+    if (due.isEmpty()) {
+      return;
     }
+    Supplier<Batch> keptOld = old == null ? null : changes.retain(table, old);
+    Supplier<Batch> keptNew = now == null ? null : changes.retain(table, now);
+    changes
+        .now()
+        .afterRows
+        .add(() -> {
+          Batch before = keptOld == null ? null : keptOld.get();
+          Batch after = keptNew == null ? null : keptNew.get();
+          due.stream()
+              .forEach(i ->
+                  afterRow(
+                      triggers.get(i % count),
+                      event,
+                      table,
+                      row(before, i / count),
+                      row(after, i / count)));
+        });
   }
 
   private static @Nullable Object @Nullable [] row(@Nullable Batch rows, int index) {
     return rows == null ? null : rows.row(index);
   }
 
-  private static void note(TableDescriptor table, @Nullable Batch rows, List<Batch> all) {
+  private void note(TableDescriptor table, @Nullable Batch rows, List<Batch> all) {
     if (rows != null && rows.size() > 0) {
       all.add(
           new Batch(
               rows.size(), Arrays.stream(shown(table)).mapToObj(rows.columns()::get).toList()));
+      changes.retained().inMemory(Footprint.of(all.getLast()));
     }
   }
 

@@ -1,0 +1,85 @@
+package io.halcyon.sql.storage;
+
+import java.util.Arrays;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// A sorted map that moves its entries to a transaction's [DiskMap] when they are many. Owned by
+/// the session's thread.
+public final class SpillingMap implements AutoCloseable {
+  private static final int ENTRY_BYTES = 64;
+  private static final byte[] NOTHING = new byte[0];
+
+  private final StorageTransaction transaction;
+  private final NavigableMap<byte[], byte[]> recent = new TreeMap<>(Arrays::compareUnsigned);
+  private long recentBytes;
+  private @Nullable DiskMap spilled;
+
+  public SpillingMap(StorageTransaction transaction) {
+    this.transaction = transaction;
+  }
+
+  public void put(byte[] key, byte[] value) {
+    recent.put(key, value);
+    recentBytes += (long) key.length + value.length;
+    if (recentBytes + (long) ENTRY_BYTES * recent.size() > transaction.spillBytes()) {
+      spilled = spilled == null ? transaction.diskMap() : spilled;
+      spilled.putAll(recent);
+      recent.clear();
+      recentBytes = 0;
+    }
+  }
+
+  /// Adds a key as to a set; returns false if it was there.
+  public boolean add(byte[] key) {
+    boolean absent = !contains(key);
+    if (absent) {
+      put(key, NOTHING);
+    }
+    return absent;
+  }
+
+  public byte @Nullable [] get(byte[] key) {
+    byte[] value = recent.get(key);
+    return value != null || spilled == null ? value : spilled.get(key);
+  }
+
+  public boolean contains(byte[] key) {
+    return get(key) != null;
+  }
+
+  /// Visits all entries in key order.
+  public void forEach(BiConsumer<byte[], byte[]> visitor) {
+    forEach(NOTHING, null, visitor);
+  }
+
+  /// @param end the first key that is left out; null for none
+  public void forEach(byte[] start, byte @Nullable [] end, BiConsumer<byte[], byte[]> visitor) {
+    SortedMap<byte[], byte[]> newer =
+        end == null ? recent.tailMap(start) : recent.subMap(start, end);
+    if (spilled == null) {
+      newer.forEach(visitor);
+    } else {
+      spilled.forEach(start, end, newer, visitor);
+    }
+  }
+
+  /// Returns the size of the keys and values in memory.
+  public long memoryBytes() {
+    return recentBytes;
+  }
+
+  /// Removes all entries; it may be used again.
+  @Override
+  public void close() {
+    recent.clear();
+    recentBytes = 0;
+    if (spilled != null) {
+      spilled.close();
+      spilled = null;
+    }
+  }
+}
