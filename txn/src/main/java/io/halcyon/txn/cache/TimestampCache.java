@@ -12,45 +12,30 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Points are kept by the hash of their key, in an array that never grows: keys that collide share
 /// the greatest timestamp, which is on the safe side. Ranges are kept in a list of bounded length;
-/// what falls out raises the mark that holds for every key. So memory is bounded and nothing noted
-/// is ever forgotten, only made coarser. (Hekaton and CockroachDB keep exact intervals in a skip
-/// list with pages; points by hash are cheaper and cannot be made to grow by an unkind load.)
+/// what falls out goes to {@link ReadIntervals}. So memory is bounded and nothing noted is ever
+/// forgotten, only made coarser. (Hekaton and CockroachDB keep exact intervals in a skip list with
+/// pages; points by hash are cheaper and cannot be made to grow by an unkind load.)
 ///
 /// "By others": a slot remembers its greatest timestamp with its reader, and the greatest of any
 /// other reader, so that a transaction is not pushed by its own reads.
 ///
 /// Thread-safe: reads may note themselves from any thread.
 public final class TimestampCache implements ReadCache {
+  private static final int INTERVALS_PER_RANGE = 16;
+
   /// @param yet of this read and of all ranges that were noted before it
   private record NotedRange(Span span, long readAt, @Nullable Owner reader, Latest yet) {}
-
-  /// The greatest timestamp of some reads with its reader, and the greatest of any other reader.
-  private record Latest(long at, @Nullable Owner reader, long ofOthers) {
-    static final Latest NONE = new Latest(0, null, 0);
-
-    Latest and(long readAt, @Nullable Owner by) {
-      if (by != null && by.equals(reader)) {
-        return new Latest(Math.max(at, readAt), reader, ofOthers);
-      }
-      return readAt > at
-          ? new Latest(readAt, by, at)
-          : new Latest(at, reader, Math.max(ofOthers, readAt));
-    }
-
-    boolean isAtMost(long timestamp, Owner apartFrom) {
-      return at <= timestamp || (ofOthers <= timestamp && apartFrom.equals(reader));
-    }
-  }
 
   private final long[] greatest;
   private final long[] greatestOfOthers;
   private final @Nullable Owner[] readers;
   private final Deque<NotedRange> ranges = new ArrayDeque<>();
   private final int rangesMax;
-  private long mark;
+  private final ReadIntervals older;
+  private final long mark;
 
   /// @param slots for points; a power of two
-  /// @param rangesMax most ranges kept
+  /// @param rangesMax most ranges kept exactly
   /// @param lowWater everything at or below it counts as read: the term's low-water mark
   public TimestampCache(int slots, int rangesMax, long lowWater) {
     if (Integer.bitCount(slots) != 1 || rangesMax < 1) {
@@ -60,6 +45,7 @@ public final class TimestampCache implements ReadCache {
     this.greatestOfOthers = new long[slots];
     this.readers = new Owner[slots];
     this.rangesMax = rangesMax;
+    this.older = new ReadIntervals(INTERVALS_PER_RANGE * rangesMax);
     this.mark = lowWater;
   }
 
@@ -93,7 +79,8 @@ public final class TimestampCache implements ReadCache {
         new NotedRange(
             span, at, reader, (newest == null ? Latest.NONE : newest.yet).and(at, reader)));
     if (ranges.size() > rangesMax) {
-      mark = Math.max(mark, ranges.removeFirst().readAt);
+      NotedRange oldest = ranges.removeFirst();
+      older.note(oldest.span, oldest.readAt, oldest.reader);
     }
   }
 
@@ -111,7 +98,7 @@ public final class TimestampCache implements ReadCache {
         latest = range.readAt;
       }
     }
-    return latest;
+    return older.latest(key, writer, latest);
   }
 
   private int slot(Key key) {

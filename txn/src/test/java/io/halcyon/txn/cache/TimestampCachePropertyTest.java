@@ -47,7 +47,10 @@ class TimestampCachePropertyTest {
   }
 
   private static Key key(RandomGenerator random) {
-    return new Key(new byte[] {(byte) random.nextInt(20)});
+    byte[] bytes = new byte[random.nextBoolean() ? 1 : random.nextInt(63, 67)];
+    bytes[bytes.length - 1] = (byte) random.nextInt(-1, 2);
+    bytes[0] = (byte) random.nextInt(20);
+    return new Key(bytes);
   }
 
   @Test
@@ -67,15 +70,27 @@ class TimestampCachePropertyTest {
   }
 
   @Test
-  void aRangeThatFallsOutRaisesTheMarkForEveryKey() {
+  void aRangeThatFallsOutPushesOnlyItsOwnKeys() {
     TimestampCache cache = new TimestampCache(64, 1, 0);
     cache.note(new Span(Key.of("a"), Key.of("b")), 70, OTHER);
     assertThat(cache.latest(Key.of("z"), OWN, 0)).isZero();
 
     cache.note(new Span(Key.of("c"), Key.of("d")), 60, OTHER);
 
-    assertThat(cache.latest(Key.of("z"), OWN, 0)).isEqualTo(70);
+    assertThat(cache.latest(Key.of("z"), OWN, 0)).isZero();
     assertThat(cache.latest(Key.of("a1"), OWN, 0)).isEqualTo(70);
+  }
+
+  @Test
+  void manyScansOfTwoTablesDoNotPushTheWritersOfATableBetween() {
+    TimestampCache cache = new TimestampCache(64, 8, 0);
+    for (int i = 1; i <= 10_000; i++) {
+      String row = (i % 2 == 0 ? "a/" : "c/") + (i * 7919 % 10_007);
+      cache.note(new Span(Key.of(row), Key.of(row + "!")), i, OTHER);
+    }
+
+    assertThat(cache.latest(Key.of("b/1"), OWN, 0)).isZero();
+    assertThat(cache.latest(Key.of("c/7919"), OWN, 0)).isPositive();
   }
 
   @Test

@@ -1,0 +1,121 @@
+package io.halcyon.txn.cache;
+
+import io.halcyon.core.hlc.HlcTimestamp;
+import io.halcyon.core.key.StoredKey;
+import io.halcyon.txn.record.Key;
+import io.halcyon.txn.record.Owner;
+import io.halcyon.txn.record.Span;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The latest reads of disjoint intervals of keys. When they become too many, the closest
+/// neighbours are merged, so a read pushes only the writers near it.
+///
+/// Not thread-safe.
+final class ReadIntervals {
+  /// Longer bounds are rounded outwards.
+  private static final int KEY_BYTES_MAX = 64;
+
+  /// Reads so much older than the latest are not told apart. That pushes nobody, because writes are
+  /// above the closed timestamp anyway.
+  private static final long AGE_MAX = HlcTimestamp.packMillis(10_000);
+
+  /// @param commonBytes of the keys in the interval that its removal would leave
+  private record Boundary(Key key, int commonBytes) {}
+
+  // Each interval ends where the next starts.
+  private final NavigableMap<Key, Latest> starts = new TreeMap<>();
+  private final int intervalsMax;
+  private Latest overall = Latest.NONE;
+
+  /// @param intervalsMax at least 8
+  ReadIntervals(int intervalsMax) {
+    this.intervalsMax = intervalsMax;
+    starts.put(new Key(new byte[0]), Latest.NONE);
+  }
+
+  void note(Span span, long readAt, @Nullable Owner reader) {
+    Key start = roundDown(span.start());
+    Key end = roundUp(span.end());
+    if (end != null && start.compareTo(end) >= 0) {
+      return;
+    }
+    overall = overall.and(readAt, reader);
+    starts.put(start, of(start));
+    if (end != null) {
+      starts.put(end, of(end));
+    }
+    update(
+        end == null ? starts.tailMap(start) : starts.subMap(start, end),
+        reads -> reads.and(readAt, reader));
+    if (starts.size() > intervalsMax) {
+      shrink();
+    }
+  }
+
+  /// See {@link ReadCache#latest}.
+  long latest(Key key, Owner writer, long atLeast) {
+    return overall.at() <= atLeast ? atLeast : Math.max(atLeast, of(key).apartFrom(writer));
+  }
+
+  private Latest of(Key key) {
+    return Objects.requireNonNull(starts.floorEntry(key)).getValue();
+  }
+
+  /// Changes consecutive intervals, and joins those that become equal.
+  private static void update(Map<Key, Latest> intervals, Function<Latest, Latest> change) {
+    Latest previous = null;
+    for (var all = intervals.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<Key, Latest> interval = all.next();
+      Latest changed = change.apply(interval.getValue());
+      if (changed.equals(previous)) {
+        all.remove();
+      } else {
+        interval.setValue(changed);
+      }
+      previous = changed;
+    }
+  }
+
+  /// Frees about a quarter of the room.
+  private void shrink() {
+    long oldest = Math.max(0, overall.at() - AGE_MAX);
+    Latest old = new Latest(oldest, null, oldest);
+    update(starts, reads -> reads.at() <= oldest ? old : reads);
+    List<Key> keys = List.copyOf(starts.keySet());
+    List<Boundary> boundaries = new ArrayList<>();
+    for (int i = 1; i + 1 < keys.size(); i += 2) {
+      boundaries.add(
+          new Boundary(
+              keys.get(i), Arrays.mismatch(keys.get(i - 1).bytes(), keys.get(i + 1).bytes())));
+    }
+    boundaries.sort(Comparator.comparingInt(Boundary::commonBytes));
+    while (starts.size() > intervalsMax * 3 / 4 && !boundaries.isEmpty()) {
+      Key key = boundaries.removeLast().key();
+      Latest removed = Objects.requireNonNull(starts.remove(key));
+      starts.merge(Objects.requireNonNull(starts.lowerKey(key)), removed, Latest::and);
+    }
+  }
+
+  private static Key roundDown(Key key) {
+    return key.bytes().length <= KEY_BYTES_MAX
+        ? key
+        : new Key(Arrays.copyOf(key.bytes(), KEY_BYTES_MAX));
+  }
+
+  private static @Nullable Key roundUp(@Nullable Key key) {
+    if (key == null || key.bytes().length <= KEY_BYTES_MAX) {
+      return key;
+    }
+    byte[] end = StoredKey.prefixEnd(roundDown(key).bytes());
+    return end == null ? null : new Key(end);
+  }
+}
